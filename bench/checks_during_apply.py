@@ -52,9 +52,7 @@ def main() -> None:
         try:
             node.start()
             node.run("apply", str(folder / "checked.json"))
-            wait_for(
-                lambda: all(row["tasks"][0]["state"] == "ok" for row in node.statuses(AddressStatus)), "first round"
-            )
+            wait_for(lambda: all(row.tasks[0].state == "ok" for row in node.statuses(AddressStatus)), "first round")
             time.sleep(3 * INTERVAL)
             with _dns_load(node, folder, options.load) as answers:
                 moments = list(_measure(node, folder))

@@ -114,10 +114,8 @@ def measure_updates(setup: Setup) -> None:
         setup.set_down(down=down)
         shown = page.evaluate("() => window.shown")
         waiting.dispose()
-        (location,) = next(
-            row["tasks"][0]["places"] for row in setup.node.statuses(AddressStatus) if row["name"] == "failing"
-        )
-        took.append((shown - location["since"]) * 1000)
+        (location,) = next(row.tasks[0].places for row in setup.node.statuses(AddressStatus) if row.name == "failing")
+        took.append((shown - location.since) * 1000)
     print_row("from a health change to the open page", _summary(took))
     context.close()
 

@@ -84,7 +84,7 @@ def run_setup(folder: Path) -> Iterator[Setup]:
         wait_for((node.state / "token").exists, "token in the state folder")
         write_documents(folder / "gtm.yaml", port)
         node.run("apply", str(folder / "gtm.yaml"), "--reason", "the bench")
-        wait_for(lambda: all(row["available"] for row in node.statuses(AddressStatus)), "a first round")
+        wait_for(lambda: all(row.available for row in node.statuses(AddressStatus)), "a first round")
         console, url = start_console(stack, node)
         yield Setup(node, console, server, start_browser(stack, folder), url)
 

@@ -17,9 +17,9 @@ from control_plane.pages import measure_pages
 from control_plane.workload import OFTEN, SHARING, answers, endpoint, expected, names_of
 from documents import CLIENTS
 from node import Node, wait_for
-from trunkline.client import Client, Json
+from trunkline.client import Client
 from trunkline.errors import TrunklineError
-from trunkline.results.status import AddressStatus
+from trunkline.results.status import AddressStatus, TaskStatus
 
 ROUNDS = 8
 """How often a change or a request is measured; the median counts."""
@@ -111,7 +111,7 @@ def failover(subject: Subject) -> Figures:
                 found = other.query_all((name, CLIENTS["telecom"]) for name in names_of(group))
             if {*found.values()} != {wanted}:
                 raise SystemExit(f"not all names of group {group} are answered with {wanted}")
-            took.append(answered - _task(subject, f"telecom-{group}")["since"])
+            took.append(answered - _task(subject, f"telecom-{group}").since)
     yield "verdict to 100 new answers, ms", 1000 * statistics.median(took)
 
 
@@ -180,7 +180,7 @@ def _await_answer(client: DnsClient, group: int, line: str, wanted: str) -> None
 
 
 def _is_up(subject: Subject, address: str) -> bool:
-    return bool(_task(subject, address)["state"] == "ok")
+    return _task(subject, address).state == "ok"
 
 
 def _all_checked(subject: Subject) -> bool:
@@ -188,7 +188,7 @@ def _all_checked(subject: Subject) -> bool:
         return all(task.state != "no_data" for row in api.statuses(AddressStatus) for task in row.tasks)
 
 
-def _task(subject: Subject, address: str) -> Json:
+def _task(subject: Subject, address: str) -> TaskStatus:
     """The health of an address, by its only monitor."""
     with subject.client() as api:
         rows = api.statuses(AddressStatus, contains=address)

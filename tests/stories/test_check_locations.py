@@ -16,7 +16,7 @@ from given import address, domain, monitor, pool, records, zone
 from ports import free_port
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.checks import LocationStatus
-from trunkline.results.status import AddressStatus
+from trunkline.results.status import AddressStatus, TaskStatus
 
 FIRST, SECOND = "127.11.0.1", "127.11.0.2"
 BEIJING, SHANGHAI = "127.12.0.1", "127.12.0.2"
@@ -36,11 +36,11 @@ class Setup:
     def answer(self) -> set[str]:
         return self.node.ask(CLIENTS["default"])
 
-    def task(self) -> Any:
+    def task(self) -> TaskStatus:
         with self.node.client() as client:
             return next(row for row in client.statuses(AddressStatus) if row.name == "first").tasks[0]
 
-    def locations(self) -> dict[str, Any]:
+    def locations(self) -> dict[str, LocationStatus]:
         with self.node.client() as client:
             return {row.name: row for row in client.statuses(LocationStatus)}
 
@@ -86,7 +86,7 @@ def setup(running: Setup) -> Iterator[Setup]:
     """Both agents report both servers as up, before the test and after it."""
     running.change(failure_rate=80, places=["beijing-telecom", "shanghai-unicom"])
     running.first.refused.clear()
-    eventually(running.task, lambda found: found["state"] == "ok" and "fails" not in found["detail"])
+    eventually(running.task, lambda found: found.state == "ok" and "fails" not in found.detail)
     eventually(lambda: {BEIJING, SHANGHAI} <= running.first.callers)
     yield running
     running.first.refused.clear()
@@ -95,7 +95,7 @@ def setup(running: Setup) -> Iterator[Setup]:
 def test_only_locations_of_the_monitor_check_its_servers(setup: Setup) -> None:
     setup.first.callers.clear()
     eventually(lambda: setup.first.callers == {BEIJING, SHANGHAI})
-    assert {name: row["tasks"] for name, row in setup.locations().items()} == {
+    assert {name: row.tasks for name, row in setup.locations().items()} == {
         "beijing-telecom": 2,
         "here": 0,
         "shanghai-unicom": 2,
@@ -105,8 +105,8 @@ def test_only_locations_of_the_monitor_check_its_servers(setup: Setup) -> None:
 
 def test_one_of_two_locations_changes_answers_at_a_failure_rate_of_50_but_not_80(setup: Setup) -> None:
     setup.first.refused.add(BEIJING)
-    eventually(setup.task, lambda found: "fails at 1 of 2 locations" in found["detail"])
-    assert setup.task()["state"] == "ok"
+    eventually(setup.task, lambda found: "fails at 1 of 2 locations" in found.detail)
+    assert setup.task().state == "ok"
     assert setup.answer() == {FIRST}
     setup.change(failure_rate=50)
     eventually(setup.answer, lambda found: found == {SECOND})

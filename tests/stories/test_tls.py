@@ -22,7 +22,7 @@ from given import address, monitor
 from ports import free_port
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
-from trunkline.results.status import AddressStatus
+from trunkline.results.status import AddressStatus, TaskStatus
 
 
 @pytest.fixture
@@ -58,7 +58,7 @@ def test_renewed_certificate_is_used_and_no_request_is_lost(tmp_path: Path, auth
             api = monitor("api", protocol="tcp", port=ports[0], interval=1, timeout=1, places=["beijing"])
             client.apply([Location(name="beijing"), api, address("server", "127.0.0.1", monitors=["api"])])
             with running_agent(tmp_path, token, first, second) as log, requests_under_way(client, first, tmp_path):
-                eventually(lambda: [task["state"] for task in tasks(client)], lambda found: found == ["ok"])
+                eventually(lambda: [task.state for task in tasks(client)], lambda found: found == ["ok"])
                 before = served(first, tmp_path)
                 renew(authority, tmp_path)
                 for url in (first, second):
@@ -106,7 +106,7 @@ def requests_under_way(client: Client, url: str, folder: Path) -> Iterator[None]
         sending.result()
 
 
-def tasks(client: Client) -> list[dict[str, str]]:
+def tasks(client: Client) -> list[TaskStatus]:
     return [task for row in client.statuses(AddressStatus) for task in row.tasks]
 
 

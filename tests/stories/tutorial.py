@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
 
 from processes import CLIENTS, MOBILE, SERVERS, TELECOM, UNICOM, Node, Server, eventually
 
@@ -39,7 +39,7 @@ class Tutorial:
                 self.servers[carrier] = Server(SERVERS[carrier], self.port)
         self._restore_documents()
         eventually(self.node.answers, lambda found: found == OWN)
-        eventually(lambda: all(row["tasks"][0]["state"] == "ok" for row in self.statuses()))
+        eventually(lambda: all(row.tasks[0].state == "ok" for row in self.statuses()))
 
     def _restore_documents(self) -> None:
         with self.node.client() as client:
@@ -50,7 +50,6 @@ class Tutorial:
             client.apply((one.document for one in read_texts([(self.file.name, self.file.read_text())])), prune=True)
             self._revision = client.documents().revision
 
-    def statuses(self) -> list[dict[str, Any]]:
+    def statuses(self) -> Sequence[AddressStatus]:
         with self.node.client() as client:
-            found: list[dict[str, Any]] = client.statuses(AddressStatus)
-        return found
+            return client.statuses(AddressStatus)

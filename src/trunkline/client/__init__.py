@@ -1,9 +1,9 @@
-"""The HTTP API in Python: one method for each route. Results are JSON as described by OpenAPI.
+"""The HTTP API in Python: one method for each route. Results have the types in `trunkline.results`.
 
 with Client("http://127.0.0.1:8300", token) as gtm:
     gtm.apply(documents, why="move to the new data centre")
     for row in gtm.probe("www.example.com"):
-        print(row["line"], row["answer"])
+        print(row.line, row.answer)
 """
 
 from trunkline.client.client import STATUS_TYPES as STATUS_TYPES

@@ -6,12 +6,13 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
-from typing import Any, Generic, TypeVar, overload
+from typing import Any, Generic, TypeVar
 from urllib.parse import quote
 
 import httpx
 from pydantic_core import to_json
 
+from trunkline.client.decode import rows_of
 from trunkline.client.http import NOT_MODIFIED, HttpConnection, Json, body_of, idempotency_key
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document, Part
@@ -100,12 +101,6 @@ LOGS: Mapping[Any, str] = {
     LoggedTable: "tables",
 }
 """Types of log entries, and the logs that have them."""
-
-TYPES: Mapping[str, Any] = {
-    **STATUS_TYPES,
-    **{name: shape for shape, name in LOGS.items()},
-}
-"""Temporary."""
 
 
 class Client(HttpConnection):
@@ -313,30 +308,19 @@ class Client(HttpConnection):
         "line_queries", "access_domain_queries", "address_latency" and "address_uptime"."""
         return self.read(Day, "GET", "/v1/series", {"kind": [*kinds], "key": [*keys], "limit": limit})
 
-    @overload
-    def statuses(self, shape: type[T], **filters: Json) -> Sequence[T]: ...
-    @overload
-    def statuses(self, shape: str, **filters: Json) -> Any: ...
-    def statuses(self, shape: Any, **filters: Json) -> Any:
+    def statuses(self, shape: type[T], **filters: Json) -> Sequence[T]:
         """Every status of this type, such as AddressStatus, or those that match the filters."""
-        pages = self.status_pages(shape, **filters)
-        shape = TYPES.get(shape, shape)
-        return tuple(row for page in pages for row in self.decode(page, tuple[shape, ...]))
+        return tuple(row for page in self.status_pages(shape, **filters) for row in self.decode(page, rows_of(shape)))
 
-    @overload
-    def status_page(self, shape: type[T], *, limit: int, **selection: Json) -> StatusPage[T]: ...
-    @overload
-    def status_page(self, shape: str, *, limit: int, **selection: Json) -> StatusPage[Any]: ...
-    def status_page(self, shape: Any, *, limit: int, **selection: Json) -> StatusPage[Any]:
+    def status_page(self, shape: type[T], *, limit: int, **selection: Json) -> StatusPage[T]:
         """The first rows of these. `order="severity"` returns problems first, `skip` leaves out so many rows."""
         query = {name: value for name, value in selection.items() if value not in (None, "")}
-        response = self.request("GET", _STATUS_PATHS[TYPES.get(shape, shape)], params={"limit": limit, **query})
-        rows: Any = self.decode(response, tuple[TYPES.get(shape, shape), ...])  # type: ignore[misc, arg-type]
-        return StatusPage(rows, int(response.headers["x-total-count"]))
+        response = self.request("GET", _STATUS_PATHS[shape], params={"limit": limit, **query})
+        return StatusPage(self.decode(response, rows_of(shape)), int(response.headers["x-total-count"]))
 
-    def status_pages(self, shape: Any, **filters: Json) -> Iterator[httpx.Response]:
+    def status_pages(self, shape: type[object], **filters: Json) -> Iterator[httpx.Response]:
         """The same in pages, for `Rows`, which decodes only the rows that changed."""
-        return self.pages(_STATUS_PATHS[TYPES.get(shape, shape)], filters)
+        return self.pages(_STATUS_PATHS[shape], filters)
 
     def history(
         self, kind: str | None = None, key: str | None = None, *, limit: int = 100, **filters: Json
@@ -347,15 +331,9 @@ class Client(HttpConnection):
             tuple[HistoryEntry, ...], "GET", "/v1/history", {"kind": kind, "key": key, "limit": limit, **filters}
         )
 
-    @overload
-    def log(self, shape: type[T], *, limit: int = 100, **filters: Json) -> Sequence[T]: ...
-    @overload
-    def log(self, shape: str, *, limit: int = 100, **filters: Json) -> Any: ...
-    def log(self, shape: Any, *, limit: int = 100, **filters: Json) -> Any:
+    def log(self, shape: type[T], *, limit: int = 100, **filters: Json) -> Sequence[T]:
         """The log with entries of this type, such as LoggedAlert, newest first; filters are `key`, `since` …"""
-        shape = TYPES.get(shape, shape)
-        entries = tuple[shape, ...]
-        return self.read(entries, "GET", f"/v1/logs/{LOGS[shape]}", {"limit": limit, **filters})
+        return self.read(rows_of(shape), "GET", f"/v1/logs/{LOGS[shape]}", {"limit": limit, **filters})
 
     def brake(self) -> BrakeStatus:
         """The changes of answers that the brake holds."""

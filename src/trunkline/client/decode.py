@@ -33,6 +33,11 @@ def decode(body: bytes, shape: type[T]) -> T:
     return found
 
 
+def rows_of(shape: type[T]) -> type[tuple[T, ...]]:
+    """The type of a list with rows of this type."""
+    return tuple[shape, ...]  # type: ignore[valid-type]  # mypy knows no variables in types
+
+
 @cache
 def _validator(shape: Hashable) -> SchemaValidator:
     schemas = _Schemas()

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import replace
+from collections.abc import Iterable
 from itertools import chain, repeat
 from typing import Any
 
 from trunkline.errors import Problem
 from trunkline.reasons.reason import read_reason
-from trunkline.results.documents import ApplyResult, Plan
 
 
 def read_problems(written: Iterable[Any], reasons: Iterable[Any]) -> list[Problem]:
@@ -18,15 +16,3 @@ def read_problems(written: Iterable[Any], reasons: Iterable[Any]) -> list[Proble
         Problem(one["place"], one["field"], read_reason(reason, one["message"], one["remedy"]))
         for one, reason in zip(written, chain(reasons, repeat(None)), strict=False)
     ]
-
-
-def warnings_of(result: Plan | ApplyResult) -> Sequence[Problem]:
-    """Temporary: `result.warnings`."""
-    if isinstance(result, dict):
-        return read_problems(result["warnings"], result.get("warning_reasons", ()))
-    return result.warnings
-
-
-def with_warnings(result: Plan, warnings: Sequence[Problem]) -> Plan:
-    """Temporary: use `replace`."""
-    return replace(result, warnings=(*warnings, *result.warnings))

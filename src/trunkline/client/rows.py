@@ -7,7 +7,7 @@ from typing import Generic, TypeVar
 
 import httpx
 
-from trunkline.client.decode import decode
+from trunkline.client.decode import decode, rows_of
 from trunkline.client.http import not_json
 
 T = TypeVar("T")
@@ -41,6 +41,6 @@ class Rows(Generic[T]):
 
     def _whole(self, page: httpx.Response) -> Iterable[T]:
         try:
-            return decode(page.content, tuple[self._shape, ...])  # type: ignore[name-defined]
+            return decode(page.content, rows_of(self._shape))
         except ValueError:
             raise not_json(page) from None

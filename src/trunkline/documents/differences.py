@@ -18,7 +18,6 @@ from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.reference import Share
 from trunkline.documents.secrets import hidden_field, is_secret_header
-from trunkline.documents.temporary_row import Row
 from trunkline.documents.zones.zone import RecordSet, Zone
 
 NAMES = ("pool", "address", "monitor", "title")
@@ -26,7 +25,7 @@ NAMES = ("pool", "address", "monitor", "title")
 
 
 @dataclass(frozen=True, slots=True)
-class FieldChange(Row):
+class FieldChange:
     """`before` is None if the field or list member is new, `after` is None if it was removed."""
 
     field: str

@@ -6,14 +6,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Literal
 
-from trunkline.documents.temporary_row import Row
 from trunkline.reasons.reason import Reason
 
 State = Literal["down", "forced_down", "drain", "held", "empty"]
 
 
 @dataclass(frozen=True, slots=True)
-class AnswerChange(Row):
+class AnswerChange:
     """The answer for clients on one line before and after: the zone's own records if the name is not steered.
 
     `line` is the narrowest one that makes a difference, or "any". The TTLs are in seconds, and None if the name is not
@@ -31,7 +30,7 @@ class AnswerChange(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class DomainQueries(Row):
+class DomainQueries:
     """The number of queries for one access domain."""
 
     name: str
@@ -40,7 +39,7 @@ class DomainQueries(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Traffic(Row):
+class Traffic:
     """Counters since the process started, at the time `at` (seconds since the epoch): two of these make a rate.
 
     `access_domains` are those with the most queries, `others` is the sum of the rest. `lines` are the clients' lines,
@@ -55,7 +54,7 @@ class Traffic(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Incident(Row):
+class Incident:
     """Something that is not available, and what clients get because of it.
 
     `kind` is address, pool or access_domain; `endpoint` is that of an address. `state` is
@@ -87,7 +86,7 @@ class Incident(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Incidents(Row):
+class Incidents:
     """The worst incidents, and the number of all."""
 
     count: int
@@ -95,7 +94,7 @@ class Incidents(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class AnswerEffect(Row):
+class AnswerEffect:
     """Clients on `lines` of so many access domains get `after`, and would get `before` without the incident. The line
     "any" is all clients. If more than a thousand different settings are concerned, not all are counted."""
 

@@ -5,11 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
-from trunkline.documents.temporary_row import Row
-
 
 @dataclass(frozen=True, slots=True)
-class CheckedTask(Row):
+class CheckedTask:
     """The last results of one health check at one location, the oldest first."""
 
     address: str
@@ -20,7 +18,7 @@ class CheckedTask(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Check(Row):
+class Check:
     """One check: its time (seconds since the epoch), its latency in seconds (None if there was no response) and the
     state of the task after it."""
 
@@ -38,7 +36,7 @@ class TaskState(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class LocationStatus(Row):
+class LocationStatus:
     """A location; `tasks` is the number of health checks that it runs, `heard` when it last sent anything (seconds
     since the epoch).
 
@@ -58,7 +56,7 @@ class LocationStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class AcceptedReports(Row):
+class AcceptedReports:
     """How many reports were accepted, and how many ignored because the location does not run that check now."""
 
     taken: int

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from trunkline.documents.temporary_row import Row
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 
 
 @dataclass(frozen=True, slots=True)
-class Considered(Row):
+class Considered:
     """A pool or an address that could have been chosen: whether it was, its health, and why."""
 
     name: str
@@ -25,7 +24,7 @@ class Considered(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Explanation(Row):
+class Explanation:
     """Why a client gets its answer. `answer` is what the engine returns: one text per record.
 
     `chain` are the queried name and the targets of CNAMEs. `asker` is the client, `asker_lines` its lines, best first;
@@ -59,7 +58,7 @@ class Explanation(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class ProbeRow(Row):
+class ProbeRow:
     """One row of the network probe: a client on a line, and its answer.
 
     `milliseconds` is the time of the engine plus that of a query to the DNS port.
@@ -79,7 +78,7 @@ class ProbeRow(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class LostLine(Row):
+class LostLine:
     """Clients of a line that are served on their own line now, and would not be: their new answer, the rule and the
     reason."""
 
@@ -93,7 +92,7 @@ class LostLine(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Fallback(Row):
+class Fallback:
     """An access domain that would have nothing available, and what it would answer then."""
 
     access_domain: str
@@ -105,7 +104,7 @@ class Fallback(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Simulation(Row):
+class Simulation:
     """What would happen if some addresses failed, with the documents of `revision` and the current health.
 
     `addresses_out` would be removed from answers; `kept_by_hand` stay although they fail (manual mode, an override);
@@ -126,7 +125,7 @@ class Simulation(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class NameServer(Row):
+class NameServer:
     """One name server of a zone: its addresses, whether it answers authoritatively, and its SOA serial."""
 
     name: str
@@ -138,7 +137,7 @@ class NameServer(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Delegation(Row):
+class Delegation:
     """Whether a zone is delegated correctly: the name servers in the parent zone, those in the zone, and the state of
     each."""
 
@@ -152,7 +151,7 @@ class Delegation(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class ParentDs(Row):
+class ParentDs:
     """The DS records of a zone at its parent: the data of each, and their TTL.
 
     `in_order` says that resolvers that validate (DNSSEC) accept the zone's answers, with or without DS records. `next`

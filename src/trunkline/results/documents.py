@@ -8,7 +8,6 @@ from enum import StrEnum
 from typing import Any
 
 from trunkline.documents.differences import FieldChange
-from trunkline.documents.temporary_row import Row
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
@@ -24,7 +23,7 @@ class ChangeKind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class DocumentChange(Row):
+class DocumentChange:
     """The change of one document.
 
     `fields` names the top-level fields that differ; for a zone's `records` the record sets that are + new, ~ changed or
@@ -47,7 +46,7 @@ class DocumentChange(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Plan(Row):
+class Plan:
     """What a change would do to documents and answers, and the revision that it was compared with.
 
     `answers_when_up` change later, if servers that are down are up by the checks that the change gives them.
@@ -67,7 +66,7 @@ class Plan(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class ApplyResult(Row):
+class ApplyResult:
     """The result of a change, and its revision; `published` says that the engine answers from it.
 
     `warnings` report valid but unusual settings in the documents concerned, `warning_reasons` the same as data.
@@ -84,7 +83,7 @@ class ApplyResult(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class RecordedChange(Row):
+class RecordedChange:
     """A document before and after a write, None if there was none. Both are empty if the reader may not see them."""
 
     kind: str
@@ -94,7 +93,7 @@ class RecordedChange(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class HistoryEntry(Row):
+class HistoryEntry:
     """One write: who, when (seconds since the epoch), why, and each document before and after. `left_out` is the number
     of changes that are missing, because fewer were requested."""
 
@@ -107,7 +106,7 @@ class HistoryEntry(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Referrer(Row):
+class Referrer:
     """A document that depends on another. `through` names the one in between, empty for a direct reference."""
 
     kind: str
@@ -116,7 +115,7 @@ class Referrer(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class References(Row):
+class References:
     """All documents that depend on one: direct references first, then references to those, and so on."""
 
     kind: str
@@ -125,7 +124,7 @@ class References(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Preset(Row):
+class Preset:
     """A scenario: its name in the path, its purpose, and the JSON schema of its parameters."""
 
     name: str
@@ -134,21 +133,21 @@ class Preset(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Released(Row):
+class Released:
     """The revision of the release; the changes that were held are in effect."""
 
     revision: int
 
 
 @dataclass(frozen=True, slots=True)
-class Rolled(Row):
+class Rolled:
     """The revision of the new secret."""
 
     revision: int
 
 
 @dataclass(frozen=True, slots=True)
-class Retransferred(Row):
+class Retransferred:
     """What a primary server has sent: the serial and the number of record sets. `serial_before` is the serial of the
     records before, null if there were none; `changed` says whether others have taken their place."""
 
@@ -162,7 +161,7 @@ class Retransferred(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class ScenarioSetUp(Row):
+class ScenarioSetUp:
     """The documents of a scenario by section, the result of writing them, if they were written, and the steps left to
     do."""
 

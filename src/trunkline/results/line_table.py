@@ -6,14 +6,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Literal
 
-from trunkline.documents.temporary_row import Row
 from trunkline.reasons.reason import Reason
 
 State = Literal["running", "done", "refused", "failed"]
 
 
 @dataclass(frozen=True, slots=True)
-class LayerValue(Row):
+class LayerValue:
     """What one layer of the line table contains for a client, and for all others from `first` to `last`.
 
     `says` has its value for each field (carrier, province, country, cloud, search; for custom lines: line), `holds` the
@@ -29,7 +28,7 @@ class LayerValue(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class ClientLines(Row):
+class ClientLines:
     """The lines of a client, best first, which are the same from `first` to `last`; the resulting value of each field;
     and the value of every layer, the top one first."""
 
@@ -42,7 +41,7 @@ class ClientLines(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class JobStatus(Row):
+class JobStatus:
     """The state of a job on the line table.
 
     `state` is running, done, refused (by the guards, for the reasons in `faults`) or failed (with `error`). `began` and
@@ -75,7 +74,7 @@ class JobStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class LineImpact(Row):
+class LineImpact:
     """How many clients a line gains and loses: IPv4 addresses, and IPv6 /48 networks."""
 
     line: str
@@ -86,7 +85,7 @@ class LineImpact(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class DomainImpact(Row):
+class DomainImpact:
     """Clients of an access domain that would get other answers: IPv4 addresses and IPv6 /48 networks, their shares (0
     to 1) of all in either table, and a sentence with the largest change."""
 
@@ -100,7 +99,7 @@ class DomainImpact(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class TableImpact(Row):
+class TableImpact:
     """The shares (0 to 1) of clients that move to other lines, of all in either table; the changes by line, the largest
     first; and the access domains whose answers change."""
 
@@ -111,7 +110,7 @@ class TableImpact(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class LayerStatus(Row):
+class LayerStatus:
     """A layer of the line table: its source, the date of its data (YYYY-MM-DD) and age, the fields that it has values
     for, and its number of ranges. `imported` is False for layers of the package."""
 
@@ -130,7 +129,7 @@ class LayerStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class TableStatus(Row):
+class TableStatus:
     """The line table in use with custom lines: its layers, the top one first, and its size.
 
     `made` describes how it was built, None for the built-in table. `previous` says whether a rollback is possible.
@@ -146,7 +145,7 @@ class TableStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class LineCoverage(Row):
+class LineCoverage:
     """What a line matches, as the best line or not: IPv4 addresses, IPv6 /48 networks, and prefixes."""
 
     line: str
@@ -158,7 +157,7 @@ class LineCoverage(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class TableCoverage(Row):
+class TableCoverage:
     """The coverage of each line, the largest first, and how many public IPv4 addresses and IPv6 /48 networks match only
     `default`. Most of the public IPv6 space is unassigned."""
 
@@ -171,7 +170,7 @@ class TableCoverage(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class TestedResolver(Row):
+class TestedResolver:
     """A known resolver, the line that it should be on (empty: no carrier's line), its operator, and the lines that the
     table has for it."""
 
@@ -185,7 +184,7 @@ class TestedResolver(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Progress(Row):
+class Progress:
     """The current step, and how much of it is done: `done` of `of`, both 0 if unknown."""
 
     step: str = "waiting"
@@ -194,7 +193,7 @@ class Progress(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class TableInfo(Row):
+class TableInfo:
     """How a table was created: kind of job, author, reason, time (seconds since the epoch), and versions.
 
     `layers` are the names of the imported layers, the oldest first.
@@ -210,7 +209,7 @@ class TableInfo(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class CatalogueLine(Row):
+class CatalogueLine:
     """A line that pools may serve, published or custom. `aliases` are other codes for it; `matched` says whether the
     line table has clients on it. `known` is for lines within a carrier, such as Telecom in Guangdong: of which part of
     the carrier's IPv4 addresses (0 to 1) the province is known. The others match the carrier's line."""
@@ -226,14 +225,14 @@ class CatalogueLine(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Used(Row):
+class Used:
     """The line table that is in use now."""
 
     version: str
 
 
 @dataclass(frozen=True, slots=True)
-class FieldAgreement(Row):
+class FieldAgreement:
     """One field in one `family` (4 or 6): of the addresses for which they have a value, how many have the same value
     here (`alike`), another one (`otherwise`) or none (`silent`). In IPv4 addresses or IPv6 /48 networks."""
 
@@ -245,7 +244,7 @@ class FieldAgreement(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Difference(Row):
+class Difference:
     """A pair of different values: how many addresses have it, and the largest network among them."""
 
     field: str
@@ -257,7 +256,7 @@ class Difference(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class FileComparison(Row):
+class FileComparison:
     """Counts by field and family, and the largest differences, the largest first."""
 
     fields: tuple[FieldAgreement, ...]

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from trunkline.documents.temporary_row import Row
 from trunkline.reasons.reason import Reason
 
 
 @dataclass(frozen=True, slots=True)
-class Logged(Row):
+class Logged:
     """An entry of a log: its number, which only grows, its time (seconds since the epoch), and the document
     concerned."""
 
@@ -76,7 +75,7 @@ class LoggedTable(Logged):
 
 
 @dataclass(frozen=True, slots=True)
-class DeliveryResult(Row):
+class DeliveryResult:
     """The result of sending an alert through one channel of a group, after so many `tries`.
 
     `channel` is the channel's title, or the scheme of its URL. Neither it nor `detail` contains any other part of the

@@ -6,8 +6,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-from trunkline.documents.temporary_row import Row
-
 
 class NodeRole(StrEnum):
     """Whether a node makes writes itself (primary, equal) or sends them to the primary (replica)."""
@@ -29,7 +27,7 @@ class RolloutState(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Member(Row):
+class Member:
     """The status of a node. All times are in seconds since the epoch.
 
     `revision`       of its newest documents
@@ -80,7 +78,7 @@ class Member(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Promoted(Row):
+class Promoted:
     """The primary, and the revision from which on it decides about writes.
 
     `replaced` is the URL of a primary that could not be reached, empty after a planned switch: that loses no write.
@@ -94,7 +92,7 @@ class Promoted(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class RemovedNode(Row):
+class RemovedNode:
     """The node, and the revision without it."""
 
     name: str

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from trunkline.documents.temporary_row import Row, RowWithKeys
 from trunkline.documents.token import Role
 from trunkline.reasons.reason import Reason
 
 
 @dataclass(frozen=True, slots=True)
-class CookieStatus(Row):
+class CookieStatus:
     """Whether clients get cookies, and since when the current secret is used, in seconds since the epoch."""
 
     on: bool
@@ -18,7 +17,7 @@ class CookieStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class TokenInfo(Row):
+class TokenInfo:
     """A token without its secret. Times are seconds since the epoch; `expires` None is never.
 
     `place` is the only location that it may report for, if there is one. `last_used` is the time of its last request to
@@ -36,7 +35,7 @@ class TokenInfo(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class KeyStatus(Row):
+class KeyStatus:
     """A key of a signed zone: its tag, when it was created, and the data of its DS and DNSKEY records.
 
     `ends` is when a retired key is deleted, in seconds since the epoch.
@@ -50,7 +49,7 @@ class KeyStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class ZoneSigningStatus(RowWithKeys):
+class ZoneSigningStatus:
     """Whether a zone is signed, since when, its keys from the oldest to the newest, and the next step.
 
     `ds_from` is when the parent may have the DS record of the newest key. Times are in seconds since the epoch.
@@ -66,7 +65,7 @@ class ZoneSigningStatus(RowWithKeys):
 
 
 @dataclass(frozen=True, slots=True)
-class Retired(Row):
+class Retired:
     """The revision of the change, and when the old key is deleted, in seconds since the epoch."""
 
     revision: int
@@ -74,14 +73,14 @@ class Retired(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class KeyAdded(Row):
+class KeyAdded:
     """The revision of the new key; the zone is signed with it."""
 
     revision: int
 
 
 @dataclass(frozen=True, slots=True)
-class MadeToken(Row):
+class MadeToken:
     """A new token. The secret cannot be read again; it is None if the request is a repetition."""
 
     name: str
@@ -92,7 +91,7 @@ class MadeToken(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Holder(Row):
+class Holder:
     """Who sends a request: the name of the token, its role, and when it expires (seconds since the epoch; None is
     never). `place` is the only location that it may report for, if there is one."""
 

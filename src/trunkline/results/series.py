@@ -5,8 +5,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
-from trunkline.documents.temporary_row import Row
-
 
 class SeriesKind(StrEnum):
     """What a series shows: queries per second of a line or an access domain, the mean latency of an address in seconds,
@@ -19,7 +17,7 @@ class SeriesKind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Series(Row):
+class Series:
     """The value of each step, the oldest first; null where there is none. `key` is a line, NAME/TYPE or an address."""
 
     kind: SeriesKind
@@ -28,7 +26,7 @@ class Series(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Day(Row):
+class Day:
     """Series of the last 24 hours. `start` is when the first step began, in seconds since the epoch; each takes `step`
     seconds. The last step is not over yet."""
 

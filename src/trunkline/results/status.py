@@ -9,12 +9,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from trunkline.documents.temporary_row import Row
 from trunkline.reasons.reason import Reason
 
 
 @dataclass(frozen=True, slots=True)
-class LocationReport(Row):
+class LocationReport:
     """The last report of one location on a health check; `since` is None before it has a result.
 
     `counts` says that the report is current, so that the overall result depends on it.
@@ -29,7 +28,7 @@ class LocationReport(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class TaskStatus(Row):
+class TaskStatus:
     """A health check: one monitor on one address; `since` is None before the first result.
 
     `places` has the reports of all locations that have sent one, by name.
@@ -46,7 +45,7 @@ class TaskStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class OverrideStatus(Row):
+class OverrideStatus:
     """An operator's override of an address; `expires` None is never.
 
     `still_answered` names access domains that answer with it all the same, because nothing better is available. For a
@@ -63,7 +62,7 @@ class OverrideStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class DirectReferrers(Row):
+class DirectReferrers:
     """How many documents refer to one directly, and the keys of some of them."""
 
     count: int
@@ -74,7 +73,7 @@ NO_REFERRERS = DirectReferrers(0, ())
 
 
 @dataclass(frozen=True, slots=True)
-class MonitorStatus(Row):
+class MonitorStatus:
     """A monitor, and how many of its health checks succeed and fail. Others have no result yet.
 
     `health` is "exceptional" if all results are failures, "ok_alert" if some are, and "ok_no_monitor" before the first.
@@ -93,7 +92,7 @@ class MonitorStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class UnconfirmedSerial(Row):
+class UnconfirmedSerial:
     """A secondary server that has not confirmed the present serial of the zone, and why."""
 
     server: str
@@ -102,7 +101,7 @@ class UnconfirmedSerial(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class ZoneStatus(Row):
+class ZoneStatus:
     """A zone, and the numbers of its record sets and access domains.
 
     `unconfirmed` are the secondary servers that this node notified of the present serial without success.
@@ -116,7 +115,7 @@ class ZoneStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class AddressStatus(Row):
+class AddressStatus:
     """An address with its health; `tasks` has the result of each monitor, `referrers` are pools.
 
     `held` says that the brake holds its change of status: answers still use the one before. `because` then includes the
@@ -137,7 +136,7 @@ class AddressStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class PoolStatus(Row):
+class PoolStatus:
     """A pool with its health and the names of its addresses; `referrers` are access domains.
 
     `on_duty` is the active address of a sequence without preemption, None for other policies.
@@ -157,7 +156,7 @@ class PoolStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class LineStatus(Row):
+class LineStatus:
     """The current answer for clients of one line, and why."""
 
     line: str
@@ -169,7 +168,7 @@ class LineStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class DomainStatus(Row):
+class DomainStatus:
     """An access domain with its health and its answer for each line; none while it is disabled.
 
     `on_duty` is the active pool of a sequence without preemption, None for other policies. `failover` says within how
@@ -192,7 +191,7 @@ class DomainStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class ChangedStatuses(Row):
+class ChangedStatuses:
     """The rows that may have changed since a given time."""
 
     addresses: tuple[AddressStatus, ...]
@@ -201,7 +200,7 @@ class ChangedStatuses(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class ProblemStatus(Row):
+class ProblemStatus:
     """A part of the node that does not work: a `code` for programs, a message with what still works, and since when."""
 
     code: str
@@ -211,7 +210,7 @@ class ProblemStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class NodeStatus(Row):
+class NodeStatus:
     """The status of the node: whether it is ready, and the revision that it answers from. `stale` says that its answers
     may be outdated.
 
@@ -233,7 +232,7 @@ class NodeStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class BrakeStatus(Row):
+class BrakeStatus:
     """Whether the brake holds changes: since when, why, and of which addresses.
 
     `per_cent` is the share of answers that may change within `window` seconds before someone must release the brake;
@@ -250,7 +249,7 @@ class BrakeStatus(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class StatusCount(Row):
+class StatusCount:
     """How many there are, how many of them are enabled, and how many of these are available."""
 
     total: int
@@ -259,7 +258,7 @@ class StatusCount(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Summary(Row):
+class Summary:
     """The number of documents by section, and of health checks.
 
     A health task is a monitor on an address at a port; a probe task is one of those at one location. `status` counts
@@ -274,14 +273,14 @@ class Summary(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Alive(Row):
+class Alive:
     """The process runs."""
 
     alive: bool
 
 
 @dataclass(frozen=True, slots=True)
-class Ready(Row):
+class Ready:
     """Whether the node answers DNS queries, and why. `problems` are the parts of it that do not work now, `revision` is
     that of its newest documents."""
 
@@ -292,14 +291,14 @@ class Ready(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Answering(Row):
+class Answering:
     """The node answered this query correctly."""
 
     query: str
 
 
 @dataclass(frozen=True, slots=True)
-class Changes(Row):
+class Changes:
     """The newest documents are at `revision`; `status` is that of the node.
 
     `touched` has the rows that may have changed since the ETag that was sent, as the lists under `/status` return them.
@@ -313,7 +312,7 @@ class Changes(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class StatusRows(Row):
+class StatusRows:
     """The rows of the status lists."""
 
     monitors: tuple[MonitorStatus, ...] = ()
@@ -323,7 +322,7 @@ class StatusRows(Row):
 
 
 @dataclass(frozen=True, slots=True)
-class Dependencies(Row):
+class Dependencies:
     """Documents by section, and the status of those that have one."""
 
     documents: Mapping[str, Sequence[Any]]

@@ -51,8 +51,8 @@ def draw_history(session: DraftSession, id: DocumentId) -> Update:
 def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, newest: int) -> None:
     """`newest` is the latest revision of the document."""
     t = session.ctx.t
-    change = next(one for one in row.changes if (one["kind"], one["key"]) == id)
-    before, after = change["before"], change["after"]
+    change = next(one for one in row.changes if (one.kind, one.key) == id)
+    before, after = change.before, change.after
     names = ", ".join(changed_fields(before, after)) if before and after else t(change_kind(change))
     with ui.element("li"):
         MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {names}"))

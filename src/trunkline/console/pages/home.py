@@ -269,7 +269,7 @@ def _switch(t: Translator, group: AnswerGroup[LoggedSwitch]) -> tuple[float, str
 
 
 def _write(t: Translator, row: HistoryEntry) -> tuple[float, str, str]:
-    changed = ", ".join(document_title(t, one["kind"], one["key"]) for one in row.changes)
+    changed = ", ".join(document_title(t, one.kind, one.key) for one in row.changes)
     more = f" +{row.left_out}" if row.left_out else ""
     return row.at, f"{row.by}: {changed}{more}", t.change_reason(row.why)
 
