@@ -44,7 +44,8 @@ class _Table:
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
-        self._version: str | None = None
+        self._versions: set[str] = set()
+        """Of the table, in the state before the last read and in its result: the state can be the older one."""
         self._drawn: tuple[TableStatus, TableCoverage] | None = None
         self._refresh = RefreshTask(self.read)
         with ui.element("div") as self._container:
@@ -52,7 +53,7 @@ class _Table:
 
     def follow(self, state: ConsoleState) -> None:
         """Reads the table again if the node uses another one."""
-        if state.status and state.status.line_table != self._version:
+        if state.status and self._versions != {state.status.line_table}:
             self._refresh.request()
 
     async def change(self, change: Awaitable[bool]) -> None:
@@ -64,15 +65,17 @@ class _Table:
     async def read(self) -> None:
         """Reads the table and its coverage."""
         ctx, client = self._ctx, self._ctx.client
-        self._version = ctx.state.status.line_table if ctx.state.status else None
+        versions = {ctx.state.status.line_table} if ctx.state.status else set()
+        self._versions = set()  # a state that comes meanwhile, or after an error, leads to another read
         try:
             drawn = await ctx.call(client.line_table), await ctx.call(client.coverage)
         except TrunklineError as error:
-            self._version = self._drawn = None  # the next state triggers another attempt
+            self._drawn = None
             self._content.clear()
             with self._content:
                 Text("p", ctx.t.refusal(error), "refused")
             return
+        self._versions = {*versions, drawn[0].version}
         if drawn != self._drawn:
             self._drawn = drawn
             self._content.clear()
