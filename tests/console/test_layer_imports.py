@@ -11,7 +11,7 @@ from playwright.sync_api import Page, expect
 
 from console.conftest import Open
 from console.console_server import TutorialConsole
-from trunkline.client.line_table import layer_name
+from trunkline.client.line_table import import_file, layer_name
 from trunkline.console.i18n import Translator
 from trunkline.console.lines.confirm import counts_text, step_text
 from trunkline.console.lines.layers import created_text
@@ -138,3 +138,13 @@ def test_a_viewer_has_no_buttons_to_change_the_line_table(open_page: Open) -> No
     page = open_page("/lines", role="viewer")
     expect(page.get_by_role("button", name="Test with known resolvers")).to_be_visible()
     expect(page.get_by_role("button", name="Import data")).to_have_count(0)
+
+
+def test_a_layer_that_a_test_left_is_removed_before_the_next_one(console: TutorialConsole, tmp_path: Path) -> None:
+    file = tmp_path / "left.txt"
+    file.write_text("221.130.33.0/24\n")
+    with console.tutorial.node.client() as api:
+        import_file(api, file, {"name": "left", "line": "telecom"}, lambda *progress: None)
+    assert "telecom" in _lines_of(console, CLIENT)
+    console.tutorial.restore()
+    assert "mobile" in _lines_of(console, CLIENT)

@@ -8,7 +8,9 @@ from pathlib import Path
 
 from processes import CLIENTS, MOBILE, SERVERS, TELECOM, UNICOM, Node, Server, eventually
 
+from trunkline.client.line_table import run_job
 from trunkline.documents.reading.read import read_texts
+from trunkline.results.line_table import JobStatus
 from trunkline.results.status import AddressStatus
 
 OWN = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
@@ -29,15 +31,18 @@ class Tutorial:
     file: Path
     _revision: int = field(default=0, init=False)
     """Of the node's documents when they were last those of the file."""
+    _layers: set[str] | None = field(default=None, init=False)
+    """Those of the line table at the start."""
 
     def restore(self) -> None:
-        """Restores the documents of the file and all servers, so that every client gets its own carrier's server."""
+        """Restores documents, line table and servers, so that every client gets its own carrier's server."""
         for carrier, server in self.servers.items():
             if server.process.poll() is None:
                 server.resume()
             else:
                 self.servers[carrier] = Server(SERVERS[carrier], self.port)
         self._restore_documents()
+        eventually(self._remove_added_layers)
         eventually(self.node.answers, lambda found: found == OWN)
         eventually(lambda: all(row.tasks[0].state == "ok" for row in self.statuses()))
 
@@ -49,6 +54,18 @@ class Tutorial:
                 client.delete("override", override["name"])
             client.apply((one.document for one in read_texts([(self.file.name, self.file.read_text())])), prune=True)
             self._revision = client.documents().revision
+
+    def _remove_added_layers(self) -> bool:
+        """False while a job of an earlier test still runs."""
+        with self.node.client() as client:
+            if any(job.state == "running" for job in client.read(tuple[JobStatus, ...], "GET", "/v1/line_table/acts")):
+                return False
+            layers = {layer.name for layer in client.line_table().layers if layer.imported}
+            if self._layers is None:
+                self._layers = layers
+            for name in layers - self._layers:
+                run_job(client, "DELETE", f"layers/{name}", {"anyway": True}, lambda *progress: None)
+        return True
 
     def statuses(self) -> Sequence[AddressStatus]:
         with self.node.client() as client:
