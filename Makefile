@@ -155,8 +155,9 @@ bench-console: install browser $(LOAD) ## measure the console with 1,000 names: 
 	PYTHONPATH=$(CURDIR)/bench $(BIN)/python -m console
 
 SWAPS ?= 11
-bench-lines: install $(LOAD) ## publish a new line table SWAPS times under load; fails if queries are lost or it takes too long
+bench-lines: install $(LOAD) ## publish a new line table SWAPS times under load; fails if queries are lost, it takes too long, or the provinces take too much memory
 	PYTHONPATH=bench $(BIN)/python -m lines --load $(LOAD) --swaps $(SWAPS)
+	PYTHONPATH=bench $(BIN)/python -m lines.memory
 
 QUERIES ?= 20000
 bench-differential: install ## compare answers with Knot DNS (knotd) for QUERIES random queries; fails if there is an unknown difference

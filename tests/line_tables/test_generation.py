@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import weakref
 from pathlib import Path
 
 import pytest
@@ -206,3 +207,13 @@ def test_a_layer_imported_again_keeps_its_position() -> None:
     assert [one.name for one in brought] == ["a", "b"]
     assert brought[0].v4 == layer("a", "198.51.100.0/24").v4
     assert [one.name for one in without_layer(brought, "a")] == ["b"]
+
+
+def test_a_node_with_provinces_keeps_no_other_table_in_memory(tmp_path: Path) -> None:
+    embedded.cache_clear()
+    here = LineTables(tmp_path)
+    first = weakref.ref(here.current.table)
+    here.begin_with_provinces()
+    assert first() is None
+    assert LineTables(tmp_path).current.table.sources.keys() == {"asn", "country", "province"}
+    assert embedded.cache_info().currsize == 0

@@ -21,7 +21,7 @@ from pydantic import TypeAdapter, ValidationError
 
 from trunkline.errors import LineTableUnreadable
 from trunkline.lines.compose import SPECIAL
-from trunkline.lines.embedded import embedded, embedded_layers
+from trunkline.lines.embedded import embedded_layers, embedded_sources
 from trunkline.lines.layer import Layer
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import layer_from_bytes, layer_to_bytes, table_from_bytes, table_to_bytes
@@ -52,7 +52,7 @@ def read_table(folder: Path) -> LineTable:
     """The table with its layers; raises LineTableUnreadable."""
     table = separate_private(_read(folder / "table", table_from_bytes))
     imported = read_layers(folder)
-    sources = {**embedded().sources, **{layer.name: layer.source for layer in imported}}
+    sources = {**embedded_sources(), **{layer.name: layer.source for layer in imported}}
     return replace(table, sources=sources, read_layers=partial(stack, imported))
 
 

@@ -25,7 +25,7 @@ from trunkline.errors import Conflict, LayerRefused, LineTableUnreadable
 from trunkline.line_tables.folder import EMBEDDED, Folder, InUse, WaitingTable
 from trunkline.line_tables.generation import pack_table, read_info, read_table, unpack_table, write_generation
 from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON, JobRequest, JobResult, Jobs
-from trunkline.lines.embedded import embedded, manifest, provinces, with_provinces
+from trunkline.lines.embedded import manifest, provinces, read_embedded, with_provinces
 from trunkline.lines.layer import Layer
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import Reason
@@ -61,7 +61,7 @@ class LineTables:
     embedded table.
     """
 
-    def __init__(self, path: Path, built_in: Callable[[], LineTable] = embedded) -> None:
+    def __init__(self, path: Path, built_in: Callable[[], LineTable] = read_embedded) -> None:
         self.jobs = Jobs()
         self._built_in = built_in
         self._folder = Folder(path)

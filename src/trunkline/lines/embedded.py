@@ -10,7 +10,7 @@ from importlib.resources import files
 from typing import Any
 
 from trunkline.lines.compose import ASN, COUNTRY, BaseTable
-from trunkline.lines.layer import Layer, source_from_json
+from trunkline.lines.layer import Layer, Source, source_from_json
 from trunkline.lines.lists import special, supernets
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import unpack_layer, unpack_table
@@ -19,8 +19,18 @@ from trunkline.lines.table_file import unpack_layer, unpack_table
 @cache
 def embedded() -> LineTable:
     """The embedded table: its layers, composed when the package was made."""
-    sources = dict(zip((ASN, COUNTRY), map(source_from_json, manifest()["sources"]), strict=True))
-    return replace(separate_private(unpack_table(_read("table.zlib"))), sources=sources, read_layers=embedded_layers)
+    return read_embedded()
+
+
+def read_embedded() -> LineTable:
+    """The same without a cache. A node must free its 8 MB when it uses another table."""
+    table = separate_private(unpack_table(_read("table.zlib")))
+    return replace(table, sources=embedded_sources(), read_layers=embedded_layers)
+
+
+def embedded_sources() -> Mapping[str, Source]:
+    """The sources of its layers, without reading the table."""
+    return dict(zip((ASN, COUNTRY), map(source_from_json, manifest()["sources"]), strict=True))
 
 
 @cache
