@@ -29,9 +29,8 @@ from trunkline.imports.format import ImportOptions
 from trunkline.imports.mmdb import FORMAT
 from trunkline.lines.catalogue import Category, find_line
 from trunkline.lines.compose import ASN, COUNTRY, compose
-from trunkline.lines.embedded import embedded, embedded_layers, provinces
+from trunkline.lines.embedded import embedded, embedded_layers, listed_networks, provinces, special, supernets
 from trunkline.lines.layer import Facts, Layer, Row, Source, build_layer, source_to_json
-from trunkline.lines.lists import listed_networks, special, supernets
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
 from trunkline.lines.ranges import Ranges, halves
 from trunkline.lines.table import LineTable

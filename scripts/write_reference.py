@@ -27,8 +27,7 @@ from trunkline.reasons.english import TEMPLATES
 from trunkline.reasons.english_errors import ERRORS
 from trunkline.reasons.english_file_problems import FILE_PROBLEMS
 from trunkline.reasons.english_problems import PROBLEMS
-from trunkline.reasons.language import REMEDY
-from trunkline.reasons.reason import Reason, steps
+from trunkline.reasons.reason import REMEDY, Reason, steps
 
 REFERENCE = Path(__file__).parent.parent / "docs" / "reference"
 EXAMPLE = steps(

@@ -22,7 +22,7 @@ from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.availability import Availability, tasks_of
 from trunkline.health.observation import Task
-from trunkline.health.verdict import Verdict
+from trunkline.health.tally import Verdict
 from trunkline.lines.catalogue import ALIASES, catalogue
 from trunkline.lines.embedded import embedded_layers
 from trunkline.lines.table import LineTable

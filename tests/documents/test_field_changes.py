@@ -8,8 +8,7 @@ import pytest
 
 from given import address, domain, monitor, records, zone
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.documents.difference_text import change_text
-from trunkline.documents.differences import body_changes, field_changes
+from trunkline.documents.differences import body_changes, change_text, field_changes
 from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine
 

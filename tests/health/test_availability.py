@@ -24,7 +24,7 @@ from trunkline.health.availability import (
     tasks_of,
 )
 from trunkline.health.observation import Task
-from trunkline.health.verdict import Verdict
+from trunkline.health.tally import Verdict
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 

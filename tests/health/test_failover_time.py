@@ -10,8 +10,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.failover_time import detection_time, domain_failover
 from trunkline.documents.kinds import SECTIONS
 from trunkline.health.observation import Observation, Report, Task
-from trunkline.health.tally import Rules, Tally
-from trunkline.health.verdict import judge
+from trunkline.health.tally import Rules, Tally, judge
 from trunkline.probes.check_queue import TICKS, Tick
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from trunkline.imports.addresses import parse_network, parse_numbers, parse_range
+from trunkline.imports.text import parse_network, parse_numbers, parse_range
 
 unhurried = settings(deadline=None, derandomize=True)
 NETWORKS = st.one_of(

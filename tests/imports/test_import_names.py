@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from trunkline.imports.line_facts import facts_of_line
+from trunkline.imports.cidr import facts_of_line
 from trunkline.imports.names import country_code, network_facts, owner_facts, province_code, read_table, region_codes
 from trunkline.lines.catalogue import Category, catalogue, find_line
 from trunkline.lines.compose import matching_lines

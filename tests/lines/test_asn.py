@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 from trunkline.documents.line import CustomLine
 from trunkline.lines.compose import compose
 from trunkline.lines.custom_lines import apply_custom_lines, networks_of, unknown_asns
+from trunkline.lines.embedded import special
 from trunkline.lines.layer import NO_CARRIER, Facts, Layer, build_layer
-from trunkline.lines.lists import special
 from trunkline.lines.networks import parse_network
 from trunkline.lines.table import LineTable
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from trunkline.lines.compose import compose
-from trunkline.lines.lists import special, supernets
+from trunkline.lines.embedded import special, supernets
 from trunkline.lines.table_file import unpack_layer
 
 SCRIPT = Path(__file__).parents[2] / "scripts/build_line_table.py"

@@ -21,8 +21,8 @@ from trunkline.lines.compose import (
     explain_layers,
     matching_lines,
 )
+from trunkline.lines.embedded import special, supernets
 from trunkline.lines.layer import LINE_FIELDS, NO_CARRIER, NO_FACTS, Facts, Layer, build_layer
-from trunkline.lines.lists import special, supernets
 from trunkline.lines.networks import parse_network
 from trunkline.lines.ranges import Labels, halves
 from trunkline.lines.table import LineTable

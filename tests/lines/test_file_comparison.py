@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from pydantic_core import to_jsonable_python
 
+from trunkline.lines.embedded import special
 from trunkline.lines.file_comparison import compare_layer
 from trunkline.lines.layer import NO_CARRIER, OVERSEAS, Facts, Layer, build_layer
-from trunkline.lines.lists import special
 from trunkline.lines.networks import parse_network
 from trunkline.results.line_table import Difference, FieldAgreement
 

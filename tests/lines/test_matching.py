@@ -6,8 +6,8 @@ import pytest
 
 from trunkline.lines.catalogue import Category, catalogue, read_rows
 from trunkline.lines.compose import matching_lines
+from trunkline.lines.embedded import listed_networks
 from trunkline.lines.layer import NO_CARRIER, NO_FACTS, OVERSEAS, Facts
-from trunkline.lines.lists import listed_networks
 from trunkline.lines.ranges import Labels
 
 MAINLAND = ("internal", "default")

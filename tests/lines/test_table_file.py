@@ -14,8 +14,8 @@ from hypothesis import strategies as st
 from line_table import table
 from trunkline.errors import LineTableUnreadable
 from trunkline.lines.compose import compose
+from trunkline.lines.embedded import special
 from trunkline.lines.layer import Facts, Source, build_layer
-from trunkline.lines.lists import special
 from trunkline.lines.networks import parse_network
 from trunkline.lines.table_file import (
     MAGIC,

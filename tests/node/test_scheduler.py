@@ -11,8 +11,7 @@ from in_process_node import DOWN, UP, ScriptedProber, web
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation, Report, Task
-from trunkline.health.tally import Tally
-from trunkline.health.verdict import judge
+from trunkline.health.tally import Tally, judge
 from trunkline.probes import scheduler
 from trunkline.probes.assignment import Assignment
 from trunkline.probes.scheduler import MOST_STARTED, CheckScheduler

@@ -7,8 +7,8 @@ import asyncio
 import pytest
 
 from trunkline.errors import CannotProbe
-from trunkline.probes import references
-from trunkline.probes.references import Reference, References
+from trunkline.probes import prober
+from trunkline.probes.prober import Reference, References
 
 ROUTER = Reference("192.0.2.1")
 
@@ -25,7 +25,7 @@ def test_reference_is_displayed_as_configured(reference: Reference, text: str) -
 async def test_simultaneous_failures_share_one_reference_check_made_after_them(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(references, "GAP", 0.2)
+    monkeypatch.setattr(prober, "GAP", 0.2)
     queries, answers = list[float](), True
     clock = asyncio.get_running_loop().time
 
@@ -33,7 +33,7 @@ async def test_simultaneous_failures_share_one_reference_check_made_after_them(
         queries.append(clock())
         return answers
 
-    monkeypatch.setattr(references, "_test", query)
+    monkeypatch.setattr(prober, "_test", query)
     found = References([ROUTER])
     await asyncio.gather(*(found.require_answer() for _ in range(100)))
     assert len(queries) == 1
@@ -48,5 +48,5 @@ async def test_reference_that_may_not_be_probed_excuses_no_failure(monkeypatch: 
     async def refuse(reference: Reference) -> bool:
         raise CannotProbe("this process may not ping")
 
-    monkeypatch.setattr(references, "_test", refuse)
+    monkeypatch.setattr(prober, "_test", refuse)
     await References([ROUTER]).require_answer()

@@ -18,7 +18,6 @@ from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
 from trunkline.probes import resolver
-from trunkline.probes import unanswered as hosts_file
 from trunkline.probes.prober import NetworkProber
 from trunkline.probes.resolver import Resolver
 
@@ -166,7 +165,7 @@ async def test_names_from_the_hosts_file_do_not_prove_a_working_resolver(
     names: FakeResolver, port: int, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     (tmp_path / "hosts").write_text("127.0.0.1 localhost\n192.0.2.1 Well.example.org well # a server\n")
-    monkeypatch.setattr(hosts_file, "HOSTS", tmp_path / "hosts")
+    monkeypatch.setattr(resolver, "HOSTS", tmp_path / "hosts")
     seen = await asyncio.gather(check("slow.example.net", port), check("well.example.org", port))
     assert [summary(one) for one in seen] == ["this machine's DNS resolver does not answer", True]
 

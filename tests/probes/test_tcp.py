@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from trunkline.documents.monitors.formats import round_milliseconds
+from trunkline.documents.monitors.requests import round_milliseconds
 from trunkline.documents.monitors.tcp import TcpMonitor
 from trunkline.probes.prober import NetworkProber
 

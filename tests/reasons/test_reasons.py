@@ -20,11 +20,9 @@ from trunkline.documents.contact_group import Event
 from trunkline.health.availability import domain_status
 from trunkline.health.events import StatusRecord, Subject, alert_message
 from trunkline.reasons.english import TEMPLATES
-from trunkline.reasons.language import Language, names_in, required_names
-from trunkline.reasons.reason import Reason, read_reason, several, steps, text
+from trunkline.reasons.reason import Language, Reason, names_in, read_reason, required_names, several, steps, text
 from trunkline.results.line_table import CatalogueLine
-from trunkline.steering.choose import choose, configured_lines
-from trunkline.steering.why_not import why_not
+from trunkline.steering.choose import choose, configured_lines, why_not
 
 FAILOVER = steps(
     Reason("pool_down", pool="Unicom", cause=Reason("no_answer", seconds=1.0)),

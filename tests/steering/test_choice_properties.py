@@ -13,9 +13,8 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.check import check
 from trunkline.documents.config import Config
 from trunkline.lines.catalogue import chain
-from trunkline.steering.candidates import is_non_preemptive
 from trunkline.steering.choice import Choice, Draw
-from trunkline.steering.choose import choose, choose_for_each, configured_lines
+from trunkline.steering.choose import choose, choose_for_each, configured_lines, is_non_preemptive
 from trunkline.steering.memory import documents_to_store
 
 GIVEN = ("sorry.example.net",)

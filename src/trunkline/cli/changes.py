@@ -13,7 +13,7 @@ from trunkline.cli.errors import print_error
 from trunkline.cli.output import MAX_ROWS, STYLES, count, document_title, more, table
 from trunkline.cli.session import Session
 from trunkline.client.answer_groups import AnswerGroup, R, answer_text, group_answers
-from trunkline.documents.difference_text import difference_lines
+from trunkline.documents.differences import difference_lines
 from trunkline.errors import Problem
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ApplyResult, DocumentChange, Plan

@@ -18,8 +18,7 @@ from trunkline.cli.session import Command, Session
 from trunkline.client import Client
 from trunkline.client.answer_groups import AnswerGroup, group_answers
 from trunkline.documents.access_domain import ANSWERS_WITH
-from trunkline.documents.difference_text import change_text
-from trunkline.documents.differences import body_changes
+from trunkline.documents.differences import body_changes, change_text
 from trunkline.errors import NotFound
 from trunkline.results.documents import HistoryEntry, RecordedChange
 from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable

@@ -14,8 +14,7 @@ from trunkline.console.locale_zh.reasons import CERTIFICATE_ERRORS, KINDS, REASO
 from trunkline.console.locale_zh.reasons import REASONS as CHINESE_REASONS
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.english import TEMPLATES
-from trunkline.reasons.language import Language
-from trunkline.reasons.reason import ENGLISH, Reason, reason_of
+from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of
 from trunkline.results.line_table import CatalogueLine
 
 LANGUAGES: Mapping[str, str] = {"en": "English", "zh": "中文"}

@@ -16,7 +16,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Health, Status, domain_status, tasks_of
 from trunkline.health.observation import Task
-from trunkline.health.verdict import UNKNOWN
+from trunkline.health.tally import UNKNOWN
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState
 from trunkline.reasons.reason import Reason, several
@@ -33,7 +33,7 @@ from trunkline.results.status import (
     PoolStatus,
     TaskStatus,
 )
-from trunkline.steering.candidates import active_member
+from trunkline.steering.choose import active_member
 
 REFERRERS = 3
 """Direct references that a status names."""

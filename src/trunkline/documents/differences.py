@@ -1,4 +1,4 @@
-"""The differences between two versions of a document, field by field, for plans and the history.
+"""The differences between two versions of a document, field by field, and as text: `ttl 60 → 30`.
 
 Members of lists are identified by name: the weight of the pool North in an access domain is `pools.North.weight`.
 For secrets it only says that they changed.
@@ -51,6 +51,55 @@ def body_changes(kind: str, before: Mapping[str, Any] | None, after: Mapping[str
     old, new = before or {}, after or {}
     names = [name for name in {**old, **new} if old.get(name) != new.get(name)]
     return [FieldChange(name, *(hidden_field(name, side.get(name)) for side in (old, new))) for name in names]
+
+
+MAX_LENGTH = 120
+"""Characters shown of a value."""
+
+MAX_ENTRIES = 6
+"""Longer lists are not shown whole, only the entries that were added and removed."""
+
+
+def difference_lines(differences: Iterable[FieldChange], fields: Iterable[str]) -> list[str]:
+    """The changes of one document in a plan, one line per field. Without `differences` only the names of the fields."""
+    return [change_text(one.field, one.before, one.after) for one in differences] or [*fields]
+
+
+def change_text(field: str, before: Any, after: Any) -> str:
+    """The change of one field in one line: + marks additions, - removals."""
+    if before == after == HIDDEN:
+        return f"{field} changed {HIDDEN}"
+    if before is None and isinstance(after, Mapping | list):
+        return f"+ {field}{_details(after)}"
+    if after is None and isinstance(before, Mapping | list):
+        return f"- {field}{_details(before)}"
+    if isinstance(before, list) and isinstance(after, list) and max(len(before), len(after)) > MAX_ENTRIES:
+        return f"{field} {_entries(before, after)}"
+    return f"{field} {value_text(before)} → {value_text(after)}"
+
+
+def value_text(value: Any) -> str:
+    """A value as in a document, without YAML punctuation."""
+    if isinstance(value, Mapping):
+        text = ", ".join(f"{name} {value_text(inner)}" for name, inner in value.items())
+    elif isinstance(value, list):
+        text = ", ".join(map(value_text, value))
+    elif isinstance(value, bool):
+        text = str(value).lower()
+    else:
+        text = "" if value is None else f"{value:g}" if isinstance(value, float) else str(value)
+    return (text if len(text) <= MAX_LENGTH else f"{text[:MAX_LENGTH]}…") or "none"
+
+
+def _details(value: Mapping[str, Any] | Sequence[Any]) -> str:
+    return f" ({value_text(value)})" if value else ""
+
+
+def _entries(before: Sequence[Any], after: Sequence[Any]) -> str:
+    old, new = set(map(str, before)), set(map(str, after))
+    added, removed = [one for one in after if str(one) not in old], [one for one in before if str(one) not in new]
+    parts = [f"{sign} {value_text(some)}" for sign, some in (("+", added), ("-", removed)) if some]
+    return "; ".join(parts) or "order changed"
 
 
 def _of_parts(prefix: str, before: Part, after: Part) -> Iterator[FieldChange]:

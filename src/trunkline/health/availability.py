@@ -16,7 +16,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.health.observation import Task
-from trunkline.health.verdict import UNKNOWN, Verdict
+from trunkline.health.tally import UNKNOWN, Verdict
 from trunkline.policies.policy import down_reason
 from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.checks import TaskState

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
-from trunkline.health.verdict import UNKNOWN, Verdict, counts, judge
+from trunkline.health.tally import UNKNOWN, Verdict, counts, judge
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 

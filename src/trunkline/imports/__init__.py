@@ -3,9 +3,8 @@
     format                   the definition of a file format, and the common part of the binary ones
     cidr ip2region ip_location_db iptoasn mmdb    the formats, one file each
 
-    line_facts               the facts that a line stands for
     names                    carriers, cloud vendors, countries and provinces by name, code or AS number
-    addresses text           common parts of the text formats
+    text                     common parts of the text formats
 
 To add a format, add a module with a FORMAT. The rows of a file become a layer (`lines/layer.py`), and layers are
 combined to a line table.

@@ -15,10 +15,9 @@ from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
 
-from trunkline.imports.addresses import parse_numbers, parse_range
 from trunkline.imports.format import Format, ImportOptions, Progress, Row
 from trunkline.imports.names import network_facts, region_codes
-from trunkline.imports.text import first_line, read_lines
+from trunkline.imports.text import first_line, parse_numbers, parse_range, read_lines
 from trunkline.lines.layer import Facts
 
 _DB_IP_CITY = 6

@@ -10,8 +10,8 @@ from functools import cache, lru_cache
 from importlib.resources import files
 
 from trunkline.lines.catalogue import Category, catalogue, read_rows
+from trunkline.lines.embedded import listed_networks
 from trunkline.lines.layer import NO_CARRIER, NO_FACTS, Facts
-from trunkline.lines.lists import listed_networks
 
 
 def network_facts(asn: str, owner: str, country: str) -> Facts | None:

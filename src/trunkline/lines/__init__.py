@@ -3,10 +3,9 @@
 catalogue        all system lines: codes, names, parents, categories
 layer            one data source: its facts about all networks
 compose          combines layers to a line table, and converts facts to lines
-lists            curated lists of the package, as layers
 custom_lines     adds lines of operators to a table, by network or AS number
 table            address → class of clients and its lines; custom lines take precedence
-embedded         the layers and table of the package
+embedded         the layers, curated lists and table of the package
 known_resolvers  resolvers whose carrier is publicly known, for testing a table
 table_diff       differences between two tables
 coverage         how many addresses each line has

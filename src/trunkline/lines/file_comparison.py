@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import summarize_address_range
 
 from trunkline.lines.compose import merge_layers
+from trunkline.lines.embedded import special
 from trunkline.lines.layer import NO_CARRIER, OVERSEAS, Facts, Layer
-from trunkline.lines.lists import special
 from trunkline.lines.networks import to_address
 from trunkline.lines.ranges import Ranges, networks_of_48_bits, pairwise_ranges
 from trunkline.results.line_table import Difference, FieldAgreement, FileComparison

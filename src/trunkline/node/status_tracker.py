@@ -16,7 +16,7 @@ from trunkline.documents.contact_group import Event
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability, Status
 from trunkline.health.events import StatusRecord, Subject, alert_event
-from trunkline.health.verdict import UNKNOWN
+from trunkline.health.tally import UNKNOWN
 from trunkline.node.publisher import EngineUpdate
 from trunkline.results.answers import AnswerChange
 

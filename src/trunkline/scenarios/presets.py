@@ -11,10 +11,11 @@ from pydantic import Field, model_validator
 from trunkline.documents.document import Weight
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import SEQUENCE_MODE, SequenceMode
-from trunkline.scenarios.scenario import Custom, Scenario
-from trunkline.scenarios.server_scenario import (
+from trunkline.scenarios.scenario import (
+    Custom,
     Endpoints,
     PoolPlan,
+    Scenario,
     Server,
     ServerScenario,
     numbered_servers,

@@ -45,7 +45,7 @@ class Settings:
     server. `http` can also be the path of a Unix socket.
     `tls` is the certificate for `https`, `console_tls` that of the console, which is plain HTTP without one.
     `identity` is the user to run as once the ports are open.
-    `references` are (address, port or None), see trunkline.probes.references.Reference.
+    `references` are (address, port or None), see trunkline.probes.prober.Reference.
     `destinations` are the networks to which its health checks and alerts may connect.
     `process` identifies this process, see trunkline.replication.members.Members.
     """

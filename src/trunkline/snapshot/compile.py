@@ -7,9 +7,10 @@ left of these lines if only those count that an access domain uses. A plan has t
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
+from ipaddress import ip_address
 from typing import NamedTuple
 
 import dns.rdatatype
@@ -18,6 +19,7 @@ from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain, Shared
 from trunkline.documents.config import Config, Key
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import text_to_wire
+from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.field_problem import internal_error
 from trunkline.documents.large_sort import sorted_in_steps
 from trunkline.documents.zones.keys import ZoneKeys
@@ -27,10 +29,10 @@ from trunkline.health.availability import Availability
 from trunkline.lines.coverage import Coverage, coverage
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import Reason
-from trunkline.snapshot.answer import answer_of
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limits_of, request_kinds, server_options_of
 from trunkline.snapshot.snapshot import (
     Answer,
+    Group,
     Plan,
     Snapshot,
     Steered,
@@ -39,9 +41,8 @@ from trunkline.snapshot.snapshot import (
 )
 from trunkline.snapshot.views import View, Views
 from trunkline.snapshot.zone import compile_zone, with_serial
-from trunkline.steering.candidates import active_member
-from trunkline.steering.choice import Choice, Draw
-from trunkline.steering.choose import choose_for_each, configured_lines
+from trunkline.steering.choice import Choice, ChosenPool, Draw
+from trunkline.steering.choose import active_member, choose_for_each, configured_lines
 
 Choices = Mapping[View, Choice]
 """The choices of an access domain, by view of the client's lines."""
@@ -264,3 +265,42 @@ def _served(views: Views, choices: Choices, domain: AccessDomain) -> Served:
             answer = answer_of(choice, names_apart=domain.type != "CNAME")
             number_of[id(choice)] = numbers.setdefault(answer, len(numbers))
     return Served(choices, views.plan([number_of[id(choices[view])] for view in views.distinct]), tuple(numbers))
+
+
+def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
+    """The records of a choice. `names_apart`: the query asks for addresses, so domain names are returned as CNAME."""
+    if choice.draw is Draw.FAIL:
+        return Answer(Draw.FAIL, ())
+    groups = [_group(pool, names_apart) for pool in choice.pools]
+    if choice.draw is Draw.WEIGHT and len(groups) > 1:
+        return Answer(choice.draw, tuple(groups), tuple(pool.weight for pool in choice.pools))
+    groups = _each_record_once(groups) if len(groups) > 1 else groups
+    return Answer(choice.draw if len(groups) > 1 else Draw.ALL, tuple(groups))
+
+
+def _group(pool: ChosenPool, names_apart: bool) -> Group:
+    """With a single address the selection makes no difference. All members of a pool have the same type."""
+    rdatas = tuple(endpoint_to_wire(address.endpoint) for address in pool.addresses)
+    draw = pool.draw if len(rdatas) > 1 else Draw.ALL
+    weights = tuple(address.weight for address in pool.addresses) if draw is Draw.WEIGHT else ()
+    return Group(draw, rdatas, weights, names_apart and endpoint_type(pool.addresses[0].endpoint) == "domain")
+
+
+def _each_record_once(groups: Iterable[Group]) -> list[Group]:
+    """Pools may share addresses, but a record set has each record once (RFC 2181 section 5). So a group loses the
+    records that earlier groups always return. Groups that select by weight keep all records: they may return others."""
+    seen: set[bytes] = set()
+    found = []
+    for group in groups:
+        rest = tuple(rdata for rdata in group.rdatas if rdata not in seen)
+        if group.draw is Draw.WEIGHT:
+            found.append(group)
+        elif rest:
+            found.append(group._replace(draw=group.draw if len(rest) > 1 else Draw.ALL, rdatas=rest))
+            seen.update(rest)
+    return found
+
+
+@lru_cache(maxsize=65_536)
+def endpoint_to_wire(endpoint: str) -> bytes:
+    return text_to_wire(endpoint) if endpoint_type(endpoint) == "domain" else ip_address(endpoint).packed

@@ -6,10 +6,17 @@ itself only if it has no pool; otherwise its addresses or pools are.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+from heapq import nsmallest
+from itertools import chain
+from typing import NamedTuple
 
+from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.node_documents import ActiveMember
 from trunkline.health.availability import (
     DISABLED,
     NO_ENABLED_ADDRESS,
@@ -19,10 +26,12 @@ from trunkline.health.availability import (
     can_serve,
     domain_status,
 )
+from trunkline.lines.catalogue import DEFAULT, ancestors
 from trunkline.reasons.reason import Reason
-from trunkline.results.answers import Incident, State
-from trunkline.snapshot.compile import Compiled
-from trunkline.snapshot.incident_effects import Effect, EffectFinder
+from trunkline.results.answers import AnswerEffect, Incident, State
+from trunkline.snapshot.compile import AnswerKey, Choices, Compiled, answer_key
+from trunkline.steering.choice import Choice
+from trunkline.steering.choose import choose_for_each
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,3 +128,205 @@ def _incident(kind: str, name: str, cause: _Cause, effect: Effect, config: Confi
         examples=effect.examples,
         changes=effect.changes,
     )
+
+
+MOST_EXAMPLES, MOST_CHANGES = 5, 10
+"""Maximum number of access domains and of changes that are listed for each incident."""
+
+MOST_GROUPS = 1000
+"""Number of groups of access domains with the same settings that are examined, the largest first: to determine what
+clients would get otherwise takes about 0.4 ms for each. In the other groups, all access domains that use the address
+count as affected."""
+
+MOST_SHOWN = 3
+"""Maximum number of changes, lines and addresses in a sentence."""
+
+ANY = "any"
+
+UP = Status(Health.OK, True, Reason("all_addresses_available"))
+
+
+@dataclass(frozen=True, slots=True)
+class Effect:
+    """The effect of one cause; see Incident. `more` is the number of changes that are not listed. `unexamined` access
+    domains are in none of the changes: see MOST_GROUPS."""
+
+    access_domains: int = 0
+    unavailable: int = 0
+    examples: tuple[str, ...] = ()
+    changes: tuple[AnswerEffect, ...] = ()
+    more: int = 0
+    unexamined: int = 0
+    is_used: bool = True
+
+    @property
+    def reason(self) -> Reason:
+        """The effect as a sentence, with the most frequent changes."""
+        if not self.access_domains:
+            return Reason("effect_none" if self.is_used else "effect_unused")
+        examined = self.access_domains - self.unexamined
+        shown = tuple(_change_reason(one, examined) for one in self.changes[:MOST_SHOWN])
+        count, changes, more = self.access_domains, shown or None, len(self.changes) - len(shown) + self.more or None
+        if self.unavailable == count:
+            return Reason("effect_unavailable", count=count, changes=changes, more=more)
+        return Reason("effect", count=count, unavailable=self.unavailable or None, changes=changes, more=more)
+
+
+def _change_reason(change: AnswerEffect, affected: int) -> Reason:
+    code = "all" if change.lines == (ANY,) else "clients"
+    after, lines = change.after[:MOST_SHOWN], change.lines[:MOST_SHOWN]
+    return Reason(
+        f"{code}_{'still' if change.before == change.after else 'now'}_get",
+        lines=None if code == "all" else lines,
+        other_lines=len(change.lines) - len(lines) or None,
+        after=after,
+        more=len(change.after) - len(after) or None,
+        count=change.access_domains if change.access_domains < affected else None,
+    )
+
+
+class _Change(NamedTuple):
+    lines: tuple[str, ...]
+    before: tuple[str, ...]
+    after: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class _Group:
+    """Access domains with the same settings, and so with the same answers. `domain` is one of them."""
+
+    domain: AccessDomain
+    choices: Choices
+    keys: list[str]
+
+
+@dataclass
+class _Total:
+    """Adds up the effect of one cause."""
+
+    access_domains: int = 0
+    unavailable: int = 0
+    examples: list[str] = field(default_factory=list)
+    changes: Counter[_Change] = field(default_factory=Counter)
+    unexamined: int = 0
+
+    def add(
+        self, group: _Group, examples: list[str], changes: Iterable[_Change], *, available: bool, examined: bool = True
+    ) -> None:
+        count = len(group.keys)
+        self.unexamined += 0 if examined else count
+        self.access_domains += count
+        self.unavailable += 0 if available else count
+        self.examples = nsmallest(MOST_EXAMPLES, [*self.examples, *examples])
+        self.changes.update(dict.fromkeys(changes, count))
+
+    def effect(self, *, is_used: bool) -> Effect:
+        ordered = sorted(self.changes.items(), key=lambda one: (-one[1], one[0]))
+        changes = tuple(AnswerEffect(*change, count) for change, count in ordered[:MOST_CHANGES])
+        more = len(ordered) - len(changes)
+        examples = tuple(self.examples)
+        return Effect(self.access_domains, self.unavailable, examples, changes, more, self.unexamined, is_used)
+
+
+class Effects(NamedTuple):
+    """The effect of each address and each pool, by name."""
+
+    addresses: Mapping[str, Effect]
+    pools: Mapping[str, Effect]
+
+
+class EffectFinder:
+    """Finds the effects of `down`: the addresses that are not available, or that are only because the brake keeps them
+    in answers."""
+
+    def __init__(self, compiled: Compiled, availability: Availability, down: Collection[str]) -> None:
+        self._compiled, self._config, self._down = compiled, compiled.config, frozenset(down)
+        self._availability = availability
+
+    def effects(self, empty_pools: Collection[str]) -> Effects:
+        """The effect of each address that is down, and of each pool without anything to answer with."""
+        config, empty = self._config, frozenset(empty_pools)
+        addresses, pools = {name: _Total() for name in self._down}, {name: _Total() for name in empty}
+        concerned = {pool for name in self._down for pool in config.pools_of_address.get(name, ())}
+        for number, group in enumerate(self._groups(concerned | empty)):
+            is_available = any(self._availability.pools[ref.pool].available for ref in group.domain.pools)
+            examples, examined = nsmallest(MOST_EXAMPLES, group.keys), number < MOST_GROUPS
+            for name, changes in self._changes(group, is_available, is_detailed=examined).items():
+                addresses[name].add(group, examples, changes, available=is_available, examined=examined)
+            for name in empty.intersection(ref.pool for ref in group.domain.pools):
+                pools[name].add(group, examples, (), available=is_available)
+        return Effects(
+            {name: total.effect(is_used=self._is_used(name)) for name, total in addresses.items()},
+            {name: total.effect(is_used=True) for name, total in pools.items()},
+        )
+
+    def _is_used(self, address: str) -> bool:
+        pools = self._config.pools_of_address.get(address, ())
+        return any(pool in self._config.domains_of_pool for pool in pools)
+
+    def _groups(self, pools: Iterable[str]) -> list[_Group]:
+        """The enabled access domains that use these pools, the largest group first."""
+        config, choices = self._config, self._compiled.choices
+        found = dict[AnswerKey, _Group]()
+        for key in dict.fromkeys(chain.from_iterable(config.domains_of_pool.get(pool, ()) for pool in sorted(pools))):
+            if key in choices:
+                domain = config.access_domains[key]
+                found.setdefault(answer_key(domain, config), _Group(domain, choices[key], [])).keys.append(key)
+        return sorted(found.values(), key=lambda group: -len(group.keys))
+
+    def _changes(self, group: _Group, is_available: bool, *, is_detailed: bool) -> dict[str, list[_Change]]:
+        """By address that has an effect on this group: the lines whose clients would get it."""
+        pools = (self._config.pools[ref.pool] for ref in group.domain.pools)
+        used = {ref.address for pool in pools for ref in pool.addresses}
+        concerned = sorted(self._down & used)
+        if not (is_detailed and group.choices):
+            return {name: [] for name in concerned}
+        found: dict[str, list[_Change]] = {} if is_available else {name: [] for name in concerned}
+        for names, change in self._missing(group, is_available):
+            for name in names:
+                found.setdefault(name, []).append(change)
+        return found
+
+    def _missing(self, group: _Group, is_available: bool) -> Iterator[tuple[set[str], _Change]]:
+        """The addresses that clients would get if all were up, each with the lines concerned and the answers before and
+        after the failure."""
+        usual = choose_for_each(group.domain, group.choices, self._usual_config, self._usual_availability)
+        by_choice: dict[tuple[int, int], tuple[Choice, Choice, list[str]]] = {}
+        for view, now in group.choices.items():
+            pair = by_choice.setdefault((id(usual[view]), id(now)), (usual[view], now, []))
+            pair[2].append(view[0] if view else ANY)
+        by_answers: dict[tuple[tuple[str, ...], tuple[str, ...]], tuple[set[str], list[str]]] = {}
+        for before, now, lines in by_choice.values():
+            is_same = is_available and before.answers == now.answers
+            if names := _names(before) & (self._held if is_same else self._down):
+                found = by_answers.setdefault((before.answers, now.answers), (set(), []))
+                found[0].update(names)
+                found[1].extend(lines)
+        for (answers, after), (names, on) in by_answers.items():
+            yield names, _Change((ANY,) if len(on) == len(group.choices) else _widest(on), answers, after)
+
+    @cached_property
+    def _held(self) -> frozenset[str]:
+        """Addresses that are answered although they are down."""
+        return frozenset(name for name in self._down if self._availability.addresses[name].available)
+
+    @cached_property
+    def _usual_availability(self) -> Availability:
+        return self._availability.with_statuses(self._config, dict.fromkeys(self._down, UP))
+
+    @cached_property
+    def _usual_config(self) -> Config:
+        """Without stored active members: the standby of a failed address may have replaced it there."""
+        stored = [(ActiveMember.kind, name) for name in self._config.active_members]
+        return self._config.changed((), stored, self._config.revision) if stored else self._config
+
+
+def _names(choice: Choice) -> set[str]:
+    return {address.name for pool in choice.pools for address in pool.addresses if address.name}
+
+
+def _widest(lines: Iterable[str]) -> tuple[str, ...]:
+    """The lines that are not part of another one, the default line last."""
+    found = dict.fromkeys(lines)
+    widest = (line for line in found if not any(wider in found and wider != DEFAULT for wider in ancestors(line)))
+    return tuple(sorted(widest, key=lambda line: (line == DEFAULT, line)))

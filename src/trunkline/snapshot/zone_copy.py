@@ -22,7 +22,7 @@ from trunkline.documents.pool import Override
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.availability import Availability, address_status, pool_status
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.snapshot.answer import endpoint_to_wire
+from trunkline.snapshot.compile import endpoint_to_wire
 from trunkline.snapshot.snapshot import RecordSet, ZoneRecords
 from trunkline.snapshot.zone import SERIAL
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw

@@ -5,23 +5,28 @@ each pool among its addresses.
 
 A line is a set of client networks. A client is on several of them, from the most specific (a carrier in one province)
 to the default line (everybody). `CandidateList.best` finds the line that decides in a list of pools or addresses.
+
+The policy `sequence` answers with the first available member. With `sequence_mode: non_preemptive` the one that answers
+now, the active member, is stored, and stays active when an earlier one recovers.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import replace
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from functools import cache
+from typing import Literal, Self
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.reference import Share
-from trunkline.health.availability import Availability
-from trunkline.lines.catalogue import canonical
+from trunkline.documents.node_documents import list_name
+from trunkline.documents.pool import Pool
+from trunkline.documents.reference import AddressReference, PoolReference, Share
+from trunkline.health.availability import Availability, Status, can_serve
+from trunkline.lines.catalogue import ancestors, canonical
 from trunkline.policies import find_policy
-from trunkline.policies.policy import Member, Members
+from trunkline.policies.policy import Member, Members, Picked, PolicyInput
 from trunkline.reasons.reason import Reason
-from trunkline.steering.candidates import CandidateList, address_members, pool_members
 from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool
 from trunkline.steering.fallback import NOTHING_AVAILABLE, all_addresses, as_last_available, fail, given_records
 
@@ -30,6 +35,10 @@ Lines = Sequence[str]
 
 Choices = dict[tuple[str, ...], Choice]
 """The choice for each class of clients; the key is their lines."""
+
+
+Owner = AccessDomain | Pool
+"""The document that contains a list: an access domain lists pools, a pool lists addresses."""
 
 
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
@@ -64,6 +73,76 @@ def choose_for_each(
     if any(member.available for member in members):
         return _choose_available(domain, members, views, config, availability)
     return _choose_fallback(domain, members, views, config)
+
+
+def pool_members(domain: AccessDomain, config: Config, statuses: Mapping[str, Status]) -> list[Member]:
+    """The enabled pools of an access domain that have an enabled address, ordered by serial and name."""
+    refs = (ref for ref in domain.pools if can_serve(config.pools[ref.pool], config))
+    return _sorted(_member(ref, ref.pool, "pool", statuses) for ref in refs)
+
+
+def address_members(pool: Pool, config: Config, statuses: Mapping[str, Status]) -> list[Member]:
+    """The enabled addresses of a pool, ordered by serial and name."""
+    refs = (ref for ref in pool.addresses if config.addresses[ref.address].enabled)
+    return _sorted(_member(ref, ref.address, "address", statuses) for ref in refs)
+
+
+@dataclass(frozen=True, slots=True)
+class CandidateList:
+    """A list to choose from. `lines` are the lines of all members; empty if the policy of the list ignores lines."""
+
+    owner: Owner
+    members: Members
+    lines: frozenset[str]
+
+    @classmethod
+    def of(cls, owner: Owner, members: Members) -> Self:
+        """The list of an access domain or a pool."""
+        by_line = find_policy(owner.policy).by_line
+        return cls(owner, members, frozenset(line for one in members for line in one.lines) if by_line else frozenset())
+
+    def best(self, lines: Sequence[str]) -> str | None:
+        """The most specific of the client's lines that a member is on. Only this one counts."""
+        return next(filter(self.lines.__contains__, lines), None)
+
+    def pick(self, line: str | None, config: Config, *, parent_lines: bool) -> Picked:
+        """Chooses members for clients whose best line is `line`. `parent_lines`: wider lines may be used instead."""
+        wider = ancestors(line) if line and parent_lines else ()
+        return find_policy(self.owner.policy).pick(
+            self.members, PolicyInput(line, active_member(self.owner, config), wider)
+        )
+
+
+def active_member(owner: Owner, config: Config) -> str | None:
+    """The stored active member of a list; None if it has none or its policy preempts."""
+    if not is_non_preemptive(owner):
+        return None
+    active = config.active_members.get(list_name(owner.kind, owner.key))
+    return active.member if active else None
+
+
+def is_non_preemptive(owner: Owner) -> bool:
+    """Whether the active member stays active when an earlier one in the list recovers."""
+    return owner.sequence_mode == "non_preemptive" and find_policy(owner.policy).keeps_active
+
+
+def why_not(
+    share: Share, status: Status, served: str | None, chosen: tuple[str, ...], *, first: bool = False
+) -> Reason:
+    """Why a pool or an address was not chosen.
+
+    `chosen` are the names that were chosen instead, and `served` is their line, if a line decided. `first`: the pool or
+    address comes before them in the list.
+    """
+    if not status.available:
+        return status.reason
+    if served and served not in map(canonical, share.lines):
+        if not share.lines:
+            return Reason("no_lines", line=served)
+        return Reason("other_lines", lines=tuple(share.lines), line=served)
+    if first:
+        return Reason("others_active", names=chosen)
+    return Reason("comes_after", names=chosen, serial=share.serial)
 
 
 def _choose_available(
@@ -129,3 +208,18 @@ def _choose_addresses(
 
 def _as_last_available(choice: Choice) -> Choice:
     return replace(choice, rule="last_good", steps=(NOTHING_AVAILABLE, Reason("last_available"), *choice.steps))
+
+
+def _member(
+    ref: PoolReference | AddressReference,
+    name: str,
+    kind: Literal["pool", "address"],
+    statuses: Mapping[str, Status],
+) -> Member:
+    status = statuses[name]
+    down = None if status.available else status.reason
+    return Member(name, ref.serial, ref.weight, frozenset(map(canonical, ref.lines)), down, kind)
+
+
+def _sorted(members: Iterable[Member]) -> list[Member]:
+    return sorted(members, key=lambda member: (member.serial, member.name))

@@ -22,8 +22,7 @@ from trunkline.console.parts.relative_time import format_time, parse_time
 from trunkline.console.parts.state import state_of
 from trunkline.console.parts.widgets import Text, section_links
 from trunkline.console.readers import read_groups
-from trunkline.documents.difference_text import change_text
-from trunkline.documents.differences import body_changes
+from trunkline.documents.differences import body_changes, change_text
 from trunkline.results.documents import RecordedChange
 from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch
 

@@ -21,8 +21,7 @@ from trunkline.console.parts.markup import MarkupElement, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.widgets import Text
-from trunkline.documents.difference_text import value_text
-from trunkline.documents.differences import FieldChange, body_changes
+from trunkline.documents.differences import FieldChange, body_changes, value_text
 from trunkline.results.documents import HistoryEntry, RecordedChange
 
 ROWS = 25

@@ -12,7 +12,7 @@ from trunkline.console.page_context import PageContext, Written
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import document_title, domain_list
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
-from trunkline.documents.difference_text import difference_lines
+from trunkline.documents.differences import difference_lines
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ChangeKind, Plan
 

@@ -25,10 +25,8 @@ from trunkline.policies import find_policy
 from trunkline.policies.policy import Member
 from trunkline.reasons.reason import Reason, read_reason, steps
 from trunkline.results.diagnostics import Considered
-from trunkline.steering.candidates import CandidateList, pool_members
 from trunkline.steering.choice import Choice, ChosenPool
-from trunkline.steering.choose import choose, configured_lines
-from trunkline.steering.why_not import why_not
+from trunkline.steering.choose import CandidateList, choose, configured_lines, pool_members, why_not
 from trunkline.store.contract import LogEntry
 
 View = tuple[str, ...]

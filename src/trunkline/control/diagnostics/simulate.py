@@ -12,7 +12,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.reference import Share
 from trunkline.errors import DocumentError, Problem
 from trunkline.health.availability import Health, Verdicts, tasks_of
-from trunkline.health.verdict import Verdict
+from trunkline.health.tally import Verdict
 from trunkline.lines.catalogue import ancestors, canonical, find_line
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState

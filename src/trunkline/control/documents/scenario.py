@@ -18,8 +18,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
 from trunkline.scenarios.presets import next_steps
-from trunkline.scenarios.scenario import Scenario
-from trunkline.scenarios.server_scenario import ServerScenario
+from trunkline.scenarios.scenario import Scenario, ServerScenario
 from trunkline.store.contract import ClientToken
 from trunkline.store.document_codec import edit_of
 

@@ -15,9 +15,8 @@ import dns.rdataclass
 import dns.rdatatype
 from pydantic import AfterValidator, Field, model_validator
 
-from trunkline.documents.monitors.formats import round_milliseconds
 from trunkline.documents.monitors.monitor import PortMonitor
-from trunkline.documents.monitors.requests import CheckResult, UdpReply, UdpRequest
+from trunkline.documents.monitors.requests import CheckResult, UdpReply, UdpRequest, round_milliseconds
 from trunkline.documents.reading.text_length import CONTENT
 from trunkline.documents.zones.record_data import (
     MultipleLines,

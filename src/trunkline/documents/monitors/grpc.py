@@ -8,10 +8,9 @@ from typing import Annotated, ClassVar, Literal, Self
 from pydantic import Field, model_validator
 
 from trunkline.documents.field_problem import FieldProblems
-from trunkline.documents.monitors.formats import round_milliseconds
 from trunkline.documents.monitors.host import Host, host_problems
 from trunkline.documents.monitors.monitor import PortMonitor
-from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, TlsOptions
+from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, TlsOptions, round_milliseconds
 from trunkline.documents.reading.text_length import SHORT
 from trunkline.reasons.reason import Reason
 

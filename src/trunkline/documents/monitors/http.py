@@ -10,11 +10,10 @@ from pydantic import AfterValidator, Field, StringConstraints, field_validator, 
 
 from trunkline.documents.document import HEADER_VALUE, PATH
 from trunkline.documents.field_problem import FieldProblems
-from trunkline.documents.monitors.formats import round_milliseconds
 from trunkline.documents.monitors.host import Host, host_problems
 from trunkline.documents.monitors.monitor import PortMonitor
 from trunkline.documents.monitors.page_text import contains
-from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, TlsOptions
+from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, TlsOptions, round_milliseconds
 from trunkline.documents.reading.text_length import ADDRESS, CONTENT, SHORT
 from trunkline.reasons.reason import Reason, several
 

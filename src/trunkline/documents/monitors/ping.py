@@ -6,9 +6,8 @@ from typing import Literal
 
 from pydantic import Field
 
-from trunkline.documents.monitors.formats import round_milliseconds
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.monitors.requests import CheckResult, PingReply, PingRequest
+from trunkline.documents.monitors.requests import CheckResult, PingReply, PingRequest, round_milliseconds
 from trunkline.reasons.reason import Reason
 
 

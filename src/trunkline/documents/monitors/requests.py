@@ -131,3 +131,9 @@ class HttpRequest(Request[HttpReply]):
     redirects: int = 0
     tls: TlsOptions | None = None
     http2: bool = False
+
+
+def round_milliseconds(seconds: float) -> float:
+    """As precise as people want it: 0.0012 is 1.2, 0.25 is 250."""
+    value = seconds * 1000
+    return round(value, 1) if value < 10 else round(value)

@@ -10,9 +10,8 @@ from typing import ClassVar, Literal
 
 from pydantic import Field
 
-from trunkline.documents.monitors.formats import round_milliseconds
 from trunkline.documents.monitors.monitor import PortMonitor
-from trunkline.documents.monitors.requests import CheckResult, TcpReply, TcpRequest
+from trunkline.documents.monitors.requests import CheckResult, TcpReply, TcpRequest, round_milliseconds
 from trunkline.reasons.reason import Reason
 
 

@@ -12,8 +12,7 @@ from trunkline.documents.document import REASONS_OF_PATTERNS, Part
 from trunkline.documents.reading.secret_values import hidden, is_secret, shown_value, without_credentials
 from trunkline.errors import Problem
 from trunkline.reasons.english_problems import PROBLEMS
-from trunkline.reasons.language import names_in
-from trunkline.reasons.reason import Reason, reason_of
+from trunkline.reasons.reason import Reason, names_in, reason_of
 
 _SAME = {
     "missing_argument": "missing",
