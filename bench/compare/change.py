@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import threading
 import time
 from collections.abc import Callable, Iterable
+from concurrent.futures import ThreadPoolExecutor
 
 from compare.queries import ask
 from compare.servers.server import FIRST, ChangeMethod
@@ -38,15 +38,13 @@ def _flip(port: int, question: Question, method: ChangeMethod, changed: bool) ->
 
 
 def _timed(port: int, question: Question, apply: Callable[[], None], wanted: str) -> float:
-    applying = threading.Thread(target=apply)
-    began = time.monotonic()
-    applying.start()
-    while True:
-        reply = ask(port, question, SHORT_TIMEOUT)
+    with ThreadPoolExecutor(1) as thread:
+        began = time.monotonic()
+        applying = thread.submit(apply)
+        while not ((reply := ask(port, question, SHORT_TIMEOUT)) and str(reply.only) == wanted):
+            if applying.done():
+                applying.result()  # raises what went wrong
+            if time.monotonic() - began > TIMEOUT:
+                raise TimeoutError(f"{wanted} is not answered within {TIMEOUT:g} s")
         ended = time.monotonic()
-        if reply and str(reply.only) == wanted:
-            break
-        if ended - began > TIMEOUT:
-            raise TimeoutError(f"{wanted} is not answered within {TIMEOUT:g} s")
-    applying.join()
     return ended - began

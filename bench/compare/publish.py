@@ -15,7 +15,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.reading.read import read_data
 from trunkline.engine import Engine
 from trunkline.health.availability import Availability
-from trunkline.lines.embedded import embedded
+from trunkline.lines.custom_lines import apply_custom_lines
+from trunkline.lines.embedded import with_provinces
+from trunkline.lines.table import separate_private
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.snapshot import Change, Snapshot
 
@@ -42,11 +44,11 @@ def change_of_first(workload: Workload, address: IPv4Address) -> Change:
 
 
 def compile_first(workload: Workload, address: IPv4Address) -> Snapshot:
-    """A snapshot of name 0 alone, as a node compiles it, with this address on line ct."""
+    """A snapshot of name 0 alone, as a new node compiles it, with this address on line ct."""
     sections = shared_documents(workload.networks) | documents_of([0])
     for document in sections["addresses"]:
         if document["name"] == f"{LINES[1]}-0":
             document["endpoint"] = str(address)
     config = Config.of(written.document for written in read_data(sections))
-    table = embedded().with_custom_lines({name: line.networks for name, line in config.lines.items()})
+    table = apply_custom_lines(separate_private(with_provinces()), config.lines.values())
     return Compiler(table).compile(config, Availability.of(config, {})).snapshot
