@@ -82,5 +82,6 @@ async def test_end_of_an_override_counts_though_the_store_gets_the_override_late
         await documents.change_without_store([], [(Override.kind, "left")])
         await harness.store.write([edit_of(override)], by="ann", why="", at=1.0)
         await harness.wait_until(lambda: not documents.has_unwritten_changes)
+        assert await harness.node.wait_for_revision(await harness.store.revision())
         assert harness.query("one.example.com") == {"192.0.2.1"}
         assert not (await harness.store.read(Override.kind)).documents
