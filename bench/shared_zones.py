@@ -16,15 +16,13 @@ import dns.zone
 from packets import Records
 from random_zones import ORIGINS, zone_text
 
-from trunkline.lines.ranges import ClientClasses
+from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.snapshot.snapshot import Answer, Change, Draw, Group, Plan, RecordSet, Steered, ZoneRecords
 
 CLIENT_CLASSES = ClientClasses(
     2,
-    array("I", [0, 0x0A000000, 0x7F000001, 0x80000000]),
-    array("H", [0, 1, 0, 1]),
-    array("Q", [0, 0, 0x20010DB8 << 32, 0]),
-    array("H", [1, 0]),
+    Ranges(32, array("I", [0, 0x0A000000, 0x7F000001, 0x80000000]), array("H", [0, 1, 0, 1])),
+    Ranges(128, array("Q", [0, 0, 0x20010DB8 << 32, 0]), array("H", [1, 0])),
 )
 """Two classes of clients, which get the same answers."""
 STEERED_TYPES = (dns.rdatatype.A, dns.rdatatype.AAAA, dns.rdatatype.CNAME)

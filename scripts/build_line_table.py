@@ -32,7 +32,7 @@ from trunkline.lines.compose import ASN, COUNTRY, compose
 from trunkline.lines.embedded import embedded, embedded_layers, listed_networks, provinces, special, supernets
 from trunkline.lines.layer import Facts, Layer, Row, Source, build_layer, source_to_json
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
-from trunkline.lines.ranges import Ranges, halves
+from trunkline.lines.ranges import Ranges
 from trunkline.lines.table import LineTable
 from trunkline.lines.table_file import pack_layer, pack_table
 
@@ -144,7 +144,7 @@ def _curated(name: str) -> bytes:
 
 def describe(table: LineTable, packed: dict[str, bytes], layers: tuple[Layer, ...]) -> dict[str, Any]:
     """The manifest: sources, files and counts."""
-    v4, v6 = halves(table.client_classes)
+    v4, v6 = table.client_classes.halves
     files = {name: {"bytes": len(content), "sha256": _sha256(content)} for name, content in packed.items()}
     return {
         "version": table.version,

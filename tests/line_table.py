@@ -9,7 +9,7 @@ from operator import itemgetter
 
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.lines.networks import parse_network
-from trunkline.lines.ranges import Labels, flatten, join, ranges_of
+from trunkline.lines.ranges import ClientClasses, Labels, flatten, ranges_of
 from trunkline.lines.table import LineTable
 
 
@@ -29,4 +29,4 @@ def table(ranges: Mapping[str, Sequence[str]], *, version: str = "by hand") -> L
         starts.pop(1 << bits, None)
         joined = dict(next(same) for _, same in groupby(starts.items(), key=itemgetter(1)))
         halves.append(ranges_of(bits, joined, array("H", joined.values())))
-    return LineTable(join(len(numbers), *halves), tuple(numbers), version)
+    return LineTable(ClientClasses(len(numbers), *halves), tuple(numbers), version)

@@ -21,8 +21,8 @@ def main(file: Path) -> None:
     table = embedded()
     clients = table.client_classes
     carriers = carrier_of_class(table)
-    counts = clients.classes, len(clients.v4_classes), len(clients.v6_classes)
-    ranges = (clients.v4_starts, clients.v4_classes, clients.v6_starts, clients.v6_classes)
+    counts = clients.classes, len(clients.v4.classes), len(clients.v6.classes)
+    ranges = (clients.v4.starts, clients.v4.classes, clients.v6.starts, clients.v6.classes)
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_bytes(struct.pack("<3I", *counts) + b"".join(each.tobytes() for each in (carriers, *ranges)))
     print(f"{file}: {counts[0]} classes, {counts[1]:,} IPv4 and {counts[2]:,} IPv6 ranges")

@@ -34,7 +34,7 @@ async def serve() -> None:
     ((_, port),) = engine.bind([("127.0.0.1", 0)])
     engine.start()
     others = OtherThreads()
-    ranges = len(before.client_classes.v4_classes) + len(before.client_classes.v6_classes)
+    ranges = len(before.client_classes.v4.classes) + len(before.client_classes.v6.classes)
     _print_json(
         {
             "port": port,

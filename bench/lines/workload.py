@@ -12,7 +12,7 @@ from dns_client import Question, encode
 from trunkline.documents.config import Config
 from trunkline.documents.reading.read import read_texts
 from trunkline.lines.embedded import embedded
-from trunkline.lines.ranges import ClientClasses, halves, join
+from trunkline.lines.ranges import ClientClasses
 from trunkline.lines.table import LineTable
 
 DOMAINS = 1000
@@ -31,17 +31,17 @@ def config() -> Config:
 def tables() -> tuple[LineTable, LineTable]:
     """The embedded table, and a copy with one network on another line."""
     before = embedded()
-    v4, v6 = halves(before.client_classes)
+    v4, v6 = before.client_classes.halves
     first = int(ip_address(MOVING)) >> 8 << 8
     moved = v4.cut([first, first + 256])
     moved.classes[moved.position(first)] = v4.classes[v4.position(int(ip_address("123.123.123.123")))]
     copied = type(v6)(v6.bits, array("Q", v6.starts), array("H", v6.classes))
-    return before, LineTable(join(before.client_classes.classes, moved, copied), before.classes, "moved")
+    return before, LineTable(ClientClasses(before.client_classes.classes, moved, copied), before.classes, "moved")
 
 
 def size_of(clients: ClientClasses) -> int:
     """The size of the ranges in bytes."""
-    columns = (clients.v4_starts, clients.v4_classes, clients.v6_starts, clients.v6_classes)
+    columns = (clients.v4.starts, clients.v4.classes, clients.v6.starts, clients.v6.classes)
     return sum(len(one) * one.itemsize for one in columns)
 
 

@@ -34,6 +34,6 @@ def test_the_raw_table_holds_all_numbers_of_the_embedded_one(
     clients = embedded().client_classes
     main(tmp_path / "deep" / "lines.bin")
     written = (tmp_path / "deep" / "lines.bin").read_bytes()
-    assert struct.unpack_from("<3I", written) == (clients.classes, len(clients.v4_classes), len(clients.v6_classes))
+    assert struct.unpack_from("<3I", written) == (clients.classes, len(clients.v4.classes), len(clients.v6.classes))
     assert len(written) == 12 + 2 * clients.classes + size_of(clients)
-    assert f"{len(clients.v4_classes):,} IPv4" in capsys.readouterr().out
+    assert f"{len(clients.v4.classes):,} IPv4" in capsys.readouterr().out

@@ -19,7 +19,7 @@ import dns.rdatatype
 import dns.zone
 
 from trunkline.engine import Engine
-from trunkline.lines.ranges import ClientClasses
+from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.snapshot.snapshot import (
     Answer,
     Change,
@@ -70,7 +70,9 @@ def client_range_table(classes: int, v4: Mapping[int, int], v6: Mapping[int, int
     four, six = sorted(v4), sorted(v6)
     halves = array("Q", [half for start in six for half in (start >> 64, start & 0xFFFF_FFFF_FFFF_FFFF)])
     return ClientClasses(
-        classes, array("I", four), array("H", [v4[s] for s in four]), halves, array("H", [v6[s] for s in six])
+        classes,
+        Ranges(32, array("I", four), array("H", [v4[s] for s in four])),
+        Ranges(128, halves, array("H", [v6[s] for s in six])),
     )
 
 

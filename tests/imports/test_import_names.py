@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 
 from trunkline.imports.cidr import facts_of_line
-from trunkline.imports.names import country_code, network_facts, owner_facts, province_code, read_table, region_codes
-from trunkline.lines.catalogue import Category, catalogue, find_line
+from trunkline.imports.names import country_code, network_facts, owner_facts, province_code, region_codes
+from trunkline.lines.catalogue import Category, catalogue, find_line, read_rows
 from trunkline.lines.compose import matching_lines
 from trunkline.lines.layer import NO_CARRIER, NO_FACTS, Facts
 
@@ -118,7 +118,7 @@ def test_regions_by_code_and_name(given: tuple[str, str]) -> None:
 
 
 def test_every_spelling_of_a_region_is_found() -> None:
-    for row in read_table("places.csv"):
+    for row in read_rows("places.csv", "trunkline.imports"):
         found = (country_code if row["kind"] == "country" else province_code)(row["text"])
         assert found == row["iso"]
 
@@ -135,7 +135,7 @@ def test_cloud_vendors_by_name() -> None:
 
 
 def test_owner_patterns_are_for_carriers_and_cloud_vendors() -> None:
-    lines = [find_line(row["line"]) for row in read_table("owners.csv")]
+    lines = [find_line(row["line"]) for row in read_rows("owners.csv", "trunkline.imports")]
     assert None not in lines
     assert {line.category for line in lines if line} == {Category.ISP, Category.CLOUD}
 

@@ -14,12 +14,11 @@ from generated_files import rows
 from real_files import ip2region, ip_location_db
 
 from trunkline.imports import ImportOptions, Row, formats, open_rows, sniff
-from trunkline.imports.format import merge_adjacent
 from trunkline.imports.mmdb import facts_of_record
 from trunkline.lines.compose import compose
 from trunkline.lines.embedded import embedded_layers
 from trunkline.lines.known_resolvers import check_resolvers, known_resolvers
-from trunkline.lines.layer import NO_FACTS, Facts, build_layer
+from trunkline.lines.layer import NO_FACTS, Facts, build_layer, merge_adjacent
 from trunkline.lines.networks import to_address
 from trunkline.lines.table import LineTable
 

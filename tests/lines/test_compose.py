@@ -24,7 +24,7 @@ from trunkline.lines.compose import (
 from trunkline.lines.embedded import special, supernets
 from trunkline.lines.layer import LINE_FIELDS, NO_CARRIER, NO_FACTS, Facts, Layer, build_layer
 from trunkline.lines.networks import parse_network
-from trunkline.lines.ranges import Labels, halves
+from trunkline.lines.ranges import Labels
 from trunkline.lines.table import LineTable
 
 unhurried = settings(deadline=None, derandomize=True)
@@ -49,7 +49,7 @@ def lines(layers: Sequence[Layer], address: str) -> Labels:
 def who_matches_what(table: LineTable) -> list[tuple[Sequence[int], list[Labels]]]:
     """Of each family the borders, and the lines that match from each on: classes may be numbered otherwise."""
     return [
-        (half.numbers(), [table.classes[number] for number in half.classes]) for half in halves(table.client_classes)
+        (half.numbers(), [table.classes[number] for number in half.classes]) for half in table.client_classes.halves
     ]
 
 

@@ -53,7 +53,8 @@ def test_unknown_addresses_are_public_and_match_only_default() -> None:
 def test_custom_lines_can_contain_private_networks() -> None:
     with_lab = table({}).with_custom_lines({"lab": ["10.0.0.0/8", "fd00::/8"]})
     assert coverage(with_lab).of("lab") == AddressCount(1 << 24, 1 << 40, 1, 1)
-    assert coverage(with_lab).unknown_share() == (1.0, 1.0)
+    found = coverage(with_lab)
+    assert (found.unknown_v4, found.unknown_v6) == (found.v4, found.v6)
 
 
 def test_coverage_of_the_embedded_table() -> None:
@@ -62,4 +63,4 @@ def test_coverage_of_the_embedded_table() -> None:
         assert found.of(line).v4 == addresses
     for line, networks in counts["v6_networks_of_48_bits"].items():
         assert found.of(line).v6 == networks
-    assert found.unknown_share()[0] < 0.01
+    assert found.unknown_v4 / found.v4 < 0.01

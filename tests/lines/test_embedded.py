@@ -58,7 +58,7 @@ def test_custom_lines_can_cover_all_addresses() -> None:
     lines = embedded().with_custom_lines({"everyone": ["0.0.0.0/0", "::/0"], "office": ["202.96.128.0/24"]})
     assert lines.find("202.96.128.86").lines == ("office", "everyone", "telecom", "internal", "default")
     assert lines.find("240e::1").lines[:2] == ("everyone", "telecom")
-    assert len(lines.client_classes.v4_classes) == len(embedded().client_classes.v4_classes) + 2
+    assert len(lines.client_classes.v4.classes) == len(embedded().client_classes.v4.classes) + 2
 
 
 def test_the_manifest_describes_the_embedded_table() -> None:
@@ -68,7 +68,7 @@ def test_the_manifest_describes_the_embedded_table() -> None:
         assert file == {"bytes": len(packed), "sha256": sha256(packed).hexdigest()}
     for name, digest in manifest()["curated"].items():
         assert sha256(data.joinpath(name).read_bytes()).hexdigest() == digest
-    assert manifest()["counts"]["v4_ranges"] == len(embedded().client_classes.v4_classes)
+    assert manifest()["counts"]["v4_ranges"] == len(embedded().client_classes.v4.classes)
     assert manifest()["version"] == embedded().version
 
 

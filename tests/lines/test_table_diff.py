@@ -12,7 +12,7 @@ from pydantic import TypeAdapter
 
 from line_table import table
 from trunkline.lines.catalogue import chain
-from trunkline.lines.ranges import differing_ranges, halves, pairwise_ranges
+from trunkline.lines.ranges import differing_ranges, pairwise_ranges
 from trunkline.lines.table import LineTable
 from trunkline.lines.table_diff import LineChange, LineTableDiff, LineTotals, diff_tables, limited_to
 
@@ -61,7 +61,7 @@ def test_every_address_with_other_lines_is_in_one_change(before: LineTable, afte
 @unhurried
 @given(TABLES, TABLES, st.integers(1, 5))
 def test_differing_ranges_are_complete(before: LineTable, after: LineTable, stretch: int) -> None:
-    for one, other in zip(halves(before.client_classes), halves(after.client_classes), strict=True):
+    for one, other in zip(before.client_classes.halves, after.client_classes.halves, strict=True):
         whole, differing, alike = Counter[tuple[int, int]](), Counter[tuple[int, int]](), one.sizes(len(before.classes))
         for _, size, was, now in pairwise_ranges(one, other):
             whole[was, now] += size

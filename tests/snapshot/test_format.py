@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 
 from trunkline.errors import SnapshotUnreadable
-from trunkline.lines.ranges import ClientClasses
+from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.snapshot.format import encode, whole
 from trunkline.snapshot.snapshot import (
     Answer,
@@ -26,7 +26,9 @@ from trunkline.snapshot.snapshot import (
     ZoneRecords,
 )
 
-TABLE = ClientClasses(2, array("I", [0, 7]), array("H", [0, 1]), array("Q", [0, 0]), array("H", [0]))
+TABLE = ClientClasses(
+    2, Ranges(32, array("I", [0, 7]), array("H", [0, 1])), Ranges(128, array("Q", [0, 0]), array("H", [0]))
+)
 ZONE = ZoneRecords(b"\x01z\x00", {b"\x01z\x00": (RecordSet(16, 60, (b"\x01a",)),), b"\x01b\x01z\x00": ()})
 
 
@@ -68,7 +70,9 @@ def test_an_equal_plan_is_written_once() -> None:
 
 
 def test_arrays_of_any_width_give_the_same_bytes() -> None:
-    wide = ClientClasses(2, array("Q", [0, 7]), array("L", [0, 1]), array("Q", [0, 0]), array("I", [0]))
+    wide = ClientClasses(
+        2, Ranges(32, array("Q", [0, 7]), array("L", [0, 1])), Ranges(128, array("Q", [0, 0]), array("I", [0]))
+    )
     assert encode(Change(wide)) == encode(Change(TABLE))
 
 

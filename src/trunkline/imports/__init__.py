@@ -19,9 +19,10 @@ from pathlib import Path
 from pkgutil import iter_modules
 from types import MappingProxyType
 
+from trunkline.documents.reading.decode import is_packed
 from trunkline.errors import LayerRefused
 from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress, Row
-from trunkline.imports.text import is_packed_file, sample
+from trunkline.imports.text import sample
 
 
 @cache
@@ -40,7 +41,7 @@ def sniff(path: Path) -> Format:
             return one
     if not head:
         raise LayerRefused(path.name, "it is empty")
-    if is_packed_file(path):
+    if not tail or is_packed(head):  # only gzip files have no tail
         raise LayerRefused(path.name, "it is an archive or a compressed file", "unpack it and import the file in it")
     known = "; ".join(f"{one.name}: {one.title}" for one in formats().values())
     remedy = f"name its format (--format), or import one of these: {known}"
@@ -50,7 +51,7 @@ def sniff(path: Path) -> Format:
 def open_rows(path: Path, format: Format, options: ImportOptions, progress: Progress) -> Iterator[Row]:
     """The rows of a file in their order, without those that have no facts.
 
-    Raises LayerRefused for a damaged file, another format, more than MAX_MAX_ROWS rows, and a file without facts.
+    Raises LayerRefused for a damaged file, another format, more than MAX_ROWS rows, and a file without facts.
     Errors may occur after some rows were returned.
     """
     number = 0

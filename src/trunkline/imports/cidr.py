@@ -31,7 +31,6 @@ from trunkline.lines.catalogue import (
     catalogue,
     country_line,
     find_line,
-    province_code,
     read_rows,
 )
 from trunkline.lines.layer import NO_FACTS, Facts
@@ -77,7 +76,7 @@ def _with_line_last(words: list[str]) -> list[str]:
 def _header(path: Path) -> str | None:
     """The header of a table; None if the first line has a network or begins a list."""
     line = first_line(sample(path)[0])
-    return None if _IN_NETWORK.search(line) or begins_list(line) else line
+    return None if _IN_NETWORK.search(line) or _NAMED_LIST.match(line) else line
 
 
 def _is_prefix(words: list[str], length: str) -> bool:
@@ -108,7 +107,7 @@ class _Rows:
             words, code = [f"{words[0]}/{code}"], ""
         networks = self._networks(words)
         is_flag = code in _FLAGS and self._default is not NO_FACTS
-        facts = _facts_of_line(code) if code and not is_flag else self._default
+        facts = facts_of_line(code) if code and not is_flag else self._default
         if facts is NO_FACTS:
             raise ValueError("this network has no line code: set the line of the whole list (--line)")
         return [(*network, facts) for network in networks]
@@ -156,6 +155,7 @@ class _Rows:
             return found.network
 
 
+@lru_cache(maxsize=1 << 12)
 def facts_of_line(code: str) -> Facts:
     """The facts that a line stands for, by code or alias: cn_telecom_guangdong is China Telecom, Guangdong, China.
 
@@ -180,36 +180,24 @@ def facts_of_line(code: str) -> Facts:
 @cache
 def _facts_by_line() -> Mapping[str, Facts]:
     """Line code → facts."""
-    found = dict(_of_networks())
+    found = {}
+    for code, line in catalogue().items():
+        match line.category:
+            case Category.ISP if line.parent == DEFAULT:
+                found[code] = Facts(carrier=code, evidence=code)
+            case Category.CLOUD:
+                found[code] = Facts(cloud=code, evidence=code)
+            case Category.SEARCH:
+                found[code] = Facts(search=code, evidence=code)
     for row in read_rows("provinces.csv"):
         for stem in (*WITH_AREAS, *WITH_PROVINCES):
             carrier = "" if stem == "region" else stem
-            code = f"cn_{stem}_{province_code(row['iso'])}"
+            code = f"cn_{stem}_{row['code']}"
             found[code] = Facts(carrier, row["iso"], "CN", evidence=code)
     for iso in ("CN", *(row["iso"] for row in read_rows("continents.csv"))):
         code = country_line(iso)
         found[code] = Facts(country=iso, evidence=code)
     return found
-
-
-def _of_networks() -> list[tuple[str, Facts]]:
-    """The facts of carriers, cloud vendors and search engines."""
-    found = []
-    for code, line in catalogue().items():
-        match line.category:
-            case Category.ISP if line.parent == DEFAULT:
-                found.append((code, Facts(carrier=code, evidence=code)))
-            case Category.CLOUD:
-                found.append((code, Facts(cloud=code, evidence=code)))
-            case Category.SEARCH:
-                found.append((code, Facts(search=code, evidence=code)))
-    return found
-
-
-_facts_of_line = lru_cache(maxsize=1 << 12)(facts_of_line)
-
-
-FORMAT = Format("cidr", "networks of one line, or each with a line's code", looks_like_cidr, read_cidr)
 
 
 _GAP = re.compile(r"""[\s,;|"'{}=\u3001\u3002]+""")
@@ -302,11 +290,6 @@ def is_network(word: str) -> bool:
     return _NETWORK.fullmatch(word) is not None
 
 
-def begins_list(line: str) -> bool:
-    """Whether a line begins a list with a name."""
-    return _NAMED_LIST.match(line) is not None
-
-
 def _words(text: str) -> list[str]:
     text = _RANGE.sub("-", _BULLET.sub("", text)).replace("!", " ! ")
     return [plain for word in _GAP.split(text) if (plain := word.strip("[]()"))]
@@ -320,3 +303,6 @@ def _words_of_statement(words: list[str]) -> list[str]:
         raise ValueError("only networks that belong to the list can be imported: remove this row")
     is_statement = not _STATEMENTS.isdisjoint(lower[:2] if lower[:1] and lower[0].isdecimal() else lower[:1])
     return networks if is_statement or (lower[:1] and lower[0] in _EXCLUDING) else words
+
+
+FORMAT = Format("cidr", "networks of one line, or each with a line's code", looks_like_cidr, read_cidr)

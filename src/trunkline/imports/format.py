@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from trunkline.lines.layer import NO_FACTS, Row
+from trunkline.lines.layer import Row
 
 __all__ = ["MAX_ROWS", "Format", "ImportOptions", "Progress", "Row"]
 
@@ -41,18 +41,3 @@ class Format:
     looks_like: Callable[[bytes, bytes], bool]
     read: Callable[[Path, ImportOptions, Progress], Iterator[Row]]
     built_at: Callable[[Path], float] = lambda path: 0.0
-
-
-def merge_adjacent(rows: Iterable[Row]) -> Iterator[Row]:
-    """Joins adjacent rows with equal facts, and removes rows without facts. Rows must be disjoint and ascending."""
-    pending: Row | None = None
-    for row in rows:
-        bits, first, last, facts = row
-        if pending and pending[2] + 1 == first and pending[0] == bits and (pending[3] is facts or pending[3] == facts):
-            pending = bits, pending[1], last, facts
-            continue
-        if pending and pending[3] != NO_FACTS:
-            yield pending
-        pending = row
-    if pending and pending[3] != NO_FACTS:
-        yield pending

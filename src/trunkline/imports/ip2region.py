@@ -24,9 +24,9 @@ from mmap import ACCESS_READ, mmap
 from pathlib import Path
 
 from trunkline.errors import LayerRefused
-from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress, Row, merge_adjacent
+from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress, Row
 from trunkline.imports.names import SEPARATE_REGIONS, country_code, owner_facts, region_codes
-from trunkline.lines.layer import Facts
+from trunkline.lines.layer import Facts, merge_adjacent
 
 _HEADER = struct.Struct("<HHIIIHH")
 _TEXTS = 256 + 256 * 256 * 8
@@ -41,17 +41,14 @@ _AT_ONCE = 1 << 15
 
 def read_xdb(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
     """The ranges with facts; equal neighbours are joined."""
-    with path.open("rb") as file:
-        try:
-            content = mmap(file.fileno(), 0, access=ACCESS_READ)
-        except ValueError as error:
-            raise LayerRefused(path.name, "it is empty") from error
-        with content:
-            try:
-                yield from merge_adjacent(_rows(content, progress))
-            except ValueError as error:
-                raise LayerRefused(path.name, f"it is damaged, or not an xdb file: {error}") from error
+    if not path.stat().st_size:
+        raise LayerRefused(path.name, "it is empty")
+    try:
+        with path.open("rb") as file, mmap(file.fileno(), 0, access=ACCESS_READ) as content:
+            yield from merge_adjacent(_rows(content, progress))
             progress(len(content), len(content))
+    except ValueError as error:
+        raise LayerRefused(path.name, f"it is damaged, or not an xdb file: {error}") from error
 
 
 def looks_like_xdb(head: bytes, tail: bytes) -> bool:

@@ -2,32 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from functools import lru_cache
-from pathlib import Path
 
-from trunkline.imports.format import Format, ImportOptions, Progress, Row
+from trunkline.imports.format import Row
 from trunkline.imports.names import country_code, network_facts
-from trunkline.imports.text import first_line, parse_range, read_lines
+from trunkline.imports.text import parse_range, text_format
 from trunkline.lines.layer import Facts
 
 
-def read_iptoasn(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
-    """Rows can be in any order. AS number 0 means that nobody announces the network; such rows are skipped."""
-    return read_lines(path, progress, _row)
-
-
-def looks_like_iptoasn(head: bytes, tail: bytes) -> bool:
-    """Whether the first line is a valid row."""
-    try:
-        return bool(_parts(first_line(head)))
-    except ValueError:
-        return False
-
-
 def _row(text: str) -> Row | None:
-    if not text.strip():
-        return None
+    """Rows can be in any order. AS number 0 means that nobody announces the network; such rows are skipped."""
     bits, first, last, rest = _parts(text)
     facts = _facts(rest)
     return (bits, first, last, facts) if facts else None
@@ -48,4 +32,4 @@ def _facts(rest: str) -> Facts | None:
     return network_facts(asn, "", country_code(country)) if asn.strip("0 ") else None
 
 
-FORMAT = Format("iptoasn", "iptoasn.com, ip2asn-*.tsv", looks_like_iptoasn, read_iptoasn)
+FORMAT = text_format("iptoasn", "iptoasn.com, ip2asn-*.tsv", _row, _parts)

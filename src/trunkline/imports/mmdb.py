@@ -18,7 +18,6 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from mmap import ACCESS_READ, mmap
 from pathlib import Path
-from types import MappingProxyType
 from typing import Any
 
 import maxminddb
@@ -26,10 +25,10 @@ from maxminddb.decoder import Decoder
 from maxminddb.errors import InvalidDatabaseError
 
 from trunkline.errors import LayerRefused
-from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress, Row, merge_adjacent
+from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress, Row
 from trunkline.imports.names import network_facts, region_codes
 from trunkline.imports.text import printable
-from trunkline.lines.layer import NO_FACTS, Facts
+from trunkline.lines.layer import NO_FACTS, Facts, merge_adjacent
 
 _METADATA_MARK = b"\xab\xcd\xefMaxMind.com"
 """Marks the beginning of the metadata, near the end of the file."""
@@ -151,25 +150,13 @@ def mmdb_built_at(path: Path) -> float:
         return float(reader.metadata().build_epoch)
 
 
-TITLE = "MaxMind, DB-IP, IPinfo or ip-location-db, *.mmdb"
-
-FORMAT = Format("mmdb", TITLE, looks_like_mmdb, read_mmdb, mmdb_built_at)
-
-
 SEPARATOR = 16
 """Zero bytes between the tree and the data."""
 
 _MAX_NODES = 4 * MAX_ROWS
 _PROGRESS_STEP = 1 << 16
 
-_IPV4_ALIASES = frozenset(
-    {
-        (0xFFFF << 32, 32),
-        (0x2002 << 112, 112),
-        (0x2001_0000 << 96, 96),
-        (0x64_FF9B << 96, 32),
-    }
-)
+_IPV4_ALIASES = {(0xFFFF << 32, 32), (0x2002 << 112, 112), (0x2001_0000 << 96, 96), (0x64_FF9B << 96, 32)}
 """IPv6 networks, as (first address, host bits), in which some files repeat all of IPv4: ::ffff:0:0/96, 2002::/16,
 2001::/32 and 64:ff9b::/96."""
 
@@ -226,16 +213,13 @@ def leaves(tree: Tree, progress: Progress) -> Iterator[tuple[int, int, int, int]
             yield bits, first, first + (1 << free) - 1, record + data
 
 
-def _of_28(node: int) -> tuple[int, int]:
-    """The middle byte has the highest four bits of both records."""
-    return node >> 32 | (node >> 4 & 0xF00_0000), node & 0xFFF_FFFF
+_SPLIT: Mapping[int, Callable[[int], tuple[int, int]]] = {
+    24: lambda node: (node >> 24, node & 0xFF_FFFF),
+    28: lambda node: (node >> 32 | (node >> 4 & 0xF00_0000), node & 0xFFF_FFFF),
+    32: lambda node: (node >> 32, node & 0xFFFF_FFFF),
+}
+"""Record size → function that splits a node into its two records. With 28 bits, the middle byte has the highest four
+bits of both."""
 
 
-_SPLIT: Mapping[int, Callable[[int], tuple[int, int]]] = MappingProxyType(
-    {
-        24: lambda node: (node >> 24, node & 0xFF_FFFF),
-        28: _of_28,
-        32: lambda node: (node >> 32, node & 0xFFFF_FFFF),
-    }
-)
-"""Record size → function that splits a node into its two records."""
+FORMAT = Format("mmdb", "MaxMind, DB-IP, IPinfo or ip-location-db, *.mmdb", looks_like_mmdb, read_mmdb, mmdb_built_at)

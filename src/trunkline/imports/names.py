@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
-from csv import DictReader
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import cache, lru_cache
-from importlib.resources import files
 
 from trunkline.lines.catalogue import Category, catalogue, read_rows
 from trunkline.lines.embedded import listed_networks
 from trunkline.lines.layer import NO_CARRIER, NO_FACTS, Facts
+
+_HERE = "trunkline.imports"
+_CHINA = {"iso": "CN", "name": "China", "zh": "中国"}
 
 
 def network_facts(asn: str, owner: str, country: str) -> Facts | None:
@@ -39,7 +40,8 @@ def owner_facts(owner: str, country: str) -> Facts:
     line = next((line for line, pattern in _patterns() if pattern.search(owner)), "") if country == "CN" else ""
     if not line:
         return NO_FACTS
-    return Facts(cloud=line, evidence=owner) if line in _clouds() else Facts(carrier=line, evidence=owner)
+    is_cloud = catalogue()[line].category is Category.CLOUD
+    return Facts(cloud=line, evidence=owner) if is_cloud else Facts(carrier=line, evidence=owner)
 
 
 def _number(asn: str) -> str:
@@ -50,14 +52,9 @@ def _number(asn: str) -> str:
 
 
 @cache
-def _clouds() -> frozenset[str]:
-    return frozenset(code for code, line in catalogue().items() if line.category is Category.CLOUD)
-
-
-@cache
 def _patterns() -> Sequence[tuple[str, re.Pattern[str]]]:
     """(line, pattern for names of owners); the first match counts."""
-    return [(row["line"], re.compile(row["pattern"], re.IGNORECASE)) for row in read_table("owners.csv")]
+    return [(row["line"], re.compile(row["pattern"], re.IGNORECASE)) for row in read_rows("owners.csv", _HERE)]
 
 
 SEPARATE_REGIONS = ("HK", "MO", "TW")
@@ -86,35 +83,19 @@ def region_codes(country: str, province: str) -> tuple[str, str]:
 
 def country_code(text: str) -> str:
     """The ISO 3166-1 code of a country, given by code or name; "" if unknown."""
-    return _countries().get(text.strip().casefold(), "")
+    return _codes("country").get(text.strip().casefold(), "")
 
 
 def province_code(text: str) -> str:
     """The ISO 3166-2:CN code of a province, given by code or name, with or without 省 or 自治区; "" if unknown."""
     name = text.strip().casefold()
-    return _provinces().get(name) or _provinces().get(_SUFFIX.sub("", name), "")
+    return _codes("province").get(name) or _codes("province").get(_SUFFIX.sub("", name), "")
 
 
 @cache
-def _countries() -> Mapping[str, str]:
-    known = {"cn": "CN", "中国": "CN", "china": "CN"}
-    for row in read_rows("continents.csv"):
-        known |= {row[column].casefold(): row["iso"] for column in ("iso", "name", "zh")}
-    return known | _spellings("country")
-
-
-@cache
-def _provinces() -> Mapping[str, str]:
-    known: dict[str, str] = {}
-    for row in read_rows("provinces.csv"):
-        known |= {row[column].casefold(): row["iso"] for column in ("iso", "name", "zh")}
-    return known | _spellings("province")
-
-
-def _spellings(kind: str) -> dict[str, str]:
-    return {row["text"].casefold(): row["iso"] for row in read_table("places.csv") if row["kind"] == kind}
-
-
-def read_table(name: str) -> Iterator[dict[str, str]]:
-    """The rows of a data file, such as `owners.csv`."""
-    return DictReader(files(__package__).joinpath("data", name).read_text(encoding="utf-8").splitlines())
+def _codes(kind: str) -> Mapping[str, str]:
+    """The code of each country or province, by all its spellings in lower case."""
+    rows = [*read_rows("provinces.csv")] if kind == "province" else [_CHINA, *read_rows("continents.csv")]
+    known = {row[column].casefold(): row["iso"] for row in rows for column in ("iso", "name", "zh")}
+    others = (row for row in read_rows("places.csv", _HERE) if row["kind"] == kind)
+    return known | {row["text"].casefold(): row["iso"] for row in others}

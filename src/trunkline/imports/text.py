@@ -15,9 +15,9 @@ from pathlib import Path
 from socket import AF_INET, AF_INET6, inet_pton
 from typing import Any, TypeVar
 
-from trunkline.documents.reading.decode import SURROGATE, decode_text, encoding_of, is_packed, normalize_lines
+from trunkline.documents.reading.decode import SURROGATE, decode_text, encoding_of, normalize_lines
 from trunkline.errors import LayerRefused
-from trunkline.imports.format import MAX_ROWS, Progress
+from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress, Row
 
 T = TypeVar("T")
 
@@ -40,6 +40,22 @@ _PROGRESS_STEP = 1 << 16
 _DAMAGED = (EOFError, zlib.error)
 
 
+def text_format(name: str, title: str, read_row: Callable[[str], Row | None], is_row: Callable[[str], Any]) -> Format:
+    """A format with a row in each line that is not empty. A file has it if its first line `is_row`. Both functions
+    raise ValueError for other lines."""
+
+    def looks_like(head: bytes, tail: bytes) -> bool:
+        try:
+            return bool(is_row(first_line(head)))
+        except ValueError:
+            return False
+
+    def read(path: Path, options: ImportOptions, progress: Progress) -> Iterator[Row]:
+        return read_lines(path, progress, lambda line: read_row(line) if line.strip() else None)
+
+    return Format(name, title, looks_like, read)
+
+
 def sample(path: Path) -> tuple[bytes, bytes]:
     """The first and the last 64 KiB of a file; for gzip files the first 64 KiB after decompression, and no last
     ones."""
@@ -52,12 +68,6 @@ def sample(path: Path) -> tuple[bytes, bytes]:
             return head, file.read(SAMPLE)
     except (OSError, *_DAMAGED) as error:
         raise LayerRefused(path.name, f"it cannot be read: {_reason(error)}") from error
-
-
-def is_packed_file(path: Path) -> bool:
-    """Whether a file is an archive or compressed."""
-    with path.open("rb") as file:
-        return is_packed(file.read(8))
 
 
 def first_line(head: bytes, is_data: Callable[[str], object] = bool) -> str:

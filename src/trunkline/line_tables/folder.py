@@ -17,7 +17,7 @@ from pathlib import Path
 from pydantic import TypeAdapter
 
 from trunkline.errors import LineTableUnreadable
-from trunkline.line_tables.generation import read_info, read_json_file, sync_folder
+from trunkline.line_tables.generation import read_info, read_json_file, sync_folder, write_file
 
 EMBEDDED = 0
 """The number of the embedded table."""
@@ -111,10 +111,7 @@ class Folder:
         self.path.mkdir(parents=True, exist_ok=True)
         new = self.path / f"{name}.new"
         try:
-            with new.open("wb") as file:
-                file.write(content)
-                file.flush()
-                os.fsync(file.fileno())
+            write_file(new, [content])
             new.replace(self.path / f"{name}.json")
         except OSError:
             new.unlink(missing_ok=True)

@@ -21,7 +21,7 @@ from pydantic import TypeAdapter, ValidationError
 
 from trunkline.errors import LineTableUnreadable
 from trunkline.lines.compose import SPECIAL
-from trunkline.lines.embedded import embedded_layers, embedded_sources
+from trunkline.lines.embedded import embedded_layers, embedded_sources, manifest
 from trunkline.lines.layer import Layer
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_file import layer_from_bytes, layer_to_bytes, table_from_bytes, table_to_bytes
@@ -61,6 +61,11 @@ def read_layers(folder: Path) -> tuple[Layer, ...]:
     return tuple(_read(folder / f"{name}.layer", layer_from_bytes) for name in read_info(folder).layers)
 
 
+def new_info(act: str, by: str, why: str, at: float, table: LineTable, layers: Sequence[Layer]) -> TableInfo:
+    """Of a table that this version has built from these imported layers."""
+    return TableInfo(act, by, why, at, str(manifest()["version"]), table.version, tuple(one.name for one in layers))
+
+
 def write_generation(
     folder: Path, info: TableInfo, table: LineTable, layers: Sequence[Layer], before: Path | None
 ) -> None:
@@ -68,24 +73,20 @@ def write_generation(
 
     Raises OSError, for example if the disk is full.
     """
+    shutil.rmtree(folder, ignore_errors=True)
     try:
-        _write_all(folder, info, table, layers, before)
+        folder.mkdir(parents=True)
+        write_file(folder / "table", table_to_bytes(table))
+        for layer in layers:
+            content, name = layer_to_bytes(layer), f"{layer.name}.layer"
+            if before is None or not _link_if_same(before / name, folder / name, content):
+                write_file(folder / name, content)
+        write_file(folder / "made.json", [_INFO.dump_json(info)])
+        sync_folder(folder)
+        sync_folder(folder.parent)
     except BaseException:
         shutil.rmtree(folder, ignore_errors=True)
         raise
-
-
-def _write_all(folder: Path, info: TableInfo, table: LineTable, layers: Sequence[Layer], before: Path | None) -> None:
-    shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir(parents=True)
-    _write(folder / "table", table_to_bytes(table))
-    for layer in layers:
-        content, name = layer_to_bytes(layer), f"{layer.name}.layer"
-        if before is None or not _link_if_same(before / name, folder / name, content):
-            _write(folder / name, content)
-    _write(folder / "made.json", [_INFO.dump_json(info)])
-    sync_folder(folder)
-    sync_folder(folder.parent)
 
 
 def stack(imported: Sequence[Layer]) -> tuple[Layer, ...]:
@@ -134,7 +135,8 @@ def _link_if_same(old: Path, new: Path, content: Iterable[bytes]) -> bool:
     return True
 
 
-def _write(path: Path, parts: Iterable[bytes]) -> None:
+def write_file(path: Path, parts: Iterable[bytes]) -> None:
+    """Writes a file, and waits until its content is on the disk."""
     with path.open("wb") as file:
         file.writelines(parts)
         file.flush()

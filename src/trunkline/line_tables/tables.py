@@ -23,7 +23,7 @@ import structlog
 
 from trunkline.errors import Conflict, LayerRefused, LineTableUnreadable
 from trunkline.line_tables.folder import EMBEDDED, Folder, InUse, WaitingTable
-from trunkline.line_tables.generation import pack_table, read_info, read_table, unpack_table, write_generation
+from trunkline.line_tables.generation import new_info, pack_table, read_info, read_table, unpack_table, write_generation
 from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON, JobRequest, JobResult, Jobs
 from trunkline.lines.embedded import manifest, provinces, read_embedded, with_provinces
 from trunkline.lines.layer import Layer
@@ -180,13 +180,10 @@ class LineTables:
 
     def begin_with_provinces(self) -> None:
         """Uses the embedded layer of provinces too. For new installations: elsewhere the operator decides about it."""
-        number, layer = self._folder.next_number(), provinces()
-        table = with_provinces()
-        info = TableInfo(
-            "first start", "trunkline", "", time.time(), str(manifest()["version"]), table.version, (layer.name,)
-        )
+        number, table, layers = self._folder.next_number(), with_provinces(), (provinces(),)
+        info = new_info("first start", "trunkline", "", time.time(), table, layers)
         try:
-            write_generation(self._folder.of(number), info, table, (layer,), None)
+            write_generation(self._folder.of(number), info, table, layers, None)
             self.use(self._load(number))
         except OSError as error:
             log.warning(f"provinces are not known yet: {error}; `trunkline lines rebuild` adds them")

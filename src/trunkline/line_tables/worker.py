@@ -15,10 +15,12 @@ import json
 import os
 import resource
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
 from fcntl import F_GETFL, F_SETFL, F_SETOWN, fcntl
+from functools import partial
+from itertools import count
 from pathlib import Path
 from select import select
 
@@ -27,6 +29,7 @@ from trunkline.imports import formats, open_rows, sniff
 from trunkline.imports.format import Format, ImportOptions
 from trunkline.line_tables.folder import EMBEDDED, Folder
 from trunkline.line_tables.generation import (
+    new_info,
     read_info,
     read_layers,
     read_table,
@@ -43,11 +46,10 @@ from trunkline.lines.embedded import embedded, embedded_base, manifest, province
 from trunkline.lines.file_comparison import compare_layer
 from trunkline.lines.guards import LARGE, notices, violations
 from trunkline.lines.known_resolvers import Result, check_resolvers, known_resolvers
-from trunkline.lines.layer import Layer, Row, Source, build_layer, keep_fields
+from trunkline.lines.layer import Layer, Source, build_layer, keep_fields
 from trunkline.lines.provinces import PROVINCE, rows_of_provinces
 from trunkline.lines.table import LineTable, separate_private
 from trunkline.lines.table_diff import LineTableDiff, diff_tables, limited_to
-from trunkline.results.line_table import TableInfo
 
 EMBEDDED_NAMES = COUNTRY, ASN, SUPERNETS, SPECIAL
 
@@ -140,37 +142,19 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
     table = compose(layers, version, embedded_base())
     _report("comparing")
     current = _named_table("current", folder)
-    diff = diff_tables(
-        apply_custom_lines(current, request.custom_lines), apply_custom_lines(table, request.custom_lines)
-    )
+    diff = diff_tables(*(apply_custom_lines(one, request.custom_lines) for one in (current, table)))
     without_custom = diff_tables(current, table) if request.custom_lines else diff
     large = LARGE if request.kind == "import" and request.name not in EMBEDDED_NAMES else 0.0
     found = violations(without_custom, _newly_wrong(current, table), large=large)
-    result = JobResult(
-        version=version,
-        violations=found,
-        notices=notices(without_custom, large=large),
-        diff=_used(request, diff),
-    )
+    remarks = notices(without_custom, large=large)
+    result = JobResult(version=version, violations=found, notices=remarks, diff=_used(request, diff))
     if request.dry_run or (found and not request.force) or _is_unchanged(table, imported, current, folder):
         return result
     _report("writing")
-    return replace(result, generation=_write(request, folder, table, imported))
-
-
-def _write(request: JobRequest, folder: Folder, table: LineTable, imported: Sequence[Layer]) -> int:
-    number, current = folder.next_number(), folder.in_use().current
-    info = TableInfo(
-        request.kind,
-        request.by,
-        request.why,
-        request.at,
-        str(manifest()["version"]),
-        table.version,
-        tuple(layer.name for layer in imported),
-    )
-    write_generation(folder.of(number), info, table, imported, folder.of(current) if current != EMBEDDED else None)
-    return number
+    number, before = folder.next_number(), folder.in_use().current
+    info = new_info(request.kind, request.by, request.why, request.at, table, imported)
+    write_generation(folder.of(number), info, table, imported, folder.of(before) if before != EMBEDDED else None)
+    return replace(result, generation=number)
 
 
 def _is_unchanged(table: LineTable, imported: Sequence[Layer], current: LineTable, folder: Folder) -> bool:
@@ -201,11 +185,13 @@ def _read_layer(request: JobRequest, options: ImportOptions) -> tuple[Layer, str
         remedy = "omit --line, or add --format cidr if it is a plain list of networks"
         raise LayerRefused(request.file, f"a file of the format {format_.name} names the lines itself", remedy)
     is_province = request.name == PROVINCE and format_.name == "mmdb"
-    counted = _CountedRows(open_rows(path, format_, replace(options, cities=is_province), _report_reading))
+    read = open_rows(path, format_, replace(options, cities=is_province), partial(_report, "reading"))
+    counter = count()  # its next number is that of the rows that were read
+    counted = (row for row, _ in zip(read, counter, strict=False))
     rows = rows_of_provinces(counted, embedded()) if is_province else counted
     layer = build_layer(request.name, rows, Source(format_.name, request.file, request.sha256))
     layer = replace(layer, source=replace(layer.source, date=_date(format_.built_at(path), request.at)))
-    return keep_fields(layer, request.only) if request.only else layer, format_.name, counted.count
+    return keep_fields(layer, request.only) if request.only else layer, format_.name, next(counter)
 
 
 def _date(built_at: float, now: float) -> str:
@@ -221,19 +207,6 @@ def _format(request: JobRequest, path: Path) -> Format:
     return formats()[request.format]
 
 
-class _CountedRows:
-    """Counts the rows that pass through it."""
-
-    def __init__(self, rows: Iterator[Row]) -> None:
-        self.count = 0
-        self._rows = rows
-
-    def __iter__(self) -> Iterator[Row]:
-        for row in self._rows:
-            self.count += 1
-            yield row
-
-
 def _imported_layers(folder: Folder) -> tuple[Layer, ...]:
     current = folder.in_use().current
     return () if current == EMBEDDED else read_layers(folder.of(current))
@@ -245,10 +218,6 @@ def _named_table(name: str, folder: Folder) -> LineTable:
     if number is None:
         raise LayerRefused("there is no previous table: nothing has been imported yet")
     return embedded() if number == EMBEDDED else read_table(folder.of(number))
-
-
-def _report_reading(done: int, of: int) -> None:
-    _report("reading", done, of)
 
 
 def _report(step: str, done: int = 0, of: int = 0) -> None:

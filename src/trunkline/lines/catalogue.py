@@ -1,10 +1,12 @@
 """All system lines, with their names, parents and categories.
 
     default
-    ├── telecom            └── cn_telecom_huanan    └── cn_telecom_guangdong      three carriers have areas and
-    provinces ├── edu                └── cn_edu_guangdong                                   three more have provinces
-    only ├── internal           └── cn_region_huanan     └── cn_region_guangdong ├── oversea            └── os_asia
-    └── os_asia_jp ├── search             └── google └── aliyun             └── aliyun_r_cn-beijing
+    ├── telecom ─── cn_telecom_huanan ── cn_telecom_guangdong    three carriers have areas and provinces
+    ├── edu ─────── cn_edu_guangdong                             three more have provinces only
+    ├── internal ── cn_region_huanan ─── cn_region_guangdong
+    ├── oversea ─── os_asia ──────────── os_asia_jp
+    ├── search ──── google
+    └── aliyun ──── aliyun_r_cn-beijing
 
 `data/lines.csv` lists lines without a pattern. The others are derived from the lists of provinces and countries.
 """
@@ -68,11 +70,16 @@ ALIASES = MappingProxyType({"cn_region_shannxi": "cn_region_shaanxi"})
 @cache
 def catalogue() -> Mapping[str, Line]:
     """Every system line by its code, wider lines before narrower ones; without aliases."""
-    lines = {line.code: line for line in _listed_lines()}
+    lines = {
+        row["code"]: Line(row["code"], row["name"], row["zh"], row["parent"] or None, Category[row["category"].upper()])
+        for row in read_rows("lines.csv")
+    }
     for stem in (*WITH_AREAS, *WITH_PROVINCES):
         root = lines["internal" if stem == "region" else stem]
         lines |= {line.code: line for line in _subdivide(root, stem)}
-    lines |= {line.code: line for line in _countries()}
+    for row in read_rows("continents.csv"):
+        code = country_line(row["iso"])
+        lines[code] = Line(code, row["name"], row["zh"], row["continent"], Category.REGION)
     return MappingProxyType(lines)
 
 
@@ -123,15 +130,9 @@ def country_line(iso: str) -> str:
     return _country_codes().get(iso, "oversea")
 
 
-def read_rows(name: str) -> Iterator[dict[str, str]]:
-    """The rows of a data file of this package, such as `provinces.csv`."""
-    text = files(__package__).joinpath("data", name).read_text(encoding="utf-8")
-    return DictReader(text.splitlines())
-
-
-def _listed_lines() -> Iterator[Line]:
-    for row in read_rows("lines.csv"):
-        yield Line(row["code"], row["name"], row["zh"], row["parent"] or None, Category[row["category"].upper()])
+def read_rows(name: str, package: str = "trunkline.lines") -> Iterator[dict[str, str]]:
+    """The rows of a data file of a package, such as `provinces.csv` of this one."""
+    return DictReader(files(package).joinpath("data", name).read_text(encoding="utf-8").splitlines())
 
 
 def _subdivide(root: Line, stem: str) -> Iterator[Line]:
@@ -147,12 +148,6 @@ def _subline(root: Line, code: str, parent: str, name: str, zh: str) -> Line:
     if root.category is Category.REGION:
         return Line(code, name, zh, parent, root.category)
     return Line(code, f"{root.name}, {name}", f"{root.zh}{zh}", parent, root.category)
-
-
-def _countries() -> Iterator[Line]:
-    for row in read_rows("continents.csv"):
-        code = _country_codes()[row["iso"]]
-        yield Line(code, row["name"], row["zh"], row["continent"], Category.REGION)
 
 
 @cache

@@ -27,7 +27,7 @@ from trunkline.lines.catalogue import WITH_AREAS, WITH_PROVINCES, chain, country
 from trunkline.lines.custom_lines import CLASS_LIMIT
 from trunkline.lines.layer import LINE_FIELDS, NO_CARRIER, NO_FACTS, OVERSEAS, Facts, Layer, LayerRange
 from trunkline.lines.networks import IPAddress
-from trunkline.lines.ranges import Labels, Ranges, join, ranges_of
+from trunkline.lines.ranges import ClientClasses, Labels, Ranges, ranges_of
 from trunkline.lines.table import LineTable
 
 SPECIAL, SUPERNETS, ASN, COUNTRY = "special", "supernets", "asn", "country"
@@ -98,7 +98,7 @@ def compose(layers: Sequence[Layer], version: str, base: BaseTable = EMPTY) -> L
         for bits, (starts, classes) in zip((32, 128), combined.halves, strict=True)
     )
     sources = {layer.name: layer.source for layer in layers}
-    return LineTable(join(len(numbers), v4, v6), tuple(numbers), version, sources, partial(tuple, layers))
+    return LineTable(ClientClasses(len(numbers), v4, v6), tuple(numbers), version, sources, partial(tuple, layers))
 
 
 def merge_layers(layers: Sequence[Layer]) -> Layer:
@@ -118,12 +118,9 @@ def explain_layers(layers: Sequence[Layer], address: IPAddress) -> tuple[tuple[L
             value, now = getattr(statement.facts, field), getattr(known, field)
             if now != getattr(before, field) or (value == now and name != SUPERNETS):
                 decided_by[field] = name
+    filled = [field for field in LINE_FIELDS if getattr(known, field)]
     matches = (
-        LayerMatch(
-            name,
-            statement,
-            tuple(field for field in LINE_FIELDS if decided_by[field] == name and getattr(known, field)),
-        )
+        LayerMatch(name, statement, tuple(field for field in filled if decided_by[field] == name))
         for name, statement in reversed(found)
         if statement.facts != NO_FACTS
     )

@@ -9,7 +9,7 @@ from functools import cache
 
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.networks import SPECIAL_V4, SPECIAL_V6, parse_network
-from trunkline.lines.ranges import Labels, Ranges, flatten, halves, networks_of_48_bits
+from trunkline.lines.ranges import Labels, Ranges, flatten, networks_of_48_bits
 from trunkline.lines.table import LineTable
 
 NOT_GLOBAL_V6 = ("::/3", "4000::/2", "8000::/1")
@@ -45,14 +45,10 @@ class Coverage:
         """The coverage of a line; zero if the table does not have it."""
         return self.lines.get(line, AddressCount())
 
-    def unknown_share(self) -> tuple[float, float]:
-        """The unknown share of public addresses, from 0 to 1: IPv4, IPv6."""
-        return self.unknown_v4 / self.v4, self.unknown_v6 / self.v6
-
 
 def coverage(table: LineTable) -> Coverage:
     """The coverage of all lines except `default` (0.4 s for 646,000 ranges)."""
-    v4, v6 = (_Half.of(half, table.classes) for half in halves(table.client_classes))
+    v4, v6 = (_Half.of(half, table.classes) for half in table.client_classes.halves)
     lines = {
         line: AddressCount(v4.sizes[line], networks_of_48_bits(v6.sizes[line]), v4.prefixes[line], v6.prefixes[line])
         for line in sorted((v4.sizes | v6.sizes).keys() - {DEFAULT})

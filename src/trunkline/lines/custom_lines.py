@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from array import array
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import compress
 from typing import TYPE_CHECKING
 
@@ -11,7 +11,7 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.lines.catalogue import find_line
 from trunkline.lines.layer import Layer
 from trunkline.lines.networks import parse_network
-from trunkline.lines.ranges import Interval, Labels, Ranges, flatten
+from trunkline.lines.ranges import Labels, Ranges, flatten
 from trunkline.reasons.reason import Reason, reason_of
 
 if TYPE_CHECKING:  # a node needs the other functions before its first answer
@@ -22,6 +22,12 @@ AddressRange = tuple[int, int, int]
 """(32 or 128 bits, first address, last address)."""
 
 
+LineRange = tuple[int, int, int, str]
+"""(32 or 128 bits, first address, last address, code of the custom line)."""
+
+CLASS_LIMIT = 1 << 16
+
+
 def apply_custom_lines(table: LineTable, lines: Iterable[CustomLine]) -> LineTable:
     """The table with operators' custom lines, which take precedence over system lines.
 
@@ -29,8 +35,11 @@ def apply_custom_lines(table: LineTable, lines: Iterable[CustomLine]) -> LineTab
     like `LineTable.with_custom_lines`.
     """
     lines = list(lines)
-    by_number = table.with_line_ranges(_asn_ranges(table, lines))
-    return by_number.with_custom_lines({line.name: line.networks for line in lines})
+    if asns := {asn for line in lines for asn in line.asns}:  # only then are the layers read
+        known = networks_of(table.layers, asns)
+        ranges = [(*network, line.name) for line in lines for asn in line.asns for network in known.get(asn, ())]
+        table = table.with_line_ranges(ranges)
+    return table.with_custom_lines({line.name: line.networks for line in lines})
 
 
 def networks_of(layers: Sequence[Layer], asns: Collection[int]) -> Mapping[int, list[AddressRange]]:
@@ -62,19 +71,6 @@ def top_layer_with_asns(layers: Sequence[Layer]) -> Layer | None:
     return next((one for one in reversed(layers) if any(facts.asn for facts in one.facts)), None)
 
 
-def _asn_ranges(table: LineTable, lines: Sequence[CustomLine]) -> list[LineRange]:
-    if not any(line.asns for line in lines):
-        return []
-    known = networks_of(table.layers, {asn for line in lines for asn in line.asns})
-    return [(*network, line.name) for line in lines for asn in line.asns for network in known.get(asn, ())]
-
-
-LineRange = tuple[int, int, int, str]
-"""(32 or 128 bits, first address, last address, code of the custom line)."""
-
-CLASS_LIMIT = 1 << 16
-
-
 class ClassNumbers:
     """Numbers the classes of a line table while custom lines are added. Each new combination gets the next number."""
 
@@ -95,20 +91,23 @@ def line_ranges(own: Mapping[str, Sequence[str]]) -> list[LineRange]:
 
     Raises DocumentError for an invalid prefix, and for the code of a system line.
     """
-    problems: list[Problem] = []
-    ranges = [one for code, cidrs in own.items() for one in _line_ranges(code, cidrs, problems)]
+    ranges, problems = list[LineRange](), list[Problem]()
+    for code, cidrs in own.items():
+        if find_line(code):
+            problems.append(Problem(f"line {code}", "", Reason("system_line", name=code)))
+        for number, cidr in enumerate(cidrs):
+            try:
+                ranges.append((*parse_network(cidr), code))
+            except ValueError as error:
+                problems.append(Problem(f"line {code}", f"networks.{number}", reason_of(error)))
     if problems:
         raise DocumentError(problems)
     return ranges
 
 
-def intervals_of(bits: int, ranges: Iterable[LineRange]) -> list[Interval]:
-    """The disjoint intervals of one address family, each with its lines, the narrowest first."""
-    return flatten((first, last, code) for family, first, last, code in ranges if family == bits)
-
-
-def splice(ranges: Ranges, intervals: Sequence[Interval], numbers: ClassNumbers) -> Ranges:
-    """Adds custom lines to the ranges. The time depends on the number of intervals, not on that of ranges."""
+def splice(ranges: Ranges, lines: Iterable[LineRange], numbers: ClassNumbers) -> Ranges:
+    """Adds custom lines to the ranges. The time depends on the number of their networks, not of the ranges."""
+    intervals = flatten((first, last, code) for bits, first, last, code in lines if bits == ranges.bits)
     borders = sorted({one.first for one in intervals} | {one.last + 1 for one in intervals})
     result = ranges.cut(border for border in borders if border < 1 << ranges.bits)
     for one in intervals:
@@ -116,21 +115,7 @@ def splice(ranges: Ranges, intervals: Sequence[Interval], numbers: ClassNumbers)
         below = result.classes[part]
         renumbered = {before: numbers.above(one.labels, before) for before in sorted(set(below))}
         if len(numbers.classes) > CLASS_LIMIT:
-            raise DocumentError([_too_many(one)])
+            reason = Reason("lines_overlap", limit=CLASS_LIMIT)
+            raise DocumentError([Problem("line " + ", ".join(one.labels), "", reason)])
         result.classes[part] = array("H", map(renumbered.__getitem__, below))
     return result
-
-
-def _line_ranges(code: str, cidrs: Sequence[str], problems: list[Problem]) -> Iterator[LineRange]:
-    if find_line(code):
-        problems.append(Problem(f"line {code}", "", Reason("system_line", name=code)))
-    for number, cidr in enumerate(cidrs):
-        try:
-            yield (*parse_network(cidr), code)
-        except ValueError as error:
-            problems.append(Problem(f"line {code}", f"networks.{number}", reason_of(error)))
-
-
-def _too_many(interval: Interval) -> Problem:
-    location = "line " + ", ".join(interval.labels)
-    return Problem(location, "", Reason("lines_overlap", limit=CLASS_LIMIT))

@@ -62,7 +62,7 @@ def embedded_layers() -> tuple[Layer, ...]:
 @cache
 def manifest() -> Mapping[str, Any]:
     """The manifest of the embedded table: sources, versions, licences, date, counts and SHA-256."""
-    manifest: Mapping[str, Any] = json.loads(files(__package__).joinpath("data", "manifest.json").read_text("utf-8"))
+    manifest: Mapping[str, Any] = json.loads(_read("manifest.json"))
     return manifest
 
 
@@ -72,22 +72,20 @@ def listed_networks() -> dict[str, Facts]:
 
     The list of cloud vendors has the evidence for each entry. It omits office networks and uncertain cases.
     """
-    carriers, clouds = read_rows("carriers_asn.csv"), read_rows("clouds_asn.csv")
+    carriers = [(row, Facts(row["line"], row["province"])) for row in read_rows("carriers_asn.csv")]
+    clouds = [(row, Facts(NO_CARRIER, cloud=row["line"])) for row in read_rows("clouds_asn.csv")]
     return {
-        row["asn"]: Facts(row["line"], row["province"], evidence=_name(row), asn=row["asn"]) for row in carriers
-    } | {row["asn"]: Facts(NO_CARRIER, cloud=row["line"], evidence=_name(row), asn=row["asn"]) for row in clouds}
+        row["asn"]: replace(facts, evidence=f"AS{row['asn']} {row['name']}", asn=row["asn"])
+        for row, facts in carriers + clouds
+    }
 
 
 @cache
 def supernets() -> Layer:
     """Address blocks that belong to a carrier, whoever announces them. Blocks around known resolvers have the province
     that these resolvers serve."""
-    rows = ((*parse_network(row["network"]), row) for row in read_rows("supernets.csv"))
-    named = (
-        (bits, first, last, Facts(row["line"], row["province"], evidence=row["network"]))
-        for bits, first, last, row in rows
-    )
-    return build_layer(SUPERNETS, named)
+    found = (Facts(row["line"], row["province"], evidence=row["network"]) for row in read_rows("supernets.csv"))
+    return build_layer(SUPERNETS, ((*parse_network(facts.evidence), facts) for facts in found))
 
 
 @cache
@@ -95,10 +93,6 @@ def special() -> Layer:
     """Special-purpose address blocks: private, local, documentation, multicast, reserved."""
     rows = ((*parse_network(network), Facts(evidence=network)) for network in (*SPECIAL_V4, *SPECIAL_V6))
     return build_layer(SPECIAL, rows)
-
-
-def _name(row: dict[str, str]) -> str:
-    return f"AS{row['asn']} {row['name']}"
 
 
 def _read(name: str) -> bytes:

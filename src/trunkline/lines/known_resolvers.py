@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from csv import DictReader
 from csv import Error as CsvError
 from dataclasses import dataclass
@@ -27,7 +27,7 @@ class KnownResolver:
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """The lines of a known resolver in a table, and whether they are right. `because` is an explanation."""
+    """The lines of a known resolver in a table, and whether they are right. `reason` is an explanation."""
 
     resolver: KnownResolver
     lines: tuple[str, ...]
@@ -76,9 +76,8 @@ def _rows(text: str, location: str) -> list[tuple[int, dict[str, str | None]]]:
         named = {"address", "line"} <= {*(rows.fieldnames or ())}
         numbered = [(rows.line_num, row) for row in rows]
     except CsvError as error:
-        raise DocumentError(
-            [Problem(f"{location}:{rows.line_num + 1}", "", Reason("not_csv", error=str(error)))]
-        ) from None
+        reason = Reason("not_csv", error=str(error))
+        raise DocumentError([Problem(f"{location}:{rows.line_num + 1}", "", reason)]) from None
     if not named:
         raise DocumentError([Problem(f"{location}:1", "", Reason("columns_missing"))])
     if not numbered:
@@ -87,7 +86,7 @@ def _rows(text: str, location: str) -> list[tuple[int, dict[str, str | None]]]:
 
 
 def _result(resolver: KnownResolver, lines: tuple[str, ...]) -> Result:
-    carrier = next(_carriers(lines), "")
+    carrier = next((code for code in lines if (line := find_line(code)) and line.category is Category.ISP), "")
     if resolver.line in lines:
         return Result(resolver, lines, True, Reason("on_line", line=resolver.line))
     if not carrier:
@@ -95,7 +94,3 @@ def _result(resolver: KnownResolver, lines: tuple[str, ...]) -> Result:
     if not resolver.line:
         return Result(resolver, lines, False, Reason("on_line", line=carrier))
     return Result(resolver, lines, False, Reason("on_other_line", carrier=carrier, line=resolver.line))
-
-
-def _carriers(lines: Sequence[str]) -> Iterator[str]:
-    return (code for code in lines if (line := find_line(code)) and line.category is Category.ISP)

@@ -6,12 +6,11 @@ from array import array
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import asdict, dataclass, field, fields
 from heapq import heappop, heappush
-from sys import intern
 from typing import Any
 
 from trunkline.errors import LayerRefused
 from trunkline.lines.networks import IPAddress, to_address
-from trunkline.lines.ranges import Ranges
+from trunkline.lines.ranges import LOW, Ranges
 
 NO_CARRIER = "-"
 """The carrier of a known network that belongs to no carrier."""
@@ -112,12 +111,26 @@ def build_layer(name: str, rows: Iterable[Row], source: Source | None = None) ->
         if number is None:
             number = numbers.setdefault(facts, len(numbers))
             if number == MAX_DISTINCT_FACTS:
-                raise LayerRefused(
-                    f"layer {name}", f"more than {MAX_DISTINCT_FACTS:,} different facts", "import less of it"
-                )
+                too_many = f"more than {MAX_DISTINCT_FACTS:,} different facts"
+                raise LayerRefused(f"layer {name}", too_many, "import less of it")
         gathered[bits].add(first, last, number)
     v4, v6 = (one.ranges() for one in gathered.values())
     return Layer(name, tuple(numbers), v4, v6, source or Source())
+
+
+def merge_adjacent(rows: Iterable[Row]) -> Iterator[Row]:
+    """Joins adjacent rows with equal facts, and removes rows without facts. Rows must be disjoint and ascending."""
+    pending: Row | None = None
+    for row in rows:
+        bits, first, last, facts = row
+        if pending and pending[2] + 1 == first and pending[0] == bits and (pending[3] is facts or pending[3] == facts):
+            pending = bits, pending[1], last, facts
+            continue
+        if pending and pending[3] != NO_FACTS:
+            yield pending
+        pending = row
+    if pending and pending[3] != NO_FACTS:
+        yield pending
 
 
 def keep_fields(layer: Layer, only: Collection[str]) -> Layer:
@@ -151,12 +164,9 @@ class _Rows:
         self._after = last + 1
 
     def ranges(self) -> Ranges:
-        firsts, lasts = self.firsts.numbers(), self.lasts.numbers()
-        ranges = self._in_order(firsts, lasts) if self.ascending else self._narrowest(firsts, lasts)
+        firsts, lasts = (Ranges(self.bits, one.words, self.classes).numbers() for one in (self.firsts, self.lasts))
+        ranges = zip(firsts, lasts, self.classes, strict=True) if self.ascending else self._narrowest(firsts, lasts)
         return _fill_gaps(self.bits, ranges)
-
-    def _in_order(self, firsts: Sequence[int], lasts: Sequence[int]) -> Iterator[tuple[int, int, int]]:
-        return zip(firsts, lasts, self.classes, strict=True)
 
     def _narrowest(self, firsts: Sequence[int], lasts: Sequence[int]) -> Iterator[tuple[int, int, int]]:
         """Disjoint ranges (first, last, class) in ascending order, each with the narrowest row that covers it."""
@@ -203,29 +213,10 @@ class _Addresses:
     def __init__(self, bits: int) -> None:
         self.words = array("I" if bits == 32 else "Q")
         self.append = self.words.append if bits == 32 else self._append_both
-        self._wide = bits == 128
-
-    def numbers(self) -> Sequence[int]:
-        if not self._wide:
-            return self.words
-        return [high << 64 | low for high, low in zip(self.words[0::2], self.words[1::2], strict=True)]
 
     def _append_both(self, number: int) -> None:
         self.words.append(number >> 64)
-        self.words.append(number & (1 << 64) - 1)
-
-
-def facts_to_json(facts: Iterable[Facts]) -> list[list[str]]:
-    """A list of field values for each."""
-    return [[getattr(one, name) for name in Facts.__slots__] for one in facts]
-
-
-def facts_from_json(data: Any) -> tuple[Facts, ...]:
-    """Raises ValueError, TypeError or LookupError for invalid data."""
-    facts = tuple(Facts(*map(intern, one)) for one in data)
-    if facts[0] != NO_FACTS:
-        raise ValueError("the first entry is not empty")
-    return facts
+        self.words.append(number & LOW)
 
 
 def source_to_json(source: Source) -> dict[str, Any]:

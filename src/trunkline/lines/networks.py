@@ -38,7 +38,7 @@ PRIVATE = (
     "fc00::/7",
     "fe80::/10",
 )
-"""Those of them that clients have inside their own network, whatever carrier they are on."""
+"""The networks that clients have inside their own network, whatever carrier they are on."""
 
 SPECIAL_V4 = (
     "0.0.0.0/8",

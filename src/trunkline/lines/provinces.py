@@ -10,8 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
 from trunkline.lines.catalogue import catalogue
-from trunkline.lines.layer import Facts, Row
-from trunkline.lines.ranges import halves
+from trunkline.lines.layer import Facts, Row, merge_adjacent
 from trunkline.lines.table import LineTable
 
 PROVINCE = "province"
@@ -42,9 +41,12 @@ def rows_of_provinces(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
 
     `rows` are in ascending order, with the city as evidence. `table` says which carrier a network belongs to.
     """
-    v4, _ = halves(table.client_classes)
+    return merge_adjacent(_within_carriers(rows, table))
+
+
+def _within_carriers(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
+    v4 = table.client_classes.v4
     carriers = [next((line for line in lines if line in SEATS), "") for lines in table.classes]
-    last: Row | None = None
     for bits, first, end, facts in rows:
         if bits != 32 or not facts.province:
             continue
@@ -53,12 +55,5 @@ def rows_of_provinces(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
             until = min(end, v4.last(position))
             carrier = carriers[v4.classes[position]]
             if carrier and facts.evidence.partition(" (")[0] not in SEATS[carrier]:
-                found = (32, first, until, Facts(province=facts.province))
-                if last and last[2] + 1 == first and last[3] == found[3]:
-                    found = (32, last[1], until, found[3])
-                elif last:
-                    yield last
-                last = found
+                yield 32, first, until, Facts(province=facts.province)
             first, position = until + 1, position + 1
-    if last:
-        yield last

@@ -5,7 +5,7 @@ from __future__ import annotations
 from array import array
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from itertools import chain, islice
 from operator import sub
 
@@ -30,54 +30,23 @@ def flatten(ranges: Iterable[tuple[int, int, str]]) -> list[Interval]:
     events = []
     for first, last, label in set(ranges):
         events += [(first, True, (last - first, label)), (last + 1, False, (last - first, label))]
-    events.sort()
-    return list(_joined(_sweep(events)))
-
-
-def _sweep(events: Iterable[tuple[int, bool, tuple[int, str]]]) -> Iterator[Interval]:
-    active: list[tuple[int, str]] = []
-    since = 0
-    for address, opens, one_range in events:
+    found, active, since = list[Interval](), list[tuple[int, str]](), 0
+    for address, opens, one_range in sorted(events):
         if active and address > since:
-            yield Interval(since, address - 1, tuple(dict.fromkeys(label for _, label in active)))
+            labels = tuple(dict.fromkeys(label for _, label in active))
+            if found and found[-1].last + 1 == since and found[-1].labels == labels:
+                since = found.pop().first
+            found.append(Interval(since, address - 1, labels))
         since = address
         if opens:
             insort(active, one_range)
         else:
             del active[bisect_left(active, one_range)]
+    return found
 
 
-def _joined(intervals: Iterable[Interval]) -> Iterator[Interval]:
-    pending: Interval | None = None
-    for interval in intervals:
-        if pending and pending.last + 1 == interval.first and pending.labels == interval.labels:
-            pending = Interval(pending.first, interval.last, pending.labels)
-            continue
-        if pending:
-            yield pending
-        pending = interval
-    if pending:
-        yield pending
-
-
-@dataclass(frozen=True, slots=True)
-class ClientClasses:
-    """Address ranges and their classes, as sorted arrays without gaps.
-
-    `v4_starts` (unsigned 32 bit) and `v6_starts` (pairs of unsigned 64 bit: high, low) hold the first address of each
-    range, beginning with address zero. `v4_classes` and `v6_classes` hold the class of each range, 0 … `classes` - 1.
-
-    `private` is the class of private addresses that match only `default`. They do not show where a client is, so the
-    engine ignores such a client subnet, and uses the address of the resolver.
-    """
-
-    classes: int
-    v4_starts: array[int]
-    v4_classes: array[int]
-    v6_starts: array[int]
-    v6_classes: array[int]
-    private: int | None = field(default=None, kw_only=True)
-
+WORDS = {32: 1, 128: 2}
+"""Words per address, by its bits."""
 
 LOW = (1 << 64) - 1
 """Bit mask of the lower half of an IPv6 address."""
@@ -85,7 +54,7 @@ LOW = (1 << 64) - 1
 
 @dataclass(frozen=True, slots=True)
 class Ranges:
-    """Sorted ranges without gaps, stored in the arrays of ClientClasses.
+    """Sorted ranges without gaps: the first address of each, beginning with zero, and its class.
 
     `bits` is 32 (starts: one unsigned 32-bit word each) or 128 (two unsigned 64-bit words each: high, low).
     Addresses are integers. Positions are indexes of ranges, not of words. Classes are 16-bit words in a line table and
@@ -123,12 +92,15 @@ class Ranges:
             firsts = (high << 64 | low for high, low in zip(firsts, firsts, strict=True))
         return chain(islice(firsts, 1, None), (1 << self.bits if after_all is None else after_all,))
 
+    def lengths(self) -> Iterator[int]:
+        """The number of addresses in each range."""
+        firsts = self.numbers()
+        return map(sub, chain(firsts[1:], (1 << self.bits,)), firsts)
+
     def sizes(self, classes: int) -> list[int]:
         """The number of addresses in each class; `classes` is the number of classes."""
-        sizes, firsts = [0] * classes, self.numbers()
-        for client_class, size in zip(
-            self.classes, map(sub, chain(firsts[1:], (1 << self.bits,)), firsts), strict=True
-        ):
+        sizes = [0] * classes
+        for client_class, size in zip(self.classes, self.lengths(), strict=True):
             sizes[client_class] += size
         return sizes
 
@@ -138,12 +110,12 @@ class Ranges:
 
     def part(self, position: int, until: int) -> Ranges:
         """The ranges from `position` to `until` - 1."""
-        width = self._width
+        width = WORDS[self.bits]
         return Ranges(self.bits, self.starts[position * width : until * width], self.classes[position:until])
 
     def cut(self, borders: Iterable[int]) -> Ranges:
         """Splits ranges so that one begins at each of `borders`, which are ascending addresses."""
-        width = self._width
+        width = WORDS[self.bits]
         starts, classes = array(self.starts.typecode), array(self.classes.typecode)
         copied = 0
         for border in borders:
@@ -159,11 +131,6 @@ class Ranges:
         classes += self.classes[copied:]
         return Ranges(self.bits, starts, classes)
 
-    @property
-    def _width(self) -> int:
-        """Words per address."""
-        return self.bits // 8 // self.starts.itemsize
-
 
 def ranges_of(bits: int, firsts: Iterable[int], classes: array[int]) -> Ranges:
     """Ranges from their first addresses and classes."""
@@ -172,17 +139,23 @@ def ranges_of(bits: int, firsts: Iterable[int], classes: array[int]) -> Ranges:
     return Ranges(bits, array("Q", chain.from_iterable((first >> 64, first & LOW) for first in firsts)), classes)
 
 
-def halves(client_classes: ClientClasses) -> tuple[Ranges, Ranges]:
-    """The IPv4 and the IPv6 ranges."""
-    return (
-        Ranges(32, client_classes.v4_starts, client_classes.v4_classes),
-        Ranges(128, client_classes.v6_starts, client_classes.v6_classes),
-    )
+@dataclass(frozen=True, slots=True)
+class ClientClasses:
+    """All addresses with their classes, 0 … `classes` - 1, as the engine searches them.
 
+    `private` is the class of private addresses that match only `default`. They do not show where a client is, so the
+    engine ignores such a client subnet, and uses the address of the resolver.
+    """
 
-def join(classes: int, v4: Ranges, v6: Ranges, *, private: int | None = None) -> ClientClasses:
-    """Combines the ranges of both families; `classes` is the number of classes, `private` as in ClientClasses."""
-    return ClientClasses(classes, v4.starts, v4.classes, v6.starts, v6.classes, private=private)
+    classes: int
+    v4: Ranges
+    v6: Ranges
+    private: int | None = None
+
+    @property
+    def halves(self) -> tuple[Ranges, Ranges]:
+        """IPv4, then IPv6."""
+        return self.v4, self.v6
 
 
 ComparedRange = tuple[int, int, int, int]

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from operator import sub
 
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.lines.custom_lines import CLASS_LIMIT, ClassNumbers, LineRange, intervals_of, line_ranges, splice
+from trunkline.lines.custom_lines import CLASS_LIMIT, ClassNumbers, LineRange, line_ranges, splice
 from trunkline.lines.layer import Layer, Source
 from trunkline.lines.networks import PRIVATE, IPAddress, parse_address, parse_network, to_address
-from trunkline.lines.ranges import ClientClasses, Ranges, halves, join
+from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.lines.unmatched import Unmatched, unmatched_lines
 
 
@@ -51,7 +50,7 @@ class LineTable:
     def find(self, address: str | IPAddress) -> Match:
         """The lines of an address; raises ValueError for invalid text. IPv4-mapped IPv6 addresses count as IPv4."""
         parsed = parse_address(address)
-        ranges = self._ranges[parsed.version]
+        ranges = self.client_classes.v4 if parsed.version == 4 else self.client_classes.v6
         position = ranges.position(int(parsed))
         client_class = ranges.classes[position]
         first, last = ranges.first(position), ranges.last(position)
@@ -71,21 +70,20 @@ class LineTable:
         if not ranges:
             return self
         numbers = ClassNumbers(self.classes)
-        v4, v6 = (splice(half, intervals_of(half.bits, ranges), numbers) for half in halves(self.client_classes))
-        classes = tuple(numbers.classes)
-        return replace(
-            self, client_classes=join(len(classes), v4, v6, private=self.client_classes.private), classes=classes
-        )
+        v4, v6 = (splice(half, ranges, numbers) for half in self.client_classes.halves)
+        clients = ClientClasses(len(numbers.classes), v4, v6, self.client_classes.private)
+        return replace(self, client_classes=clients, classes=tuple(numbers.classes))
 
     def representatives(self, *, family: int = 4) -> Mapping[str, str]:
         """An example address for each line that is the best match of any address.
 
         It is in the largest range with this line, if possible a public one. `family` is 4 or 6.
         """
-        ranges = self._ranges[family]
+        ranges = self.client_classes.v4 if family == 4 else self.client_classes.v6
+        sizes = list(ranges.lengths())
         public: dict[str, str] = {}
         other: dict[str, str] = {}
-        for position in _largest_first(ranges):
+        for position in sorted(range(len(ranges)), key=sizes.__getitem__, reverse=True):
             line = self.classes[ranges.classes[position]][0]
             if line in public:
                 continue
@@ -96,7 +94,7 @@ class LineTable:
     @cached_property
     def matched(self) -> Mapping[str, int]:
         """The number of IPv4 addresses of each line that has any addresses; 0 if it has only IPv6 addresses."""
-        sizes, of_v6 = self._ranges[4].sizes(len(self.classes)), set(self._ranges[6].classes)
+        sizes, of_v6 = self.client_classes.v4.sizes(len(self.classes)), set(self.client_classes.v6.classes)
         found: dict[str, int] = {}
         for number, (size, lines) in enumerate(zip(sizes, self.classes, strict=True)):
             for line in lines if size or number in of_v6 else ():
@@ -107,17 +105,6 @@ class LineTable:
     def unmatched(self) -> Unmatched:
         """System lines with few addresses or none."""
         return unmatched_lines(self.matched)
-
-    @cached_property
-    def _ranges(self) -> Mapping[int, Ranges]:
-        v4, v6 = halves(self.client_classes)
-        return {4: v4, 6: v6}
-
-
-def _largest_first(ranges: Ranges) -> list[int]:
-    firsts = list(map(ranges.first, range(len(ranges))))
-    sizes = list(map(sub, [*firsts[1:], 1 << ranges.bits], firsts))
-    return sorted(range(len(ranges)), key=sizes.__getitem__, reverse=True)
 
 
 def _example_in(ranges: Ranges, position: int) -> IPAddress:
@@ -139,23 +126,17 @@ def separate_private(table: LineTable) -> LineTable:
     if private == CLASS_LIMIT:
         return table
     unmatched = {number for number, lines in enumerate(table.classes) if lines == (DEFAULT,)}
-    v4, v6 = (_renumbered(half, unmatched, private) for half in halves(table.client_classes))
-    return replace(
-        table, client_classes=join(private + 1, v4, v6, private=private), classes=(*table.classes, (DEFAULT,))
-    )
+    v4, v6 = (_renumbered(half, unmatched, private) for half in table.client_classes.halves)
+    clients = ClientClasses(private + 1, v4, v6, private)
+    return replace(table, client_classes=clients, classes=(*table.classes, (DEFAULT,)))
 
 
 def _renumbered(ranges: Ranges, unmatched: Collection[int], private: int) -> Ranges:
-    networks = _networks(ranges.bits)
+    """No two private networks are adjacent, and none is at the end of the address space."""
+    networks = sorted((first, last) for bits, first, last in map(parse_network, PRIVATE) if bits == ranges.bits)
     result = ranges.cut(border for first, last in networks for border in (first, last + 1))
     for first, last in networks:
         for position in range(result.position(first), result.position(last) + 1):
             if result.classes[position] in unmatched:
                 result.classes[position] = private
     return result
-
-
-def _networks(bits: int) -> Sequence[tuple[int, int]]:
-    """First and last addresses in ascending order. No two networks are adjacent, and none is at the end."""
-    parsed = map(parse_network, PRIVATE)
-    return sorted((first, last) for family, first, last in parsed if family == bits)

@@ -7,7 +7,7 @@ from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from trunkline.lines.catalogue import DEFAULT
-from trunkline.lines.ranges import Labels, Ranges, differing_ranges, halves, networks_of_48_bits
+from trunkline.lines.ranges import Labels, Ranges, differing_ranges, networks_of_48_bits
 from trunkline.lines.table import LineTable
 
 LinePair = tuple[Labels, Labels]
@@ -76,14 +76,13 @@ def limited_to(diff: LineTableDiff, lines: Container[str]) -> LineTableDiff:
         before, after = (tuple(filter(lines.__contains__, labels)) for labels in (change.before, change.after))
         found[before, after][0] += change.v4
         found[before, after][1] += change.v6
-    return LineTableDiff(
-        tuple(LineChange(*lines, *sizes) for lines, sizes in found.items()), diff.v4, diff.v6, diff.by_line()
-    )
+    changes = tuple(LineChange(*lines, *sizes) for lines, sizes in found.items())
+    return LineTableDiff(changes, diff.v4, diff.v6, diff.by_line())
 
 
 def diff_tables(before: LineTable, after: LineTable) -> LineTableDiff:
     """Compares two tables; takes less than a second."""
-    pairs = zip(halves(before.client_classes), halves(after.client_classes), strict=True)
+    pairs = zip(before.client_classes.halves, after.client_classes.halves, strict=True)
     v4, v6 = (_by_lines(*pair, before.classes, after.classes) for pair in pairs)
     changed = (
         LineChange(*lines, v4.get(lines, 0), networks_of_48_bits(v6.get(lines, 0)))

@@ -20,13 +20,14 @@ import re
 import sys
 import zlib
 from array import array
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from functools import reduce
 from typing import Any, cast
 
 from trunkline.errors import LineTableUnreadable
-from trunkline.lines.layer import Layer, facts_from_json, facts_to_json, source_from_json, source_to_json
-from trunkline.lines.ranges import ClientClasses, Ranges, halves
+from trunkline.lines.layer import NO_FACTS, Facts, Layer, source_from_json, source_to_json
+from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.lines.table import LineTable
 
 MAGIC = b"trunkline flat 3\n"
@@ -44,40 +45,32 @@ Words = Mapping[str, Any]
 
 def layer_to_bytes(layer: Layer) -> list[bytes]:
     """The content of a layer's file, in parts."""
-    words = {"name": layer.name, "source": source_to_json(layer.source), "facts": facts_to_json(layer.facts)}
+    facts = [[getattr(one, name) for name in Facts.__slots__] for one in layer.facts]
+    words = {"name": layer.name, "source": source_to_json(layer.source), "facts": facts}
     return _encode("layer", words, layer.v4, layer.v6)
 
 
 def table_to_bytes(table: LineTable) -> list[bytes]:
     """The content of a table's file, in parts."""
-    return _encode("table", {"version": table.version, "classes": table.classes}, *halves(table.client_classes))
+    return _encode("table", {"version": table.version, "classes": table.classes}, *table.client_classes.halves)
 
 
 def layer_from_bytes(content: bytes | memoryview) -> Layer:
     """Reads a layer. Its ranges are views of `content`, which must not change. Raises LineTableUnreadable."""
-    words, columns = _parse(content, "layer")
-    four = (columns[0].cast("I"), columns[1].cast("I")), (columns[2].cast("Q"), columns[3].cast("I"))
-    v4, v6 = (Ranges(bits, *cast("list[array[int]]", half)) for bits, half in zip((32, 128), four, strict=True))
-    try:
-        facts, source = facts_from_json(words["facts"]), source_from_json(words["source"])
-    except (LookupError, TypeError, ValueError, AttributeError) as error:
-        raise _unreadable(error) from error
-    return Layer(str(words["name"]), facts, v4, v6, source)
+    with _reading():
+        words, columns = _parse(content, "layer")
+        facts = tuple(Facts(*map(sys.intern, one)) for one in words["facts"])
+        if facts[0] != NO_FACTS:
+            raise ValueError("the first entry is not empty")
+        return Layer(str(words["name"]), facts, *_halves(columns), source_from_json(words["source"]))
 
 
 def table_from_bytes(content: bytes | memoryview) -> LineTable:
     """Reads a table and copies it. Raises LineTableUnreadable."""
-    words, columns = _parse(content, "table")
-    arrays = []
-    for (typecode, _, _), column in zip(_shape("table"), columns, strict=True):
-        arrays.append(array(typecode))
-        arrays[-1].frombytes(column)
-    try:
+    with _reading():
+        words, columns = _parse(content, "table")
         classes = tuple(tuple(map(str, lines)) for lines in words["classes"])
-        version = str(words["version"])
-    except (LookupError, TypeError) as error:
-        raise _unreadable(error) from error
-    return LineTable(ClientClasses(len(classes), *arrays), classes, version)
+        return LineTable(ClientClasses(len(classes), *_halves(map(_copied, columns))), classes, str(words["version"]))
 
 
 def pack_layer(layer: Layer) -> bytes:
@@ -108,7 +101,7 @@ def _with_planes(parts: Sequence[bytes], kind: str) -> bytes:
 
 
 def _without_planes(packed: bytes, decompress: Callable[[bytes], bytes]) -> memoryview:
-    try:
+    with _reading():
         planes = memoryview(decompress(packed))
         words, at = _header(planes)
         content = bytearray(planes)
@@ -116,8 +109,6 @@ def _without_planes(packed: bytes, decompress: Callable[[bytes], bytes]) -> memo
             count = (end - begin) // size
             for plane in range(size):
                 content[begin + plane : end : size] = planes[begin + plane * count :][:count]
-    except (lzma.LZMAError, zlib.error, LookupError, TypeError, ValueError) as error:
-        raise _unreadable(error) from error
     return memoryview(content)
 
 
@@ -145,28 +136,35 @@ def _encode(kind: str, words: Words, v4: Ranges, v6: Ranges) -> list[bytes]:
 
 
 def _parse(content: bytes | memoryview, kind: str) -> tuple[Words, Sequence[memoryview]]:
-    """The header and the bytes of each column. Their content is trusted, because the checksum matches."""
-    try:
-        view = _verify_checksum(memoryview(content))
-        words, at = _header(view)
-        if words["kind"] != kind:
-            raise ValueError("it has another type")
-        shapes = [*_columns(words, at)]
-        if shapes[-1][-1] != len(view) or not words["v4"] or not words["v6"]:
-            raise ValueError("it is too short or too long")
-        is_native = words["order"] == sys.byteorder
-        columns = [view[at:end] if is_native else _swapped(typecode, view[at:end]) for typecode, _, at, end in shapes]
-    except (LookupError, TypeError, ValueError) as error:
-        raise _unreadable(error) from error
-    return words, columns
+    """The header and the numbers of each column. They are trusted, because the checksum matches."""
+    view = _verify_checksum(memoryview(content))
+    words, at = _header(view)
+    if words["kind"] != kind:
+        raise ValueError("it has another type")
+    shapes = [*_columns(words, at)]
+    if shapes[-1][-1] != len(view) or not words["v4"] or not words["v6"]:
+        raise ValueError("it is too short or too long")
+    columns = [view[at:end].cast(cast(Any, typecode)) for typecode, _, at, end in shapes]
+    return words, columns if words["order"] == sys.byteorder else [*map(_swapped, columns)]
 
 
-def _swapped(typecode: str, column: memoryview) -> memoryview:
+def _halves(columns: Iterable[Any]) -> tuple[Ranges, Ranges]:
+    """The ranges in four columns: arrays, or views that are only read."""
+    v4_starts, v4_classes, v6_starts, v6_classes = columns
+    return Ranges(32, v4_starts, v4_classes), Ranges(128, v6_starts, v6_classes)
+
+
+def _copied(column: memoryview) -> array[int]:
+    numbers = array(column.format)
+    numbers.frombytes(column.cast("B"))
+    return numbers
+
+
+def _swapped(column: memoryview) -> memoryview:
     """The column of a machine with the other byte order."""
-    numbers = array(typecode)
-    numbers.frombytes(column)
+    numbers = _copied(column)
     numbers.byteswap()
-    return memoryview(numbers).cast("B")
+    return memoryview(numbers)
 
 
 def _verify_checksum(view: memoryview) -> memoryview:
@@ -186,5 +184,9 @@ def _header(view: memoryview) -> tuple[Words, int]:
     return json.loads(found[0]), found.end()
 
 
-def _unreadable(error: Exception) -> LineTableUnreadable:
-    return LineTableUnreadable(f"not a line table file, or a damaged one: {error}")
+@contextmanager
+def _reading() -> Iterator[None]:
+    try:
+        yield
+    except (lzma.LZMAError, zlib.error, LookupError, TypeError, ValueError, AttributeError) as error:
+        raise LineTableUnreadable(f"not a line table file, or a damaged one: {error}") from error

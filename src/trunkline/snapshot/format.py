@@ -116,11 +116,11 @@ def _steps(change: Change) -> Iterable[bytes | memoryview]:
 
 
 def _classes(table: ClientClasses) -> Iterable[bytes | memoryview]:
-    yield _CLASSES.pack(1, table.classes, len(table.v4_starts), len(table.v6_starts) // 2)
-    yield _raw("I", table.v4_starts)
-    yield _raw("H", table.v4_classes)
-    yield _raw("Q", table.v6_starts)
-    yield _raw("H", table.v6_classes)
+    yield _CLASSES.pack(1, table.classes, len(table.v4.starts), len(table.v6.starts) // 2)
+    yield _raw("I", table.v4.starts)
+    yield _raw("H", table.v4.classes)
+    yield _raw("Q", table.v6.starts)
+    yield _raw("H", table.v6.classes)
     if table.private is not None:
         yield b"\x0a" + _U16.pack(table.private)
 

@@ -11,8 +11,6 @@ import asyncio
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from heapq import nsmallest
-from ipaddress import IPv4Address, IPv6Address
-from itertools import chain
 from time import monotonic
 
 import dns.asyncquery
@@ -28,6 +26,7 @@ from trunkline.control.diagnostics.explain import normalize_query, query_engine
 from trunkline.control.lookup import line_code
 from trunkline.errors import NotFound, NotReady
 from trunkline.lines.catalogue import DEFAULT, canonical, catalogue, find_line
+from trunkline.lines.networks import to_address
 from trunkline.lines.table import LineTable
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, text
@@ -91,16 +90,11 @@ def any_client_on(code: str, table: LineTable) -> str | None:
     classes = {number for number, lines in enumerate(table.classes) if code in lines}
     if not classes:
         return None  # saves searching a million ranges
-    v4 = zip(table.client_classes.v4_starts, table.client_classes.v4_classes, strict=True)
-    v6 = zip(
-        table.client_classes.v6_starts[::2],
-        table.client_classes.v6_starts[1::2],
-        table.client_classes.v6_classes,
-        strict=True,
-    )
-    found = chain(
-        (str(IPv4Address(first)) for first, one in v4 if one in classes),
-        (str(IPv6Address(high << 64 | low)) for high, low, one in v6 if one in classes),
+    found = (
+        str(to_address(ranges.bits, ranges.first(position)))
+        for ranges in table.client_classes.halves
+        for position, one in enumerate(ranges.classes)
+        if one in classes
     )
     return next(found, None)
 

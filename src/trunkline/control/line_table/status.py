@@ -51,7 +51,7 @@ def table_status(node: Node, today: date) -> TableStatus:
     if own := _own_status(layers_in_use(node), node.publisher.compiled.config):
         layers.insert(0, own)
     clients = table.client_classes
-    sizes = len(table.classes), len(clients.v4_classes), len(clients.v6_classes)
+    sizes = len(table.classes), len(clients.v4.classes), len(clients.v6.classes)
     return TableStatus(table.version, *sizes, tuple(layers), made, node.line_tables.previous is not None)
 
 
