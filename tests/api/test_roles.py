@@ -10,8 +10,9 @@ import httpx
 import pytest
 
 from api.node_process import NodeProcess
+from api.route_roles import roles_by_route
 from given import address, monitor
-from trunkline.api.access import PREFIX, ROUTES
+from trunkline.api.router import PREFIX
 from trunkline.cli.files import documents_of
 from trunkline.client import Client
 from trunkline.control.roles import VIEWER_KINDS
@@ -121,17 +122,17 @@ def test_each_role_has_exactly_these_permissions(clients: Mapping[Role, httpx.Cl
     assert wrong == []
 
 
-def test_the_table_of_roles_has_every_route_and_no_other(node: NodeProcess) -> None:
+def test_all_routes_but_those_for_monitoring_have_roles(node: NodeProcess) -> None:
     paths = httpx.get(f"{node.url}/openapi.json", timeout=60).json()["paths"]
     there = {f"{method.upper()} {path}": way for path, ways in paths.items() for method, way in ways.items()}
     open_to_all = {"GET /healthz", "GET /healthz/dns", "GET /readyz", "GET /metrics"}
-    assert there.keys() - open_to_all == {route.replace(" ", f" {PREFIX}", 1) for route in ROUTES}
+    assert there.keys() - open_to_all == {route.replace(" ", f" {PREFIX}", 1) for route in roles_by_route()}
     assert all("admin" in there[one]["x-roles"] for one in there.keys() - open_to_all)
 
 
 @pytest.mark.parametrize("role", [role for role in Role if role is not Role.ADMIN])
 def test_every_route_refuses_all_other_roles(clients: Mapping[Role, httpx.Client], role: Role) -> None:
-    closed = [route.split() for route, may in ROUTES.items() if role not in may]
+    closed = [route.split() for route, may in roles_by_route().items() if role not in may]
     found = [clients[role].request(method, f"{PREFIX}{path}", content="{").json() for method, path in closed]
     assert {body["error"] for body in found} <= {"Forbidden"}
     assert all(body["message"].startswith(f"the token {role} is a") for body in found)
@@ -156,7 +157,7 @@ def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[R
     made = gtm.documents().revision
     gtm.put(ContactGroup.model_validate({**GROUP.model_dump(), "remark": "at night"}))
     gtm.test_contact_group("on-call")
-    open_to = [one.split()[1] for one, may in ROUTES.items() if one.startswith("GET") and Role.VIEWER in may]
+    open_to = [one.split()[1] for one, may in roles_by_route().items() if one.startswith("GET") and Role.VIEWER in may]
     requests = {**{path: {} for path in open_to if "{" not in path}, **PARAMETERS, "/rollback": {"revision": str(made)}}
     for role in (Role.VIEWER, Role.OPERATOR):
         responses = {path: clients[role].get(f"/v1{path}", params=parameters) for path, parameters in requests.items()}

@@ -17,8 +17,9 @@ import trustme
 from certificates import renew
 from processes import eventually
 
+from api.route_roles import roles_by_route
 from ports import free_port
-from trunkline.api.access import PREFIX, ROUTES
+from trunkline.api.router import PREFIX
 from trunkline.control.roles import REPLICAS
 from trunkline.documents.token import Role
 
@@ -114,11 +115,15 @@ def answers(client: httpx.Client) -> bool:
 
 @pytest.mark.skipif(not NGINX, reason="needs nginx: `make tools` installs it")
 def test_only_the_routes_of_agents_reach_the_node(agents: httpx.Client, node: Node) -> None:
-    for route in ROUTES:
+    for route in roles_by_route():
         method, path = re.sub(r"{\w+}", "x", route).split()
         agents.request(method, PREFIX + path)
     for path in ("/metrics", "/healthz", "/openapi.json", "/v1/reports/", "/v1/reports/../documents", "//v1/documents"):
         assert agents.get(path).status_code == 404
-    expected = [route.replace(" ", f" {PREFIX}") for route, roles in ROUTES.items() if roles - REPLICAS == {Role.AGENT}]
+    expected = [
+        route.replace(" ", f" {PREFIX}")
+        for route, roles in roles_by_route().items()
+        if roles - REPLICAS == {Role.AGENT}
+    ]
     assert node.received == [(route, "Bearer secret", "127.0.0.1") for route in expected]
     assert agents.post("/v1/reports", content=b" " * 2_000_000).status_code == 200

@@ -11,9 +11,10 @@ from fastapi import Query, Request, Response
 
 from trunkline.api.access import ThisNode
 from trunkline.api.bodies import matches_etag, not_modified, respond
-from trunkline.api.router import v1_router
+from trunkline.api.router import V1Router
 from trunkline.control.agents import checks
 from trunkline.control.object_status import changed_statuses
+from trunkline.control.roles import VIEWERS
 from trunkline.control.status import IncidentReader, node_status
 from trunkline.errors import NotReady
 from trunkline.health.recent import KEPT
@@ -23,7 +24,7 @@ from trunkline.results.checks import CheckedTask
 from trunkline.results.series import Day, SeriesKind
 from trunkline.results.status import ChangedStatuses, Changes
 
-router = v1_router("status")
+router = V1Router("status")
 
 MAX_ROWS = 100
 """If more rows may have changed, clients read the lists."""
@@ -43,7 +44,7 @@ _ETAG = re.compile(r'(?:W/)?"(?P<process>[0-9a-f]+)-(?P<count>[0-9]{1,18})"')
 _UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Nothing has changed since If-None-Match"}}
 
 
-@router.get("/changes", response_model=Changes, responses=_UNCHANGED, summary="Wait for a change")
+@router.add("GET /changes", VIEWERS, "Wait for a change", response_model=Changes, responses=_UNCHANGED)
 async def read_changes(
     request: Request,
     node: ThisNode,
@@ -65,30 +66,30 @@ async def read_changes(
     return response
 
 
-@router.get("/incidents", response_model=Incidents, summary="What is wrong now, by cause")
+@router.add("GET /incidents", VIEWERS, "What is wrong now, by cause")
 async def read_incidents(
     request: Request,
     node: ThisNode,
     limit: Annotated[int, Query(ge=1, le=1000, description="the number of incidents")] = 100,
-) -> Response:
+) -> Incidents:
     """Addresses, pools and access domains that are not available, since when and why, and what clients get instead. The
     worst first: without any available address, then with other answers, then without effect."""
     reader: IncidentReader = request.app.state.incidents
-    return respond(await reader.read(node, limit))
+    return await reader.read(node, limit)
 
 
-@router.get("/checks", response_model=list[CheckedTask], summary="The last check results of addresses")
+@router.add("GET /checks", VIEWERS, "The last check results of addresses")
 async def read_checks(
     node: ThisNode,
     address: Annotated[list[str], Query(description="the name of an address", min_length=1, max_length=MAX_ADDRESSES)],
     last: Annotated[int, Query(ge=1, le=KEPT, description="how many results of each check at each location")] = KEPT,
-) -> Response:
+) -> tuple[CheckedTask, ...]:
     """By check and location, the oldest first; latency is in seconds, null if there was no answer. The node keeps them
     in memory only, so a restart clears them."""
-    return respond(checks(node, address, last), shape=tuple[CheckedTask, ...])
+    return checks(node, address, last)
 
 
-@router.get("/series", response_model=Day, summary="Queries, latency and uptime of the last 24 hours")
+@router.add("GET /series", VIEWERS, "Queries, latency and uptime of the last 24 hours")
 async def read_series(
     node: ThisNode,
     kind: Annotated[list[SeriesKind], Query(description="what to return", min_length=1, max_length=len(SeriesKind))],
@@ -97,11 +98,11 @@ async def read_series(
         Query(description="only of these: lines, access domains as NAME/TYPE, or addresses", max_length=MAX_SERIES),
     ] = None,
     limit: Annotated[int, Query(ge=1, le=MAX_SERIES, description="without `key`: how many, the largest first")] = 20,
-) -> Response:
+) -> Day:
     """As this node counted, in steps of five minutes. Queries are per second; latency is the mean in seconds; uptime is
     the share of checks after which the address was up. A value is null where nothing was counted. What has no data has
     no series: the node keeps the 1,000 access domains with the most queries, and the first 1,000 addresses by name."""
-    return respond(await asyncio.to_thread(node.recorder.table.read, kind, key or (), limit))
+    return await asyncio.to_thread(node.recorder.table.read, kind, key or (), limit)
 
 
 def _changed_rows(request: Request, node: Node) -> ChangedStatuses | None:

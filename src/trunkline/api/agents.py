@@ -10,11 +10,11 @@ from fastapi import Depends, Query, Request, Response
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.activity import MAX_WAIT, until_shutdown
-from trunkline.api.bodies import encode, matches_etag, not_modified, read_json, respond
-from trunkline.api.pagination import LIST_RESPONSES, Page, page
-from trunkline.api.router import v1_router
+from trunkline.api.bodies import encode, matches_etag, not_modified, read_json
+from trunkline.api.pagination import Page, list_of, page
+from trunkline.api.router import JSON, Schemas, V1Router
 from trunkline.control.agents import accept_reports, assignments_for, location_statuses, note_contact, with_reports
-from trunkline.control.roles import require_place
+from trunkline.control.roles import AGENTS, REPLICAS, VIEWERS, require_place
 from trunkline.documents.config import Config
 from trunkline.documents.reading.read import read_document
 from trunkline.errors import DocumentError
@@ -22,19 +22,19 @@ from trunkline.node.node import Node
 from trunkline.probes.agent_protocol import Assignments, Reports
 from trunkline.results.checks import AcceptedReports, LocationStatus
 
-router = v1_router("agents")
+router = V1Router("agents")
 
 _UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Not changed since If-None-Match"}}
 
 
-def _body() -> dict[str, Any]:
+def _body() -> Schemas:
     """The schema of the body for OpenAPI, without references: FastAPI only defines those of responses."""
     schema = Reports.model_json_schema()
     schema["properties"]["reports"]["items"] = schema.pop("$defs")["CheckReport"]
-    return {"required": True, "content": {"application/json": {"schema": schema}}}
+    return {JSON: schema}
 
 
-@router.get("/assignments", response_model=Assignments, responses=_UNCHANGED, summary="The checks of a location")
+@router.add("GET /assignments", AGENTS, "The checks of a location", response_model=Assignments, responses=_UNCHANGED)
 async def read_assignments(
     request: Request,
     node: ThisNode,
@@ -71,13 +71,8 @@ async def _wait_for_documents(request: Request, node: Node, present: Config, wit
     return await until_shutdown(request, node.wait_for_documents(present, max(0.0, within)))
 
 
-@router.post(
-    "/reports",
-    response_model=AcceptedReports,
-    summary="Send the results of a location",
-    openapi_extra={"requestBody": _body},
-)
-async def take_reports(request: Request, node: ThisNode, caller: Caller) -> Response:
+@router.add("POST /reports", AGENTS | REPLICAS, "Send the results of a location", body=_body)
+async def take_reports(request: Request, node: ThisNode, caller: Caller) -> AcceptedReports:
     """Each report replaces the previous one on the same check. Reports on checks that the location does not run are
     counted and ignored."""
     sent = await read_json(request)
@@ -86,15 +81,10 @@ async def take_reports(request: Request, node: ThisNode, caller: Caller) -> Resp
     except DocumentError as error:
         raise DocumentError(error.problems[:10]) from None
     require_place(caller, reports.place)
-    return respond(accept_reports(node, reports))
+    return accept_reports(node, reports)
 
 
-@router.get(
-    "/status/places",
-    response_model=list[LocationStatus],
-    responses=LIST_RESPONSES,
-    summary="The status of every location",
-)
+@router.add("GET /status/places", VIEWERS, "The status of every location", **list_of(LocationStatus))
 async def read_places(request: Request, node: ThisNode, selection: Annotated[Page, Depends()]) -> Response:
     """How many checks each location runs, when it last sent anything, and whether it is silent: it has checks, but no
     current report."""

@@ -20,16 +20,15 @@ from trunkline.api import (
     nodes,
     operations,
     replication,
+    resources,
+    scenarios,
+    status,
     tokens,
     zones,
 )
-from trunkline.api.access import document_roles
 from trunkline.api.errors import AccessLog, document_errors, translate_errors
 from trunkline.api.metrics import Metrics
 from trunkline.api.pagination import RowCache, SelectedKeys
-from trunkline.api.resources import document_routes
-from trunkline.api.scenarios import scenario_routes
-from trunkline.api.status import status_routes
 from trunkline.control.secondary.announce import Announcements
 from trunkline.control.status import IncidentReader
 from trunkline.node.node import Node
@@ -56,15 +55,15 @@ Unknown query parameters are errors.
 ROUTERS = (
     health.router,
     zones.router,
-    document_routes(),
-    status_routes(),
+    resources.router,
+    status.router,
     activity.router,
     documents.router,
     diagnostics.router,
     line_table.router,
     operations.router,
     logs.router,
-    scenario_routes(),
+    scenarios.router,
     tokens.router,
     agents.router,
     replication.router,
@@ -101,7 +100,6 @@ def create_app(node: Node, process: str = "", destinations: Destinations = DEFAU
     app.add_route(OPENAPI, read_description, include_in_schema=False)
     translate_errors(app)
     document_errors(app)
-    document_roles(app)
     return app
 
 

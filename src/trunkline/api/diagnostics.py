@@ -12,16 +12,17 @@ from fastapi import Query, Response
 from pydantic import BaseModel, ConfigDict
 
 from trunkline.api.access import Caller, ThisNode
-from trunkline.api.bodies import encode, respond
+from trunkline.api.bodies import encode
 from trunkline.api.documents import Documents
 from trunkline.api.resources import shown_to
-from trunkline.api.router import Seconds, v1_router
+from trunkline.api.router import Seconds, V1Router
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.probe import probe
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.line_table.status import table_in_use
 from trunkline.control.lookup import dependencies, find_key, references
 from trunkline.control.object_status import STATUSES
+from trunkline.control.roles import VIEWERS
 from trunkline.documents.config import Key
 from trunkline.documents.kinds import KINDS, SECTION_OF
 from trunkline.documents.line import CustomLine
@@ -35,7 +36,7 @@ from trunkline.results.documents import References
 from trunkline.results.line_table import CatalogueLine
 from trunkline.results.status import AddressStatus, DomainStatus, MonitorStatus, PoolStatus
 
-router = v1_router("diagnostics")
+router = V1Router("diagnostics")
 Name = Annotated[str, Query(description="a domain name", examples=["www.example.com"])]
 Type = Annotated[str, Query(description="a record type", examples=["A", "AAAA"])]
 Names = list[str] | None
@@ -65,59 +66,59 @@ class Dependencies(BaseModel):
     status: StatusRows
 
 
-@router.get("/explain", response_model=Explanation, summary="Explain the answer for a client, now or in the past")
+@router.add("GET /explain", VIEWERS, "Explain the answer for a client, now or in the past")
 async def read_explanation(
     node: ThisNode,
     name: Name,
     client: Annotated[str, Query(alias="from", description="the client's IP address")],
     type: Type = "A",
     at: Annotated[Seconds, Query(description="a time in the past, in seconds since the epoch; default: now")] = None,
-) -> Response:
+) -> Explanation:
     """From the client through line, policy, pool and address to TTL and ECS scope, and why the others were not
     chosen."""
     if at is None:
-        return respond(explain(node, name, client, type))
+        return explain(node, name, client, type)
     if at > time.time():
         raise DocumentError([Problem("query", "at", Reason("in_the_future"))])
-    return respond(await explain_at(node, name, client, type, at))
+    return await explain_at(node, name, client, type, at)
 
 
-@router.get("/probe", response_model=list[ProbeRow], summary="Show the answer for each line")
+@router.add("GET /probe", VIEWERS, "Show the answer for each line")
 async def read_probe(
     node: ThisNode,
     name: Name,
     type: Type = "A",
     line: Annotated[Names, Query(description="only these lines; default: the main ones")] = None,
-) -> Response:
+) -> tuple[ProbeRow, ...]:
     """The answer for one client of each line, one row per line."""
-    return respond(await probe(node, name, type, line), shape=tuple[ProbeRow, ...])
+    return await probe(node, name, type, line)
 
 
-@router.get("/simulate", response_model=Simulation, summary="Simulate failures")
+@router.add("GET /simulate", VIEWERS, "Simulate failures")
 async def read_simulation(
     node: ThisNode,
     address: Annotated[Names, Query(description="these addresses")] = None,
     pool: Annotated[Names, Query(description="all addresses of these pools")] = None,
     line: Annotated[Names, Query(description="everything that serves these lines, or narrower ones")] = None,
-) -> Response:
+) -> Simulation:
     """The answers if these addresses failed, with the current documents and health. Nothing is changed."""
     failing = Failing(address or (), pool or (), line or ())
     if not (failing.addresses or failing.pools or failing.lines):
         raise DocumentError([Problem("query", "", Reason("nothing_to_simulate"))])
-    return respond(await simulate(node, failing))
+    return await simulate(node, failing)
 
 
-@router.get("/references", response_model=References, summary="The documents that refer to a document")
+@router.add("GET /references", VIEWERS, "The documents that refer to a document")
 async def read_references(
     node: ThisNode,
     kind: Annotated[str, Query(description="the document's kind", examples=["pool"])],
     key: Annotated[str, Query(description="its name; of an access domain with the type", examples=["Mobile"])],
-) -> Response:
+) -> References:
     """Direct and indirect references: everything that a change of the document could affect."""
-    return respond(references(node.config, kind, find_key(node.config, kind, key)))
+    return references(node.config, kind, find_key(node.config, kind, key))
 
 
-@router.get("/dependencies", response_model=Dependencies, summary="Read documents with everything that they use")
+@router.add("GET /dependencies", VIEWERS, "Read documents with everything that they use", response_model=Dependencies)
 async def read_dependencies(
     node: ThisNode,
     caller: Caller,
@@ -136,14 +137,13 @@ async def read_dependencies(
     return Response(body, headers={"ETag": f'"{config.revision}"'}, media_type="application/json")
 
 
-@router.get("/catalogue", response_model=list[CatalogueLine], summary="All lines that pools may serve")
-async def read_catalogue(node: ThisNode) -> Response:
+@router.add("GET /catalogue", VIEWERS, "All lines that pools may serve")
+async def read_catalogue(node: ThisNode) -> list[CatalogueLine]:
     """Custom lines first, then the published ones, wider before narrower."""
     found = [*map(_own, node.config.lines.values()), *map(_published, catalogue().values())]
     matched = await asyncio.to_thread(lambda: table_in_use(node).matched)
     known = known_shares(matched)
-    lines = [replace(line, matched=line.code in matched, known=known.get(line.code)) for line in found]
-    return respond(lines, shape=list[CatalogueLine])
+    return [replace(line, matched=line.code in matched, known=known.get(line.code)) for line in found]
 
 
 def _own(line: CustomLine) -> CatalogueLine:

@@ -16,13 +16,13 @@ from trunkline.api.bodies import encode, respond, respond_in_parts, take_bytes
 from trunkline.api.document_sections import read_sections
 from trunkline.api.headers import IdempotencyKey, expected_revision
 from trunkline.api.resources import of_kind, shown_to
-from trunkline.api.router import Revision, v1_router
+from trunkline.api.router import JSON, Revision, Schemas, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, with_author
 from trunkline.control.documents.exclusive import prepared
 from trunkline.control.documents.plan import plan, plan_deletion, plan_rename, plan_rollback
 from trunkline.control.documents.rename import rename
 from trunkline.control.documents.rollback import rollback
-from trunkline.control.roles import readers
+from trunkline.control.roles import OPERATORS, VIEWERS, readers
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS
@@ -34,7 +34,7 @@ from trunkline.results.security import Holder
 from trunkline.runtime.memory import gc_paused
 from trunkline.runtime.threads import operation
 
-router = v1_router("documents")
+router = V1Router("documents")
 _SECTION_FIELDS: dict[str, Any] = {name: (GenericAlias(tuple, (model, ...)), ()) for name, model in SECTIONS.items()}
 
 Documents: type[BaseModel] = create_model(
@@ -44,12 +44,10 @@ Documents: type[BaseModel] = create_model(
     **_SECTION_FIELDS,
 )
 
-_SENT = {
-    "requestBody": {
-        "required": True,
-        "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Documents"}}},
-    }
-}
+
+def _body() -> Schemas:
+    return {JSON: schema_reference(Documents)}
+
 
 Expected = Annotated[int | None, Query(ge=0, le=2**53 - 1, description="the revision that the store must be at")]
 To = Annotated[Revision, Query(alias="revision", description="the revision to restore")]
@@ -69,7 +67,7 @@ Name = Annotated[str, Query(alias="key", description="its current name", example
 NewName = Annotated[str, Query(alias="to", description="its new name", examples=["beijing-mobile"])]
 
 
-@router.get("/documents", response_model=Documents, summary="Read all documents, in the form for apply")
+@router.add("GET /documents", VIEWERS, "Read all documents, in the form for apply", response_model=Documents)
 async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = True) -> Response:
     """All sections that the token may read, at one revision, which is the ETag and the value for `apply?expected=`."""
     config = node.config
@@ -92,8 +90,8 @@ def _encode_documents(config: Config, caller: Holder, *, secrets: bool) -> memor
     return memoryview(body)
 
 
-@router.post(
-    "/apply", response_model=ApplyResult, summary="Create or replace documents, all or none", openapi_extra=_SENT
+@router.add(
+    "POST /apply", OPERATORS, "Create or replace documents, all or none", response_model=ApplyResult, body=_body
 )
 async def apply_documents(
     request: Request,
@@ -114,9 +112,7 @@ async def apply_documents(
         return await respond_in_parts(applied, etag=applied.revision)
 
 
-@router.post(
-    "/plan", response_model=Plan, summary="Plan an apply: the changed documents and answers", openapi_extra=_SENT
-)
+@router.add("POST /plan", VIEWERS, "Plan an apply: the changed documents and answers", response_model=Plan, body=_body)
 async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune: Prune = False) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     with operation():
@@ -125,7 +121,7 @@ async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune
         return await respond_in_parts(replace(found, warnings=(*warnings, *found.warnings)), etag=found.revision)
 
 
-@router.get("/deletion", response_model=Plan, summary="Plan a deletion: the changed documents and answers")
+@router.add("GET /deletion", VIEWERS, "Plan a deletion: the changed documents and answers", response_model=Plan)
 async def plan_end(
     node: ThisNode,
     kind: Annotated[str, Query(description="the document's kind", examples=["override"])],
@@ -136,14 +132,14 @@ async def plan_end(
     return respond(found, etag=found.revision)
 
 
-@router.get("/rename", response_model=Plan, summary="Plan a renaming: the changed documents and answers")
+@router.add("GET /rename", VIEWERS, "Plan a renaming: the changed documents and answers", response_model=Plan)
 async def plan_new_name(node: ThisNode, kind: Kind, key: Name, new: NewName) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     found = await plan_rename(node, (kind, key), new)
     return respond(found, etag=found.revision)
 
 
-@router.post("/rename", response_model=ApplyResult, summary="Rename a document and all references to it")
+@router.add("POST /rename", OPERATORS, "Rename a document and all references to it", response_model=ApplyResult)
 async def rename_document(
     request: Request,
     node: ThisNode,
@@ -168,14 +164,14 @@ async def rename_document(
     return respond(applied, etag=applied.revision)
 
 
-@router.get("/rollback", response_model=Plan, summary="Plan a rollback: the changed documents and answers")
+@router.add("GET /rollback", VIEWERS, "Plan a rollback: the changed documents and answers", response_model=Plan)
 async def plan_back(node: ThisNode, to: To) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     found = await plan_rollback(node, to)
     return respond(found, etag=found.revision)
 
 
-@router.post("/rollback", response_model=ApplyResult, summary="Restore all documents of a revision, all or none")
+@router.add("POST /rollback", OPERATORS, "Restore all documents of a revision, all or none", response_model=ApplyResult)
 async def roll_back(
     node: ThisNode, caller: Caller, idempotency_key: IdempotencyKey, to: To, why: Why = "", expected: Expected = None
 ) -> Response:

@@ -18,18 +18,16 @@ from trunkline.results.status import Alive, Answering, Ready
 router = APIRouter(tags=["health"])
 
 
-@router.get("/healthz", response_model=Alive, summary="Liveness")
-async def read_life() -> Response:
+@router.get("/healthz", summary="Liveness")
+async def read_life() -> Alive:
     """200 as long as the process responds."""
-    return respond(Alive(True))
+    return Alive(True)
 
 
-@router.get(
-    "/healthz/dns", response_model=Answering, responses={503: ERROR_RESPONSES[503]}, summary="Check the DNS answers"
-)
-async def read_answering(node: ThisNode) -> Response:
+@router.get("/healthz/dns", responses={503: ERROR_RESPONSES[503]}, summary="Check the DNS answers")
+async def read_answering(node: ThisNode) -> Answering:
     """For anycast: 503 if a query to its own DNS port gets no answer, or a wrong one. A lost store does not count."""
-    return respond(Answering(await query_self(node)))
+    return Answering(await query_self(node))
 
 
 @router.get(

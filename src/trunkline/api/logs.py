@@ -6,16 +6,16 @@ from dataclasses import asdict, dataclass
 from types import GenericAlias
 from typing import Annotated
 
-from fastapi import Depends, Query, Response
+from fastapi import Depends, Query
 
 from trunkline.api.access import Caller, ThisNode
-from trunkline.api.bodies import respond
-from trunkline.api.router import Contains, Seconds, v1_router
+from trunkline.api.router import Contains, Seconds, V1Router
 from trunkline.control.logs import history, read_log
+from trunkline.control.roles import VIEWERS
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.logs import Logged, LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable
 
-router = v1_router("logs")
+router = V1Router("logs")
 
 Since = Annotated[Seconds, Query(description="only from this time on, in seconds since the epoch")]
 Until = Annotated[Seconds, Query(description="only up to this time, in seconds since the epoch")]
@@ -37,9 +37,7 @@ class Search:
     before: Annotated[int | None, Query(ge=1, le=2**53 - 1, description="only entries numbered below this")] = None
 
 
-@router.get(
-    "/history", response_model=list[HistoryEntry], summary="The history of documents: who changed what, when and why"
-)
+@router.add("GET /history", VIEWERS, "The history of documents: who changed what, when and why")
 async def read_history(
     node: ThisNode,
     caller: Caller,
@@ -54,10 +52,10 @@ async def read_history(
         int | None,
         Query(ge=1, le=1000, description="only the first so many changes of each write, with the fields that differ"),
     ] = None,
-) -> Response:
+) -> tuple[HistoryEntry, ...]:
     """Newest first; with `kind` and `key` only changes of such documents. `before` and `after` are empty for documents
     that the token may not read."""
-    found = await history(
+    return await history(
         node,
         reader=caller.role,
         kind=kind,
@@ -69,21 +67,15 @@ async def read_history(
         by=by,
         changes=changes,
     )
-    return respond(found, shape=tuple[HistoryEntry, ...])
 
 
 def _add_log(name: str, entry: type[Logged], summary: str) -> None:
-    async def read_entries(node: ThisNode, search: Annotated[Search, Depends()]) -> Response:
-        return respond(await read_log(node, entry, **asdict(search)), shape=GenericAlias(tuple, (entry, ...)))
+    shape = GenericAlias(tuple, (entry, ...))
 
-    router.add_api_route(
-        f"/logs/{name}",
-        read_entries,
-        response_model=GenericAlias(list, (entry,)),
-        summary=summary,
-        description="Newest first.",
-        name=f"read_{name}",
-    )
+    @router.add(f"GET /logs/{name}", VIEWERS, summary, response_model=shape, name=f"read_{name}")
+    async def read_entries(node: ThisNode, search: Annotated[Search, Depends()]) -> tuple[Logged, ...]:
+        """Newest first."""
+        return await read_log(node, entry, **asdict(search))
 
 
 _add_log("alerts", LoggedAlert, "Alerts, and the contact groups that they were sent to")

@@ -4,33 +4,33 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from fastapi import Query, Request, Response
+from fastapi import Query, Request
 
 from trunkline.api.access import CallerName, ThisNode
 from trunkline.api.activity import MAX_WAIT, until_shutdown
-from trunkline.api.bodies import respond
-from trunkline.api.router import v1_router
+from trunkline.api.router import V1Router
+from trunkline.control.roles import ADMINS, REPLICAS, VIEWERS
 from trunkline.replication.members import Members
 from trunkline.replication.promote import promote
 from trunkline.results.nodes import Member, Promoted, RemovedNode
 
-router = v1_router("nodes")
+router = V1Router("nodes")
 
 
-@router.get("/nodes", response_model=tuple[Member, ...], summary="The status of every node")
+@router.add("GET /nodes", VIEWERS, "The status of every node")
 async def read_nodes(
     request: Request,
     revision: Annotated[int, Query(ge=0, description="wait until all reachable nodes answer from this revision")] = 0,
     wait: Annotated[float, Query(ge=0, le=MAX_WAIT, description="maximum seconds to wait")] = 0,
-) -> Response:
+) -> tuple[Member, ...]:
     """Only this node, if it shares its documents with no other. Nodes whose `published` is lower than the revision do
     not answer from it yet."""
     members = members_of(request)
     await until_shutdown(request, members.wait_for_revision(revision, wait))
-    return respond(members.present(), shape=tuple[Member, ...])
+    return members.present()
 
 
-@router.post("/nodes/promote", response_model=Promoted, summary="Make a node the primary")
+@router.add("POST /nodes/promote", REPLICAS, "Make a node the primary")
 async def promote_node(
     request: Request,
     node: ThisNode,
@@ -38,17 +38,17 @@ async def promote_node(
     force: Annotated[
         bool, Query(description="also without the writes of other nodes, or of a primary that refuses")
     ] = False,
-) -> Response:
+) -> Promoted:
     """The present primary hands over after its last write, and follows the new one. If it cannot be reached, send the
     request to the replica itself: `replaced` is then its URL."""
-    return respond(await promote(node, members_of(request), name or node.place, force=force))
+    return await promote(node, members_of(request), name or node.place, force=force)
 
 
-@router.delete("/nodes/{name}", response_model=RemovedNode, summary="Forget a node that is gone")
-async def remove_node(request: Request, name: str, caller: CallerName) -> Response:
+@router.add("DELETE /nodes/{name}", ADMINS, "Forget a node that is gone")
+async def remove_node(request: Request, name: str, caller: CallerName) -> RemovedNode:
     """Its location no longer counts for health checks; 409 if it still runs. Takes up to 15 seconds if the node stopped
     just now, and its machine does not answer either."""
-    return respond(RemovedNode(name, await members_of(request).remove(name, caller)))
+    return RemovedNode(name, await members_of(request).remove(name, caller))
 
 
 def members_of(request: Request) -> Members:

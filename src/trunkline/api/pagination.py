@@ -10,6 +10,7 @@ from bisect import bisect_right
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass
 from hashlib import sha256
+from types import GenericAlias
 from typing import Annotated, Any, Literal
 from urllib.parse import urlencode
 from weakref import ref
@@ -74,6 +75,11 @@ class StatusPage(Page):
         if self.order == "key":
             return Page.first(self, keys)
         return (keys.index(self.after) + 1 if self.after in keys else 0) + self.skip
+
+
+def list_of(row: type) -> dict[str, Any]:
+    """The options of a route that returns a page with rows of this type."""
+    return {"response_model": GenericAlias(list, (row,)), "responses": LIST_RESPONSES}
 
 
 def page(

@@ -14,7 +14,8 @@ from trunkline.api.access import ThisNode
 from trunkline.api.activity import MAX_WAIT, until_shutdown
 from trunkline.api.bodies import read_bytes, respond
 from trunkline.api.nodes import members_of
-from trunkline.api.router import v1_router
+from trunkline.api.router import V1Router
+from trunkline.control.roles import REPLICAS
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import BadRequest, Conflict, LineTableUnreadable, StoreUnreadable
@@ -38,7 +39,7 @@ from trunkline.store.contract import ClientToken, Edit, Revision, Write
 from trunkline.store.document_codec import document_of
 from trunkline.store.edits import require_distinct
 
-router = v1_router("replication", under="/replication")
+router = V1Router("replication")
 
 T = TypeVar("T")
 
@@ -48,13 +49,15 @@ CLOCK_DIFFERENCE = 60.0
 MEMBER = TypeAdapter(Member)
 
 
-@router.get("/documents", response_model=Copy, summary="All documents with secrets, and the last write")
+@router.add(
+    "GET /replication/documents", REPLICAS, "All documents with secrets, and the last write", response_model=Copy
+)
 async def read_copy(node: ThisNode) -> Response:
     """For a new replica, or one that was away for longer than the history lasts."""
     return await asyncio.to_thread(respond, await copy_of(node.store))
 
 
-@router.get("/writes", response_model=Writes, summary="The next writes after a revision")
+@router.add("GET /replication/writes", REPLICAS, "The next writes after a revision", response_model=Writes)
 async def read_writes(
     request: Request,
     node: ThisNode,
@@ -75,7 +78,7 @@ async def read_writes(
     return await asyncio.to_thread(respond, Writes(writes, tokens=tokens))
 
 
-@router.get("/history", response_model=tuple[Write, ...], summary="Earlier writes, for a new replica")
+@router.add("GET /replication/history", REPLICAS, "Earlier writes, for a new replica", response_model=tuple[Write, ...])
 async def read_earlier_writes(
     node: ThisNode, before: Annotated[int, Query(ge=1, description="the first revision in the replica's history")]
 ) -> Response:
@@ -84,40 +87,38 @@ async def read_earlier_writes(
     return await asyncio.to_thread(respond, found, shape=tuple[Write, ...])
 
 
-@router.post("/writes", response_model=Revision, summary="Execute a write for a replica")
-async def write(request: Request, node: ThisNode) -> Response:
+@router.add("POST /replication/writes", REPLICAS, "Execute a write for a replica")
+async def write(request: Request, node: ThisNode) -> Revision:
     """The replica has checked the write against its own documents, which were at revision `expected`."""
     asked = await _read(request, REQUEST)
     await asyncio.to_thread(_refuse_unreadable, asked.edits)
-    return respond(await write_for_other(node, asked))
+    return await write_for_other(node, asked)
 
 
-@router.get("/revision", response_model=Revision, summary="The revision of the last write")
-async def read_revision(node: ThisNode) -> Response:
+@router.add("GET /replication/revision", REPLICAS, "The revision of the last write")
+async def read_revision(node: ThisNode) -> Revision:
     """For a replica that is about to change something, so that it has all writes before."""
-    return respond(await node.store.revision())
+    return await node.store.revision()
 
 
-@router.get("/written", response_model=Write | None, summary="The write with a client token")
+@router.add("GET /replication/written", REPLICAS, "The write with a client token")
 async def read_written(
     node: ThisNode,
     token: Annotated[str, Query(min_length=1, max_length=64)],
     digest: Annotated[str, Query(max_length=64)],
-) -> Response:
+) -> Write | None:
     """Null if there is none."""
-    return respond(await node.store.written_with(ClientToken(token, digest)), shape=Write | None)
+    return await node.store.written_with(ClientToken(token, digest))
 
 
-@router.get("/promotions", response_model=tuple[Write, ...], summary="The writes that made a node the primary")
-async def read_promotions(node: ThisNode) -> Response:
+@router.add("GET /replication/promotions", REPLICAS, "The writes that made a node the primary")
+async def read_promotions(node: ThisNode) -> tuple[Write, ...]:
     """The oldest first, as far as the history goes back. By them an old primary finds the writes that only it has."""
-    return respond(await promotions(node.store), shape=tuple[Write, ...])
+    return await promotions(node.store)
 
 
-@router.post(
-    "/promotion", response_model=Promotion | None, summary="Send the last promotion, and read the last one known here"
-)
-async def exchange_promotion(request: Request, node: ThisNode) -> Response:
+@router.add("POST /replication/promotion", REPLICAS, "Send the last promotion, and read the last one known here")
+async def exchange_promotion(request: Request, node: ThisNode) -> Promotion | None:
     """Null if there was none. A primary that learns of a later promotion stops accepting writes."""
     promotion, roles = await _read(request, PROMOTION), roles_of(node)
     if promotion and promotion.node != node.place and promotion.replaces(roles.promotion):
@@ -125,13 +126,11 @@ async def exchange_promotion(request: Request, node: ThisNode) -> Response:
             await roles.learn(promotion)
     if promotion and TAKES_OVER in request.headers:
         roles.release(promotion)
-    return respond(roles.promotion, shape=Promotion | None)
+    return roles.promotion
 
 
-@router.post(
-    "/nodes", response_model=tuple[Member, ...], summary="Send the status of a replica, and read that of all nodes"
-)
-async def note_replica(request: Request, node: ThisNode) -> Response:
+@router.add("POST /replication/nodes", REPLICAS, "Send the status of a replica, and read that of all nodes")
+async def note_replica(request: Request, node: ThisNode) -> tuple[Member, ...]:
     """This node comes first in the list. From the first message on, the locations of both nodes count for the health
     of servers."""
     replica, members = await _read(request, MEMBER), members_of(request)
@@ -145,10 +144,15 @@ async def note_replica(request: Request, node: ThisNode) -> Response:
     nodes = tuple(sorted(members.present(), key=lambda one: one.name != node.place))
     members.note_sent(nodes[0].revision)
     members.note(replica)  # after `present`, which may name another process of that name
-    return respond(nodes, shape=tuple[Member, ...])
+    return nodes
 
 
-@router.get("/reports", response_model=tuple[Reports, ...], summary="The reports of other locations, for a replica")
+@router.add(
+    "GET /replication/reports",
+    REPLICAS,
+    "The reports of other locations, for a replica",
+    response_model=tuple[Reports, ...],
+)
 async def read_reports(
     request: Request,
     node: ThisNode,
@@ -167,21 +171,26 @@ async def read_reports(
     return await asyncio.to_thread(respond, queue.take(node.applied), shape=tuple[Reports, ...])
 
 
-@router.get("/line_table", response_class=Response, summary="The line table that was chosen last, as an archive")
+@router.add(
+    "GET /replication/line_table",
+    REPLICAS,
+    "The line table that was chosen last, as an archive",
+    response_class=Response,
+)
 async def read_line_table(node: ThisNode) -> Response:
     """Empty for the embedded table, which every node has. A header says when it was chosen."""
     archive, since = await read_shared_table(node)
     return Response(archive, headers={SINCE: repr(since)}, media_type="application/x-tar")
 
 
-@router.post("/line_table", response_model=float, summary="Use the line table of a replica")
+@router.add("POST /replication/line_table", REPLICAS, "Use the line table of a replica")
 async def take_line_table(
     request: Request,
     node: ThisNode,
     since: Annotated[
         float, Query(ge=0, allow_inf_nan=False, description="when it was chosen, in seconds since the epoch")
     ],
-) -> Response:
+) -> float:
     """Only if it was chosen later than this node's; returns when the one that counts now was chosen."""
     if since > time.time() + CLOCK_DIFFERENCE:
         raise BadRequest("the line table was chosen in the future: set the clocks of both nodes")
@@ -189,7 +198,7 @@ async def take_line_table(
         await take_shared_table(node, await read_bytes(request), since, "a replica")
     except LineTableUnreadable as error:
         raise BadRequest(str(error)) from None
-    return respond(node.line_tables.chosen_since)
+    return node.line_tables.chosen_since
 
 
 def _refuse_unreadable(edits: Sequence[Edit]) -> None:

@@ -6,10 +6,9 @@ import re
 import time
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, replace
-from types import GenericAlias
 from typing import Annotated, Any
 
-from fastapi import APIRouter, Depends, Request, Response
+from fastapi import Depends, Request, Response
 
 from trunkline.api.access import Caller, ThisNode, Why
 from trunkline.api.bodies import (
@@ -25,12 +24,12 @@ from trunkline.api.bodies import (
 )
 from trunkline.api.filters import FILTERS, Filter, matching_keys
 from trunkline.api.headers import IdempotencyKey, expected_revision
-from trunkline.api.pagination import LIST_RESPONSES, Page, SelectedKeys, page
-from trunkline.api.router import v1_router
+from trunkline.api.pagination import LIST_RESPONSES, Page, SelectedKeys, list_of, page
+from trunkline.api.router import JSON, Schemas, V1Router, schema_reference
 from trunkline.control.documents.apply import delete, put, with_author
 from trunkline.control.documents.exclusive import prepared
 from trunkline.control.lookup import find_key
-from trunkline.control.roles import reads_secrets
+from trunkline.control.roles import readers, reads_secrets, writers
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import normalize_name
@@ -47,6 +46,8 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.documents import ApplyResult, ChangeKind
 from trunkline.results.security import Holder
 from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
+
+router = V1Router()
 
 
 @dataclass(frozen=True)
@@ -68,32 +69,12 @@ Write = Callable[[int | None], Awaitable[ApplyResult]]
 
 @dataclass(frozen=True)
 class Resource:
-    """The routes of one kind of documents. `name` is the first part of their paths, such as `pools`.
+    """The routes for one document of a kind.
 
     Writes may have an idempotency key. If a request is repeated with the same one, it gets the first result.
     """
 
-    name: str
     model: type[Document]
-
-    async def read_all(
-        self, request: Request, node: Node, caller: Holder, selection: Page, matching: Filter
-    ) -> Response:
-        """A page of the documents of the kind; the ETag is the revision of the store."""
-        config, kind = node.config, self.model.kind
-        keys = config.sorted_keys(kind)
-        if matching != type(matching)():  # the request has at least one filter
-            selected: SelectedKeys = request.app.state.selected_keys
-            keys = await selected.find(
-                config, (kind, matching), lambda: list(matching_keys(config, kind, matching)), len(keys)
-            )
-        return page(
-            request,
-            selection,
-            keys,
-            lambda key: encode(shown_to(caller, config.documents[kind, key]), self.model),
-            config.revision,
-        )
 
     async def read(self, request: Request, node: ThisNode, caller: Caller) -> Response:
         """The ETag is the revision of the document. An address can also be found by its endpoint."""
@@ -220,53 +201,11 @@ def of_kind(config: Config, model: type[Document]) -> tuple[Document, ...]:
     return tuple(config.documents[model.kind, key] for key in config.sorted_keys(model.kind))
 
 
-def document_routes() -> APIRouter:
-    """The routes for all kinds of documents."""
-    router = v1_router()
-    for name, model in SECTIONS.items():
-        _add_routes(router, Resource(name, model))
-    return router
+def _add_list(section: str, model: type[Document]) -> None:
+    kind, selected_filter = model.kind, Depends(FILTERS.get(model, Filter))
+    summary = f"List all documents of the kind {kind.replace('_', ' ')}"
 
-
-def _add_routes(router: APIRouter, resource: Resource) -> None:
-    model, title = resource.model, resource.model.kind.replace("_", " ")
-    name = "{name:path}" if model in (Zone, AccessDomain) else "{name}"  # domain names may contain a slash (RFC 2317)
-    one = f"/{resource.name}/{name}" + ("/{type}" if model is AccessDomain else "")
-
-    def add(method: str, path: str, work: Callable[..., Any], response: Any, summary: str, body: Any = None) -> None:
-        extra = {"parameters": _parameters(path)} | ({"requestBody": body} if body else {})
-        router.add_api_route(
-            path,
-            work,
-            methods=[method],
-            response_model=response,
-            responses=LIST_RESPONSES if path == f"/{resource.name}" else _RESPONSES[method],
-            summary=summary,
-            tags=[resource.name],
-            openapi_extra=extra,
-        )
-
-    add("GET", f"/{resource.name}", _list_route(resource), _list_of(model), f"List all documents of the kind {title}")
-    add("GET", one, resource.read, model, f"Read one {title}")
-    if model is AccessDomain:
-        add("GET", f"/{resource.name}/{name}", resource.read, model, f"Read the one {title} of that name")
-    add("PUT", one, resource.put, ApplyResult, f"Create or replace one {title}", _body(model))
-    add("PATCH", one, resource.patch, ApplyResult, f"Change some fields of one {title}", _patch_body())
-    add("DELETE", one, resource.delete, ApplyResult, f"Delete one {title}")
-
-
-_RESPONSES: Mapping[str, dict[int | str, dict[str, Any]]] = {
-    "GET": {304: LIST_RESPONSES[304]},
-    "PUT": {201: {"model": ApplyResult, "description": "Created"}},
-    "PATCH": {},
-    "DELETE": {},
-}
-"""Responses besides 200 and errors."""
-
-
-def _list_route(resource: Resource) -> Callable[..., Any]:
-    selected_filter = Depends(FILTERS.get(resource.model, Filter))
-
+    @router.add(f"GET /{section}", readers(kind), summary, tags=[section], **list_of(model))
     async def read_all(
         request: Request,
         node: ThisNode,
@@ -275,9 +214,37 @@ def _list_route(resource: Resource) -> Callable[..., Any]:
         matching: Filter = selected_filter,
     ) -> Response:
         """A page of those that match, in order of key. The ETag is the revision of the store."""
-        return await resource.read_all(request, node, caller, selection, matching)
+        config = node.config
+        keys = config.sorted_keys(kind)
+        if matching != type(matching)():  # the request has at least one filter
+            selected: SelectedKeys = request.app.state.selected_keys
+            keys = await selected.find(
+                config, (kind, matching), lambda: list(matching_keys(config, kind, matching)), len(keys)
+            )
 
-    return read_all
+        def row(key: str) -> bytes:
+            return encode(shown_to(caller, config.documents[kind, key]), model)
+
+        return page(request, selection, keys, row, config.revision)
+
+
+def _add_resource(section: str, model: type[Document]) -> None:
+    resource, title = Resource(model), model.kind.replace("_", " ")
+    name = "{name:path}" if model in (Zone, AccessDomain) else "{name}"  # domain names may contain a slash (RFC 2317)
+    one = f"/{section}/{name}" + ("/{type}" if model is AccessDomain else "")
+
+    def add(method: str, path: str, work: Callable[..., Any], summary: str, **options: Any) -> None:
+        roles, shape = (readers(model.kind), model) if method == "GET" else (writers(model.kind), ApplyResult)
+        options |= {"response_model": shape, "tags": [section], "openapi_extra": {"parameters": _parameters(path)}}
+        router.add(f"{method} {path}", roles, summary, **options)(work)
+
+    unchanged, created = {304: LIST_RESPONSES[304]}, {201: {"model": ApplyResult, "description": "Created"}}
+    add("GET", one, resource.read, f"Read one {title}", responses=unchanged)
+    if model is AccessDomain:
+        add("GET", f"/{section}/{name}", resource.read, f"Read the one {title} of that name", responses=unchanged)
+    add("PUT", one, resource.put, f"Create or replace one {title}", body=lambda: _body(model), responses=created)
+    add("PATCH", one, resource.patch, f"Change some fields of one {title}", body=_patch_body)
+    add("DELETE", one, resource.delete, f"Delete one {title}")
 
 
 def _parameters(path: str) -> list[dict[str, Any]]:
@@ -285,16 +252,14 @@ def _parameters(path: str) -> list[dict[str, Any]]:
     return [{"name": part, "in": "path", "required": True, "schema": {"type": "string"}} for part in parts]
 
 
-def _patch_body() -> dict[str, Any]:
-    return {"required": True, "content": {"application/merge-patch+json": {"schema": {"type": "object"}}}}
+def _patch_body() -> Schemas:
+    return {"application/merge-patch+json": {"type": "object"}}
 
 
-def _body(model: type[Document]) -> dict[str, Any]:
-    content: dict[str, Any] = {"application/json": {"schema": {"$ref": f"#/components/schemas/{model.__name__}"}}}
-    if model is Zone:
-        content[ZONE_FILE] = {"schema": {"type": "string"}}
-    return {"required": True, "content": content}
+def _body(model: type[Document]) -> Schemas:
+    return {JSON: schema_reference(model), **({ZONE_FILE: {"type": "string"}} if model is Zone else {})}
 
 
-def _list_of(model: type[Document]) -> Any:
-    return GenericAlias(list, (model,))
+for _section, _model in SECTIONS.items():
+    _add_list(_section, _model)
+    _add_resource(_section, _model)

@@ -5,19 +5,33 @@ A misspelled filter must not return everything, so an unknown parameter is an er
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from typing import Annotated, Any
+from collections.abc import Callable, Iterator, Mapping, Set
+from typing import Annotated, Any, TypeVar
 
 from fastapi import APIRouter, Depends, Query, Request
 from fastapi.dependencies.models import Dependant
 from fastapi.routing import APIRoute
 from starlette.routing import compile_path
 
-from trunkline.api.access import PREFIX, authenticated_caller, require_role
+from trunkline.api.access import Caller
 from trunkline.api.errors import ERROR_RESPONSES
+from trunkline.control.roles import ADMINS, refusal
 from trunkline.documents.reading.read import nearest
+from trunkline.documents.token import Role
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
+
+F = TypeVar("F", bound=Callable[..., Any])
+
+PREFIX = "/v1"
+
+PASSED_ON = frozenset({"POST /nodes/promote"})
+"""Requests of admins that replicas pass on to other nodes. Nobody else needs a replica's token for them."""
+
+JSON = "application/json"
+
+Schemas = Mapping[str, Any]
+"""The JSON schema of a request body, by media type."""
 
 MAX_TIME = 253_402_300_799.0
 """The end of the year 9999, in seconds since the epoch."""
@@ -29,20 +43,46 @@ Revision = Annotated[int, Query(ge=0, le=2**53 - 1)]
 Contains = Annotated[str | None, Query(max_length=200)]
 
 
-def v1_router(*tags: str, under: str = "") -> APIRouter:
-    """A router for routes under /v1, or under the path `under` there.
+class V1Router(APIRouter):
+    """Routes under /v1.
 
     Routers are not nested: FastAPI would build each route again, which takes a third of the node's start time, and
     again during the first request.
     """
-    guards = [Depends(authenticated_caller), Depends(require_role), Depends(refuse_unknown)]
-    return APIRouter(
-        prefix=f"{PREFIX}{under}",
-        tags=[*tags],
-        dependencies=guards,
-        responses=ERROR_RESPONSES,
-        route_class=LateRoute,
-    )
+
+    def __init__(self, *tags: str) -> None:
+        super().__init__(prefix=PREFIX, tags=[*tags], responses=ERROR_RESPONSES, route_class=LateRoute)
+
+    def add(
+        self, route: str, roles: Set[Role], summary: str, body: Callable[[], Schemas] | None = None, **options: Any
+    ) -> Callable[[F], F]:
+        """The decorator for a route such as "GET /status". `options` are those of FastAPI.
+
+        The `roles` are checked before the body is read; `control/documents/commit.py` checks which documents they may
+        write. `body` describes the request for OpenAPI, and is called only when that is needed.
+        """
+
+        async def require_role(caller: Caller) -> None:
+            if caller.role not in roles:
+                raise refusal(caller, ADMINS if route in PASSED_ON else roles)
+
+        method, path = route.split()
+        extra = options.pop("openapi_extra", {}) | {"x-roles": [role for role in Role if role in roles]}
+        if body:
+            extra["requestBody"] = lambda: _request_body(body())
+        guards = [Depends(require_role), Depends(refuse_unknown)]
+        return self.api_route(
+            path, methods=[method], summary=summary, dependencies=guards, openapi_extra=extra, **options
+        )
+
+
+def schema_reference(model: type) -> dict[str, str]:
+    """The schema of a type that OpenAPI has already, because it is that of a response."""
+    return {"$ref": f"#/components/schemas/{model.__name__}"}
+
+
+def _request_body(schemas: Schemas) -> dict[str, Any]:
+    return {"required": True, "content": {media_type: {"schema": one} for media_type, one in schemas.items()}}
 
 
 class LateRoute(APIRoute):
@@ -65,7 +105,7 @@ class LateRoute(APIRoute):
         """Called for an attribute that is not set, so before the route is built."""
         if name == "_options" or "app" in vars(self):
             raise AttributeError(name)
-        extra = self._options["openapi_extra"] or {}
+        extra = self._options["openapi_extra"]
         extra = {part: content() if callable(content) else content for part, content in extra.items()}
         options: dict[str, Any] = {**self._options, "openapi_extra": extra}
         super().__init__(self.path, self.endpoint, **options)

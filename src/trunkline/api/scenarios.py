@@ -4,23 +4,24 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Awaitable, Callable
-from functools import partial
 from typing import Annotated, Any
 
-from fastapi import APIRouter, Query, Request, Response
+from fastapi import Query, Request, Response
 from pydantic import BaseModel, ConfigDict, create_model
 
 from trunkline.api.access import Caller, ThisNode, Why
 from trunkline.api.bodies import read_json, respond
 from trunkline.api.documents import Documents
 from trunkline.api.headers import IdempotencyKey
-from trunkline.api.router import v1_router
+from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.scenario import draft, set_up
+from trunkline.control.roles import VIEWERS
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.results.documents import ApplyResult, Preset
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
 from trunkline.scenarios.scenario import Scenario, schema_of
+
+router = V1Router("scenarios")
 
 DryRun = Annotated[bool, Query(description="only check and return the documents; write nothing")]
 
@@ -35,33 +36,17 @@ ScenarioSetUp: type[BaseModel] = create_model(
 )
 
 
-def scenario_routes() -> APIRouter:
-    """The list, and a route for each scenario with its own parameters."""
-    router = v1_router("scenarios")
-    router.add_api_route("/scenarios", read_scenarios, response_model=list[Preset], summary="List the preset scenarios")
-    for code, model in SCENARIOS.items():
-        router.add_api_route(
-            f"/scenarios/{code}",
-            _route(code),
-            methods=["POST"],
-            response_model=ScenarioSetUp,
-            summary=f"Set up a scenario: {model.summary}",
-            openapi_extra={"requestBody": partial(_body, model)},
-        )
-    return router
-
-
-async def read_scenarios() -> Response:
+@router.add("GET /scenarios", VIEWERS, "List the preset scenarios")
+async def read_scenarios() -> list[Preset]:
     """A scenario creates ordinary documents, which can be changed later."""
-    found = [Preset(name=code, summary=model.summary, parameters=schema_of(model)) for code, model in SCENARIOS.items()]
-    return respond(found, shape=list[Preset])
+    return [Preset(name=code, summary=model.summary, parameters=schema_of(model)) for code, model in SCENARIOS.items()]
 
 
-def _body(model: type[Scenario]) -> dict[str, Any]:
-    return {"required": True, "content": {"application/json": {"schema": schema_of(model)}}}
+def _add_scenario(code: str, model: type[Scenario]) -> None:
+    """Viewers may make a dry run; writing needs more."""
+    route, summary = f"POST /scenarios/{code}", f"Set up a scenario: {model.summary}"
 
-
-def _route(code: str) -> Callable[..., Awaitable[Response]]:
+    @router.add(route, VIEWERS, summary, lambda: {JSON: schema_of(model)}, response_model=ScenarioSetUp)
     async def set_up_scenario(
         request: Request,
         node: ThisNode,
@@ -83,4 +68,6 @@ def _route(code: str) -> Callable[..., Awaitable[Response]]:
         )
         return respond(response, etag=result.applied.revision if result.applied else None)
 
-    return set_up_scenario
+
+for _code, _model in SCENARIOS.items():
+    _add_scenario(_code, _model)

@@ -10,10 +10,11 @@ from fastapi import Request, Response
 from pydantic import Field
 
 from trunkline.api.access import Caller, CallerName, ThisNode
-from trunkline.api.bodies import read_json, respond
+from trunkline.api.bodies import read_json
 from trunkline.api.errors import client_address
 from trunkline.api.headers import IdempotencyKey
-from trunkline.api.router import v1_router
+from trunkline.api.router import JSON, Schemas, V1Router
+from trunkline.control.roles import ADMINS, ALL, VIEWERS
 from trunkline.control.tokens import create_token, list_tokens, revoke_token
 from trunkline.documents.document import Name, Part
 from trunkline.documents.new_names import invisible_characters
@@ -23,7 +24,7 @@ from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.security import Holder, MadeToken, TokenInfo
 
-router = v1_router("tokens")
+router = V1Router("tokens")
 
 
 MAX_EXPIRES = 250_000_000_000
@@ -39,36 +40,36 @@ class NewToken(Part):
     place: str | None = Field(None, description="the only location that an agent's token may report for; default: any")
 
 
-def _body() -> dict[str, Any]:
+def _body() -> Schemas:
     """The schema of the body for OpenAPI, which refers to the schema of roles in responses."""
     schema = NewToken.model_json_schema(ref_template="#/components/schemas/{model}")
     del schema["$defs"]
-    return {"required": True, "content": {"application/json": {"schema": schema}}}
+    return {JSON: schema}
 
 
-@router.get("/me", response_model=Holder, summary="The caller's token")
-async def read_me(caller: Caller) -> Response:
+@router.add("GET /me", ALL, "The caller's token")
+async def read_me(caller: Caller) -> Holder:
     """The token's name, its role, and when it expires."""
-    return respond(caller)
+    return caller
 
 
-@router.post("/logins", status_code=204, response_class=Response, summary="Record a login to the console")
+@router.add("POST /logins", VIEWERS, "Record a login to the console", status_code=204, response_class=Response)
 async def record_login(request: Request, caller: CallerName) -> Response:
     """The console sends it, so that the node's log and metrics have its logins. Nothing else happens."""
     request.app.state.access_log.logged_in(client_address(request), caller)
     return Response(status_code=204)
 
 
-@router.get("/tokens", response_model=list[TokenInfo], summary="List tokens, without their secrets")
-async def read_tokens(node: ThisNode) -> Response:
+@router.add("GET /tokens", VIEWERS, "List tokens, without their secrets")
+async def read_tokens(node: ThisNode) -> tuple[TokenInfo, ...]:
     """By name."""
-    return respond(list_tokens(node), shape=tuple[TokenInfo, ...])
+    return list_tokens(node)
 
 
-@router.post(
-    "/tokens", response_model=MadeToken, status_code=201, summary="Create a token", openapi_extra={"requestBody": _body}
-)
-async def make_token(request: Request, node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKey) -> Response:
+@router.add("POST /tokens", ADMINS, "Create a token", status_code=201, body=_body)
+async def make_token(
+    request: Request, node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKey
+) -> MadeToken:
     """The secret is returned only once; the store keeps its hash."""
     new = _new_token(await read_json(request), node.config.locations)
     secret = await create_token(
@@ -80,10 +81,10 @@ async def make_token(request: Request, node: ThisNode, caller: CallerName, idemp
         by=caller,
         client_token=idempotency_key,
     )
-    return respond(MadeToken(new.name, new.expires, secret, new.role, new.place), status=201)
+    return MadeToken(new.name, new.expires, secret, new.role, new.place)
 
 
-@router.delete("/tokens/{name}", status_code=204, response_class=Response, summary="Revoke a token")
+@router.add("DELETE /tokens/{name}", ADMINS, "Revoke a token", status_code=204, response_class=Response)
 async def end_token(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKey, name: str) -> Response:
     """It is invalid from now on."""
     await revoke_token(node, name, by=caller, client_token=idempotency_key)

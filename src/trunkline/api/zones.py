@@ -5,16 +5,16 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from fastapi import Query, Request, Response
+from fastapi import Query, Request
 
 from trunkline.api.access import Caller, CallerName, ThisNode, Why
-from trunkline.api.bodies import respond
 from trunkline.api.headers import IdempotencyKey
-from trunkline.api.router import v1_router
+from trunkline.api.router import V1Router
 from trunkline.control.diagnostics.delegation import check_delegation
 from trunkline.control.diagnostics.parent_zone import check_parent_ds
 from trunkline.control.dnssec import retire_old_key, roll_key, signing_status
 from trunkline.control.documents.apply import delete_dynamic_records
+from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.control.secondary.fetch import retransfer
 from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.ip_text import read_address
@@ -25,7 +25,7 @@ from trunkline.results.documents import ApplyResult, Retransferred
 from trunkline.results.security import KeyAdded, Retired, ZoneSigningStatus
 from trunkline.runtime.threads import off_loop
 
-router = v1_router()
+router = V1Router()
 
 Resolver = Annotated[str | None, Query(description="the IP address of a resolver; default: the system's")]
 Parent = Annotated[
@@ -34,12 +34,7 @@ Parent = Annotated[
 Port = Annotated[int, Query(ge=1, le=65535, description="the port of all these servers")]
 
 
-@router.get(
-    "/zones/{name:path}/delegation",
-    tags=["diagnostics"],
-    response_model=Delegation,
-    summary="Check the delegation of a zone",
-)
+@router.add("GET /zones/{name:path}/delegation", VIEWERS, "Check the delegation of a zone", tags=["diagnostics"])
 async def read_delegation(
     node: ThisNode,
     name: str,
@@ -48,54 +43,37 @@ async def read_delegation(
         str | None, Query(description="the IP address of a server of the parent zone; default: looked up")
     ] = None,
     port: Port = 53,
-) -> Response:
+) -> Delegation:
     """Queries the servers of the parent zone, and then each name server that they or the zone name."""
     resolver, parent = _query_address("resolver", resolver), _query_address("parent", parent)
-    return respond(await check_delegation(node, _zone_name(name), resolver=resolver, parent=parent, port=port))
+    return await check_delegation(node, _zone_name(name), resolver=resolver, parent=parent, port=port)
 
 
-@router.get(
-    "/zones/{name:path}/dnssec",
-    tags=["dnssec"],
-    response_model=ZoneSigningStatus,
-    summary="The keys of a signed zone, and the next step",
-)
-async def read_signing(node: ThisNode, name: str) -> Response:
+@router.add("GET /zones/{name:path}/dnssec", VIEWERS, "The keys of a signed zone, and the next step", tags=["dnssec"])
+async def read_signing(node: ThisNode, name: str) -> ZoneSigningStatus:
     """With the DS record for the parent. Private keys are never shown."""
     zone = _zone_name(name)
-    return respond(await off_loop(lambda: signing_status(node, zone), len(node.config.access_domains)))
+    return await off_loop(lambda: signing_status(node, zone), len(node.config.access_domains))
 
 
-@router.get(
-    "/zones/{name:path}/dnssec/parent",
-    tags=["dnssec"],
-    response_model=ParentDs,
-    summary="The DS records of a zone's parent",
-)
+@router.add("GET /zones/{name:path}/dnssec/parent", VIEWERS, "The DS records of a zone's parent", tags=["dnssec"])
 async def read_parent_ds(
     node: ThisNode, name: str, resolver: Resolver = None, parent: Parent = None, port: Port = 53
-) -> Response:
+) -> ParentDs:
     """Queries the servers of the parent zone, and compares their DS records with the zone's keys."""
     where = {"resolver": _query_address("resolver", resolver), "parent": _query_address("parent", parent)}
-    return respond(await check_parent_ds(node, _zone_name(name), **where, port=port))
+    return await check_parent_ds(node, _zone_name(name), **where, port=port)
 
 
-@router.post(
-    "/zones/{name:path}/dnssec/roll", tags=["dnssec"], response_model=KeyAdded, summary="Add a new key to a signed zone"
-)
+@router.add("POST /zones/{name:path}/dnssec/roll", OPERATORS, "Add a new key to a signed zone", tags=["dnssec"])
 async def roll(
     node: ThisNode, caller: CallerName, name: str, idempotency_key: IdempotencyKey, why: Why = ""
-) -> Response:
+) -> KeyAdded:
     """The zone is signed with the old and the new key until the old one is retired."""
-    return respond(KeyAdded(await roll_key(node, _zone_name(name), by=caller, why=why, token=idempotency_key)))
+    return KeyAdded(await roll_key(node, _zone_name(name), by=caller, why=why, token=idempotency_key))
 
 
-@router.post(
-    "/zones/{name:path}/dnssec/retire",
-    tags=["dnssec"],
-    response_model=Retired,
-    summary="Retire the old key of a signed zone",
-)
+@router.add("POST /zones/{name:path}/dnssec/retire", OPERATORS, "Retire the old key of a signed zone", tags=["dnssec"])
 async def retire(
     node: ThisNode,
     caller: CallerName,
@@ -105,32 +83,26 @@ async def retire(
     resolver: Resolver = None,
     parent: Parent = None,
     port: Port = 53,
-) -> Response:
+) -> Retired:
     """Queries the servers of the parent zone; 422 while one of them has the DS record of the old key. The key is
     deleted when no cache has that record any more."""
     where = {"resolver": _query_address("resolver", resolver), "parent": _query_address("parent", parent)}
-    found = await retire_old_key(node, _zone_name(name), by=caller, why=why, **where, port=port, token=idempotency_key)
-    return respond(found)
+    return await retire_old_key(node, _zone_name(name), by=caller, why=why, **where, port=port, token=idempotency_key)
 
 
-@router.post(
-    "/zones/{name:path}/retransfer",
+@router.add(
+    "POST /zones/{name:path}/retransfer",
+    OPERATORS,
+    "Transfer a zone from its primary servers again, in full",
     tags=["zones"],
-    response_model=Retransferred,
-    summary="Transfer a zone from its primary servers again, in full",
 )
-async def post_retransfer(request: Request, node: ThisNode, caller: Caller, name: str, why: Why = "") -> Response:
+async def post_retransfer(request: Request, node: ThisNode, caller: Caller, name: str, why: Why = "") -> Retransferred:
     """Replaces all records, whatever the serial there is. Any node can do so, if the primary servers let it transfer
     the zone."""
-    return respond(await retransfer(node, _zone_name(name), request.app.state.destinations, by=caller, why=why))
+    return await retransfer(node, _zone_name(name), request.app.state.destinations, by=caller, why=why)
 
 
-@router.delete(
-    "/dynamic_records",
-    tags=["zones"],
-    response_model=ApplyResult,
-    summary="Delete records that came from dynamic updates",
-)
+@router.add("DELETE /dynamic_records", OPERATORS, "Delete records that came from dynamic updates", tags=["zones"])
 async def delete(
     node: ThisNode,
     caller: Caller,
@@ -140,9 +112,9 @@ async def delete(
         str | None, Query(alias="type", max_length=20, description="only those of this type; default: all")
     ] = None,
     why: Why = "",
-) -> Response:
+) -> ApplyResult:
     """Documents, files and rollbacks leave them as they are, and tools delete only what they know."""
-    return respond(await delete_dynamic_records(node, name, type_, by=caller, why=why, token=idempotency_key))
+    return await delete_dynamic_records(node, name, type_, by=caller, why=why, token=idempotency_key)
 
 
 def _zone_name(text: str) -> str:
