@@ -4,38 +4,36 @@ all of them."""
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from typing import Any
 
 import requests
 
-Rule = tuple[str, frozenset[str]]
-"""The path of a value in the response (* is each entry of a list), and its values for success."""
-
-_DONE: Mapping[str, tuple[Rule, ...]] = {
-    "Bale": (("ok", frozenset({"true"})),),
-    "ClickSend": (("data.messages.*.status", frozenset({"success"})),),
-    "Clickatell": (("messages.*.accepted", frozenset({"true"})),),
-    "DingTalk": (("errcode", frozenset({"0"})),),
-    "Feishu": (("code", frozenset({"0"})), ("StatusCode", frozenset({"0"}))),
-    "Join": (("success", frozenset({"true"})),),
-    "Lark": (("code", frozenset({"0"})), ("StatusCode", frozenset({"0"}))),
-    "MSG91": (("type", frozenset({"success"})),),
-    "OneSignal": (("errors.*", frozenset()),),
-    "PushDeer": (("code", frozenset({"0"})),),
-    "QQ": (("success", frozenset({"true"})),),
-    "Seven": (("success", frozenset({"100", "true"})),),
-    "SMTP2Go": (("data.failed", frozenset({"0"})),),
-    "Slack": (("ok", frozenset({"true"})),),
-    "Spugpush": (("code", frozenset({"200", "0"})),),
-    "Synology": (("error.code", frozenset()), ("success", frozenset({"true"}))),
-    "Telegram": (("ok", frozenset({"true"})),),
-    "Vonage": (("messages.*.status", frozenset({"0"})),),
-    "WeChat": (("errcode", frozenset({"0"})),),
-    "WeComBot": (("errcode", frozenset({"0"})),),
-    "XBMC": (("error.code", frozenset()),),
+_DONE: Mapping[str, Mapping[str, Container[str]]] = {
+    "Bale": {"ok": {"true"}},
+    "ClickSend": {"data.messages.*.status": {"success"}},
+    "Clickatell": {"messages.*.accepted": {"true"}},
+    "DingTalk": {"errcode": {"0"}},
+    "Feishu": {"code": {"0"}, "StatusCode": {"0"}},
+    "Join": {"success": {"true"}},
+    "Lark": {"code": {"0"}, "StatusCode": {"0"}},
+    "MSG91": {"type": {"success"}},
+    "OneSignal": {"errors.*": ()},
+    "PushDeer": {"code": {"0"}},
+    "QQ": {"success": {"true"}},
+    "Seven": {"success": {"100", "true"}},
+    "SMTP2Go": {"data.failed": {"0"}},
+    "Slack": {"ok": {"true"}},
+    "Spugpush": {"code": {"200", "0"}},
+    "Synology": {"error.code": (), "success": {"true"}},
+    "Telegram": {"ok": {"true"}},
+    "Vonage": {"messages.*.status": {"0"}},
+    "WeChat": {"errcode": {"0"}},
+    "WeComBot": {"errcode": {"0"}},
+    "XBMC": {"error.code": ()},
 }
-"""By Apprise's class name. A path that the response does not have is ignored."""
+"""By Apprise's class name: paths of values in the response (* is each entry of a list), and their values for success. A
+path that the response does not have is ignored."""
 
 _CODES = ("errcode", "error_code", "code", "StatusCode", "error.code", "error", "errors.*", "retcode", "status")
 """Where services put the reason, for messages that Apprise itself found rejected."""
@@ -47,9 +45,9 @@ _CODE = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.:-]{0,39}")
 def refusal_of(service: str, responses: Iterable[requests.Response], url: str) -> str | None:
     """Why the service rejected a message that Apprise considers sent; None if it did not."""
     for answer in _answers(responses):
-        for path, done in _DONE.get(service, ()):
+        for path, done in _DONE.get(service, {}).items():
             for value in _values(answer, path.split(".")):
-                if _written(value) not in done:
+                if str(value).lower() not in done:
                     return _refused(value, url)
     return None
 
@@ -62,7 +60,7 @@ def reason_of(service: str, responses: Iterable[requests.Response], url: str) ->
     for answer in _answers(seen):
         for path in _CODES:
             for value in _values(answer, path.split(".")):
-                if _written(value) not in ("0", "200", "ok", "success", "none", "false", "true"):
+                if str(value).lower() not in ("0", "200", "ok", "success", "none", "false", "true"):
                     return _refused(value, url)
     return None
 
@@ -94,7 +92,3 @@ def _values(answer: Any, path: list[str]) -> Iterator[Any]:
             yield from _values(entry, path[1:])
     elif isinstance(answer, Mapping) and path[0] in answer:
         yield from _values(answer[path[0]], path[1:])
-
-
-def _written(value: Any) -> str:
-    return str(value).lower()

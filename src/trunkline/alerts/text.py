@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -134,13 +134,13 @@ def _several(alerts: Sequence[Alert], fits: Fits) -> str:
 
 def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
     """Problems first, then recoveries, and last the alerts that a later one about the same object has replaced."""
-    later = Counter((alert.kind, alert.key) for alert in alerts)
-    ranks: list[int] = []
-    for alert in alerts:
-        later[alert.kind, alert.key] -= 1
-        outdated = later[alert.kind, alert.key] and alert.event not in _NODE_EVENTS
-        ranks.append(_OUTDATED if outdated else _RANK[alert.event])
-    return [alert for _, alert in sorted(zip(ranks, alerts, strict=True), key=lambda ranked: ranked[0])]
+    last = {(alert.kind, alert.key): alert for alert in alerts}
+
+    def rank(alert: Alert) -> int:
+        is_outdated = alert is not last[alert.kind, alert.key] and alert.event not in _NODE_EVENTS
+        return _OUTDATED if is_outdated else _RANK[alert.event]
+
+    return sorted(alerts, key=rank)
 
 
 def _counts(bad: int, good: int) -> str:
@@ -171,11 +171,7 @@ def _without_middle(title: str, fits: Fits) -> str:
 
 def _most(limit: int, fits: Callable[[int], bool]) -> int:
     """The greatest number up to `limit` that fits, if all smaller numbers fit too; 0 if none does."""
-    low, high = 0, limit
-    while low < high:
-        middle = (low + high + 1) // 2
-        low, high = (middle, high) if fits(middle) else (low, middle - 1)
-    return low
+    return bisect_left(range(1, limit + 1), True, key=lambda number: not fits(number))
 
 
 def _moment(alert: Alert) -> str:
