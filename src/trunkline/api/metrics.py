@@ -76,85 +76,77 @@ class _CurrentMetrics(Collector):
         yield from self._nodes()
         yield from self._line_table()
         yield from self._access_domains(counts)
-        refused = {(code,): count for code, count in self.access_log.refusals.items()}
         help_text = (
             "Refused API requests: no token, an unknown or expired one, or one that does not permit the request."
         )
-        yield counter("api_refused", help_text, ["reason"], refused)
-        yield counter("console_logins", "Logins to the console.", [], {(): self.access_log.logins})
+        yield counter("api_refused", help_text, self.access_log.refusals, "reason")
+        yield counter("console_logins", "Logins to the console.", self.access_log.logins)
 
     def _dns(self) -> Iterator[Metric]:
         now = self.node.engine.counters()
-        queries = {(transport,): count for transport, count in now.queries.items()}
-        yield counter("dns_queries", "DNS queries received.", ["transport"], queries)
-        yield counter("dns_responses", "DNS responses.", ["transport", "code"], now.by_transport)
-        yield counter("dns_steered", "Responses with records that depend on the client.", [], {(): now.steered})
-        yield counter("dns_truncated", "Truncated responses: the client asks again over TCP.", [], {(): now.truncated})
-        yield counter("dns_dropped", "Messages without a response.", [], {(): now.dropped})
-        limited = {("dropped",): now.limited_dropped, ("slipped",): now.limited_slipped}
+        yield counter("dns_queries", "DNS queries received.", now.queries, "transport")
+        yield counter("dns_responses", "DNS responses.", now.by_transport, "transport", "code")
+        yield counter("dns_steered", "Responses with records that depend on the client.", now.steered)
+        yield counter("dns_truncated", "Truncated responses: the client asks again over TCP.", now.truncated)
+        yield counter("dns_dropped", "Messages without a response.", now.dropped)
+        limited = {"dropped": now.limited_dropped, "slipped": now.limited_slipped}
         help_text = "Responses that were rate-limited: dropped, or slipped, which is truncated."
-        yield counter("dns_limited", help_text, ["how"], limited)
-        yield gauge("dns_connections_open", "Open TCP connections.", [], {(): now.connections_open})
-        yield counter("dns_connections", "Accepted TCP connections.", [], {(): now.connections_taken})
-        closed = {("displaced",): now.connections_displaced, ("overdue",): now.connections_overdue}
+        yield counter("dns_limited", help_text, limited, "how")
+        yield gauge("dns_connections_open", "Open TCP connections.", now.connections_open)
+        yield counter("dns_connections", "Accepted TCP connections.", now.connections_taken)
+        closed = {"displaced": now.connections_displaced, "overdue": now.connections_overdue}
         help_text = "TCP connections that the node closed: displaced by new ones, or overdue, that is too slow."
-        yield counter("dns_connections_closed", help_text, ["why"], closed)
-        yield counter("dns_failed", "Messages lost to an error in the engine.", [], {(): now.failed})
+        yield counter("dns_connections_closed", help_text, closed, "why")
+        yield counter("dns_failed", "Messages lost to an error in the engine.", now.failed)
         help_text = "Queries missing in the query log, because too many were waiting to be written."
-        yield counter("dns_query_log_lost", help_text, [], {(): now.samples_lost})
+        yield counter("dns_query_log_lost", help_text, now.samples_lost)
         help_text = "Messages other than queries that were dropped, because too many arrived at once."
-        yield counter("dns_requests_lost", help_text, [], {(): now.requests_lost})
+        yield counter("dns_requests_lost", help_text, now.requests_lost)
 
     def _queries(self, counts: Traffic) -> Iterator[Metric]:
-        lines = {(line,): count for line, count in counts.lines.items()}
-        yield counter(
-            "line_queries", "Queries for access domains by the client's line, as far as they use it.", ["line"], lines
-        )
+        help_text = "Queries for access domains by the client's line, as far as they use it."
+        yield counter("line_queries", help_text, counts.lines, "line")
         domains = {(one.name, one.type): one.queries for one in counts.access_domains}
         others = {("", ""): counts.others} if counts.others else {}
         help_text = (
             f"Queries by access domain, for the {MAX_NAMES} with the most; the others are added up without a name."
         )
-        yield counter("access_domain_queries", help_text, ["name", "type"], domains | others)
+        yield counter("access_domain_queries", help_text, domains | others, "name", "type")
 
     def _state(self) -> Iterator[Metric]:
         node, compiled = self.node, self.published.compiled
-        yield gauge("ready", "1 if the node answers queries.", [], {(): node.ready})
-        yield gauge("stale", "1 if its answers may be outdated.", [], {(): node.stale})
-        problems = {(one.code,): 1.0 for one in node.problems.present}
-        yield gauge("problem", "1 for each part of the node that does not work now.", ["code"], problems)
-        yield gauge("revision", "The revision that the node answers from.", [], {(): compiled.config.revision})
-        yield gauge("store_revision", "The newest revision known.", [], {(): node.config.revision})
+        yield gauge("ready", "1 if the node answers queries.", node.ready)
+        yield gauge("stale", "1 if its answers may be outdated.", node.stale)
+        problems = {one.code: 1.0 for one in node.problems.present}
+        yield gauge("problem", "1 for each part of the node that does not work now.", problems, "code")
+        yield gauge("revision", "The revision that the node answers from.", compiled.config.revision)
+        yield gauge("store_revision", "The newest revision known.", node.config.revision)
 
     def _nodes(self) -> Iterator[Metric]:
         """Only if there are several nodes."""
         nodes = self.members.present()
         if len(nodes) < 2:
             return
-        reachable = {(one.name,): one.reachable for one in nodes}
-        yield gauge("node_reachable", "1 if the node was reachable recently.", ["node"], reachable)
-        revisions = {(one.name,): one.published for one in nodes}
-        yield gauge("node_revision", "The revision that each node answers from.", ["node"], revisions)
-        last_contact = {(one.name,): one.heard for one in nodes if one.heard}
-        yield gauge(
-            "node_last_contact_seconds",
-            "When it was last reachable, in seconds since the epoch.",
-            ["node"],
-            last_contact,
-        )
-        digests = {(one.name,): float(int(one.digest, 16) % EXACT) for one in nodes if one.digest}
-        yield gauge("node_answers", "A digest: nodes with the same value give the same answers.", ["node"], digests)
+        reachable = {one.name: one.reachable for one in nodes}
+        yield gauge("node_reachable", "1 if the node was reachable recently.", reachable, "node")
+        revisions = {one.name: one.published for one in nodes}
+        yield gauge("node_revision", "The revision that each node answers from.", revisions, "node")
+        heard = {one.name: one.heard for one in nodes if one.heard}
+        help_text = "When it was last reachable, in seconds since the epoch."
+        yield gauge("node_last_contact_seconds", help_text, heard, "node")
+        digests = {one.name: float(int(one.digest, 16) % EXACT) for one in nodes if one.digest}
+        yield gauge("node_answers", "A digest: nodes with the same value give the same answers.", digests, "node")
         roles = {(one.name, one.role.value, one.version): 1.0 for one in nodes}
-        yield gauge("node_info", "The role and version of each node.", ["node", "role", "version"], roles)
+        yield gauge("node_info", "The role and version of each node.", roles, "node", "role", "version")
 
     def _line_table(self) -> Iterator[Metric]:
         node, today = self.node, datetime.now(UTC).date()
         yield InfoMetricFamily("trunkline_line_table", "The line table in use.", {"version": node.table.version})
-        days = {(name,): age_in_days(source, today) for name, source in node.table.sources.items()}
+        days = {name: age_in_days(source, today) for name, source in node.table.sources.items()}
         ages = {name: 86400.0 * age for name, age in days.items() if age is not None}
         help_text = "Age of the oldest data in the line table, by the date of its source or import."
-        yield gauge("line_table_age_seconds", help_text, [], {(): max(ages.values())} if ages else {})
-        yield gauge("line_table_layer_age_seconds", "Age of the data of each layer.", ["layer"], ages)
+        yield gauge("line_table_age_seconds", help_text, max(ages.values()) if ages else {})
+        yield gauge("line_table_layer_age_seconds", "Age of the data of each layer.", ages, "layer")
 
     def _access_domains(self, counts: Traffic) -> Iterator[Metric]:
         config, statuses = self.published.compiled.config, self.status.domains
@@ -164,34 +156,30 @@ class _CurrentMetrics(Collector):
             keys = dict.fromkeys([*busiest, *self.status.down[:MAX_DOMAINS]])
         domains = [config.access_domains[key] for key in keys if key in config.access_domains and key in statuses]
         enabled = {(one.name, one.type): one.enabled for one in domains}
-        yield gauge(
-            "access_domain_enabled",
-            "1 if it is enabled, and so replaces the zone's records.",
-            ["name", "type"],
-            enabled,
-        )
+        help_text = "1 if it is enabled, and so replaces the zone's records."
+        yield gauge("access_domain_enabled", help_text, enabled, "name", "type")
         available = {(one.name, one.type): statuses[one.key].available for one in domains}
         help_text = "1 if it answers from available pools, 0 if it is disabled or uses a fallback."
-        yield gauge("access_domain_available", help_text, ["name", "type"], available)
+        yield gauge("access_domain_available", help_text, available, "name", "type")
 
 
-Values = Mapping[Any, float]
-"""The value of the metric for each combination of labels, in their order."""
+Values = float | Mapping[Any, float]
+"""The value of a metric without labels; otherwise its values by the label, or by the tuple of several labels."""
 
 
-def gauge(name: str, help_text: str, labels: list[str], values: Values) -> Metric:
+def gauge(name: str, help_text: str, values: Values, *labels: str) -> Metric:
     """A metric that can go up and down."""
     return _with_values(GaugeMetricFamily(f"trunkline_{name}", help_text, labels=labels), values)
 
 
-def counter(name: str, help_text: str, labels: list[str], values: Values) -> Metric:
+def counter(name: str, help_text: str, values: Values, *labels: str) -> Metric:
     """A metric that only grows while the process runs."""
     return _with_values(CounterMetricFamily(f"trunkline_{name}", help_text, labels=labels), values)
 
 
 def _with_values(family: GaugeMetricFamily | CounterMetricFamily, values: Values) -> Metric:
-    for label, value in values.items():
-        family.add_metric(label, value)
+    for labels, value in values.items() if isinstance(values, Mapping) else [((), values)]:
+        family.add_metric([labels] if isinstance(labels, str) else labels, value)
     return family
 
 
@@ -226,22 +214,19 @@ class _StatusMetrics(Collector):
 
     def collect(self) -> Iterator[Metric]:
         statuses, config = self.published.availability, self.published.compiled.config
-        up = {(name,): status.available for name, status in statuses.addresses.items()}
-        yield gauge("address_up", "1 if the address is available.", ["address"], up)
-        in_service = {(name,): _in_service(name, config) for name in statuses.addresses if name in config.addresses}
+        up = {name: status.available for name, status in statuses.addresses.items()}
+        yield gauge("address_up", "1 if the address is available.", up, "address")
+        in_service = {name: _in_service(name, config) for name in statuses.addresses if name in config.addresses}
         help_text = "0 if an operator disabled or drained the address, or forces it down."
-        yield gauge("address_enabled", help_text, ["address"], in_service)
-        pools = {(name,): status.available for name, status in statuses.pools.items()}
-        yield gauge("pool_available", "1 if the pool is available.", ["pool"], pools)
-        enabled_pools = {(name,): one.enabled for name, one in config.pools.items()}
-        yield gauge("pool_enabled", "1 if the pool is enabled.", ["pool"], enabled_pools)
+        yield gauge("address_enabled", help_text, in_service, "address")
+        pools = {name: status.available for name, status in statuses.pools.items()}
+        yield gauge("pool_available", "1 if the pool is available.", pools, "pool")
+        enabled_pools = {name: one.enabled for name, one in config.pools.items()}
+        yield gauge("pool_enabled", "1 if the pool is enabled.", enabled_pools, "pool")
         for section, count in self.counts.items():
-            states = {
-                ("available",): count.available,
-                ("unavailable",): count.enabled - count.available,
-                ("disabled",): count.total - count.enabled,
-            }
-            yield gauge(section, f"The number of {section.replace('_', ' ')} by state.", ["state"], states)
+            unavailable, disabled = count.enabled - count.available, count.total - count.enabled
+            states = {"available": count.available, "unavailable": unavailable, "disabled": disabled}
+            yield gauge(section, f"The number of {section.replace('_', ' ')} by state.", states, "state")
 
 
 def _in_service(name: str, config: Config) -> bool:
