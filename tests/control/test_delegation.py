@@ -11,6 +11,7 @@ import pytest
 from control.loopback_server import name_server
 from given import config, records, zone
 from trunkline.control.diagnostics.delegation import check_delegation
+from trunkline.control.diagnostics.parent_zone import Lookup
 from trunkline.results.diagnostics import Delegation
 
 ANSWERS = {"NS": "ns1.example.com.", "SOA": "ns1.example.com. hostmaster.example.com. 7 1 2 3 4"}
@@ -20,7 +21,7 @@ DS = {"DS": "60485 13 2 d4b7d520e7bb5f0f67674a0cceb1e3e0614b93c4f9e99b8383f6a1e4
 async def checked(answers: dict[str, str]) -> Delegation:
     node: Any = SimpleNamespace(config=config(zone("example.com", records("ns1", "A", "127.0.0.1"))))
     async with name_server(answers) as port:
-        return await check_delegation(node, "example.com", resolver="127.0.0.1", parent="127.0.0.1", port=port)
+        return await check_delegation(node, "example.com", Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=port))
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ import pytest
 
 from control.loopback_server import name_server
 from given import config, zone
-from trunkline.control.diagnostics.parent_zone import check_parent_ds
+from trunkline.control.diagnostics.parent_zone import Lookup, check_parent_ds
 from trunkline.documents.zones.keys import ZoneKeys, ds_text
 from trunkline.errors import NotFound
 from trunkline.results.diagnostics import ParentDs
@@ -38,7 +38,7 @@ async def checked(
 ) -> ParentDs:
     node: Any = SimpleNamespace(config=config(zone("example.com", dnssec=signed), keys))
     async with name_server({"DS": ds} if ds else {}) as port:
-        return await check_parent_ds(node, name, resolver="127.0.0.1", parent="127.0.0.1", port=port)
+        return await check_parent_ds(node, name, Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=port))
 
 
 @pytest.mark.parametrize(
@@ -83,7 +83,7 @@ def test_the_next_step_is_what_the_parent_has_not_done(
 
 def test_a_silent_parent_is_reported() -> None:
     node: Any = SimpleNamespace(config=config(zone("example.com")))
-    found = asyncio.run(check_parent_ds(node, "example.com", resolver="127.0.0.1", parent="127.0.0.1", port=1))
+    found = asyncio.run(check_parent_ds(node, "example.com", Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=1)))
     assert (found.in_order, found.reason.code, found.next) == (False, "parent_silent", None)
 
 
@@ -93,7 +93,7 @@ def test_a_resolver_that_does_not_know_the_root_zone_is_reported() -> None:
     async def look() -> ParentDs:
         node: Any = SimpleNamespace(config=config(zone("example.com")))
         async with name_server({}) as port:
-            return await check_parent_ds(node, "example.com", resolver="127.0.0.1", port=port)
+            return await check_parent_ds(node, "example.com", Lookup(resolver="127.0.0.1", port=port))
 
     because = asyncio.run(look()).because
     assert "the resolver answers wrongly" in because

@@ -10,6 +10,7 @@ from in_process_node import NodeHarness, healthy
 
 import given
 from control.loopback_server import name_server
+from trunkline.control.diagnostics.parent_zone import Lookup
 from trunkline.control.dnssec import retire_old_key, roll_key, signing_status
 from trunkline.control.documents.apply import apply
 from trunkline.control.documents.rollback import rollback
@@ -104,8 +105,8 @@ async def test_the_old_key_is_retired_when_the_parent_has_the_ds_record_of_the_n
 
         async def retire(ds: bytes) -> Retired:
             async with name_server({"DS": ds_text(ds)}) as port:
-                servers = {"resolver": "127.0.0.1", "parent": "127.0.0.1", "port": port}
-                return await retire_old_key(node, NAME, by="ops", why="", **servers)
+                servers = Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=port)
+                return await retire_old_key(node, NAME, servers, by="ops", why="")
 
         with pytest.raises(DocumentError, match=f"the parent still has the DS record of key {old.tag}"):
             await retire(old.ds(ORIGIN) or b"")
@@ -122,9 +123,9 @@ async def test_the_old_key_is_retired_when_the_parent_has_the_ds_record_of_the_n
 async def test_a_key_is_not_retired_without_an_answer_of_the_parent(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await sign(harness)
-        nobody = {"resolver": "127.0.0.1", "parent": "127.0.0.1", "port": 1}
+        nobody = Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=1)
         with pytest.raises(DocumentError, match="the zone has only one key"):
-            await retire_old_key(harness.node, NAME, by="ops", why="", **nobody)
+            await retire_old_key(harness.node, NAME, nobody, by="ops", why="")
         await roll_key(harness.node, NAME, by="ops", why="")
         with pytest.raises(DocumentError, match="no server of the parent zone answers"):
-            await retire_old_key(harness.node, NAME, by="ops", why="", **nobody)
+            await retire_old_key(harness.node, NAME, nobody, by="ops", why="")

@@ -32,6 +32,8 @@ MAX_ROWS = 100
 MAX_WAIT = 60.0
 """Seconds that a request may wait; with more, proxies might consider the server dead."""
 
+Wait = Annotated[float, Query(ge=0, le=MAX_WAIT, allow_inf_nan=False, description="seconds to wait for a change")]
+
 MAX_ADDRESSES = 100
 """Addresses in one request."""
 
@@ -48,22 +50,16 @@ _UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Nothing has
 async def read_changes(
     request: Request,
     node: ThisNode,
-    wait: Annotated[
-        float, Query(ge=0, le=MAX_WAIT, allow_inf_nan=False, description="seconds to wait for a change")
-    ] = 0,
+    wait: Wait = 0,
     rows: Annotated[bool, Query(description="false: leave out the rows in `touched`")] = True,
 ) -> Response:
     """The ETag stands for all documents and their status. With it in `If-None-Match`, the response waits until one of
     them changes, or is 304 after `wait` seconds."""
-    count = node.changes
-    if matches_etag(request, _etag(request, count)) and not await until_shutdown(
-        request, node.wait_for_change(count, wait)
-    ):
-        return not_modified(_etag(request, count))
+    count, etag = node.changes, _etag(request, node.changes)
+    if matches_etag(request, etag) and not await until_shutdown(request, node.wait_for_change(count, wait)):
+        return not_modified(etag)
     touched = _changed_rows(request, node) if rows else None
-    response = respond(Changes(node.config.revision, node_status(node), touched))
-    response.headers["ETag"] = _etag(request, node.changes)
-    return response
+    return respond(Changes(node.config.revision, node_status(node), touched), etag=_etag(request, node.changes))
 
 
 @router.add("GET /incidents", VIEWERS, "What is wrong now, by cause")
@@ -118,7 +114,7 @@ def _changed_rows(request: Request, node: Node) -> ChangedStatuses | None:
 
 def _etag(request: Request, count: int) -> str:
     """Counts from the start of this process, so that an ETag of another process never matches."""
-    return f'"{request.app.state.process_id}-{count}"'
+    return f"{request.app.state.process_id}-{count}"
 
 
 async def until_shutdown(request: Request, change: Coroutine[Any, Any, bool]) -> bool:

@@ -9,16 +9,14 @@ from typing import Annotated, Any
 from fastapi import Depends, Query, Request, Response
 
 from trunkline.api.access import Caller, ThisNode
-from trunkline.api.activity import MAX_WAIT, until_shutdown
-from trunkline.api.bodies import encode, matches_etag, not_modified, read_json
+from trunkline.api.activity import Wait, until_shutdown
+from trunkline.api.bodies import encode, json_response, matches_etag, not_modified, read_json
 from trunkline.api.pagination import Page, list_of, page
 from trunkline.api.router import JSON, Schemas, V1Router
 from trunkline.control.agents import accept_reports, assignments_for, location_statuses, note_contact, with_reports
 from trunkline.control.roles import AGENTS, REPLICAS, VIEWERS, require_place
-from trunkline.documents.config import Config
 from trunkline.documents.reading.read import read_document
 from trunkline.errors import DocumentError
-from trunkline.node.node import Node
 from trunkline.probes.agent_protocol import Assignments, Reports
 from trunkline.results.checks import AcceptedReports, LocationStatus
 
@@ -40,9 +38,7 @@ async def read_assignments(
     node: ThisNode,
     caller: Caller,
     place: Annotated[str, Query(description="the name of a location", examples=["beijing-telecom"])],
-    wait: Annotated[
-        float, Query(ge=0, le=MAX_WAIT, allow_inf_nan=False, description="seconds to wait for a change")
-    ] = 0,
+    wait: Wait = 0,
 ) -> Response:
     """The ETag stands for the assignments. With it in `If-None-Match`, the response waits until they change, or is
     304 after `wait` seconds. The last reports of the location are included, but not part of the ETag."""
@@ -52,23 +48,16 @@ async def read_assignments(
     while True:
         note_contact(node, place)
         config, found = node.applied, assignments_for(node, place)
-        tag = f'"{sha256(await _json(found)).hexdigest()[:32]}"'
-        if not matches_etag(request, tag):
-            return Response(
-                await _json(with_reports(node, found)), headers={"ETag": tag}, media_type="application/json"
-            )
-        if not await _wait_for_documents(request, node, config, deadline - clock()):
-            return not_modified(tag)
+        etag = sha256(await _json(found)).hexdigest()[:32]
+        if not matches_etag(request, etag):
+            return json_response(await _json(with_reports(node, found)), etag)
+        if not await until_shutdown(request, node.wait_for_documents(config, max(0.0, deadline - clock()))):
+            return not_modified(etag)
 
 
 async def _json(assignments: Assignments) -> bytes:
     """In a thread: thousands of assignments take a while."""
     return (await asyncio.to_thread(assignments.model_dump_json)).encode()
-
-
-async def _wait_for_documents(request: Request, node: Node, present: Config, within: float) -> bool:
-    """Waits for newer documents; False if there were none in that time, or the node stops."""
-    return await until_shutdown(request, node.wait_for_documents(present, max(0.0, within)))
 
 
 @router.add("POST /reports", AGENTS | REPLICAS, "Send the results of a location", body=_body)

@@ -148,20 +148,20 @@ DECODER = json.JSONDecoder(object_pairs_hook=_unique_keys, parse_constant=_refus
 """Decodes strict JSON, but for surrogates."""
 
 
-def respond(value: Any, *, status: int = 200, etag: int | None = None, shape: Any = None) -> Response:
-    """`value` as JSON. `etag` is a revision; `shape` is the type declared for OpenAPI, by default the type of the
-    value."""
-    body = encode(value, type(value) if shape is None else shape)
-    headers = {} if etag is None else {"ETag": f'"{etag}"'}
-    return Response(body, status, headers, media_type="application/json")
+def respond(value: Any, *, status: int = 200, etag: int | str | None = None, shape: Any = None) -> Response:
+    """`value` as JSON, for routes that set the status or the ETag. `shape` is its type, if its class is not enough."""
+    return json_response(encode(value, type(value) if shape is None else shape), etag, status)
+
+
+def json_response(body: bytes | memoryview, etag: int | str | None = None, status: int = 200) -> Response:
+    """`etag` is without its quotation marks, and usually a revision."""
+    return Response(body, status, {} if etag is None else {"ETag": f'"{etag}"'}, media_type="application/json")
 
 
 async def respond_in_parts(value: Any, *, etag: int | None = None) -> Response:
     """As `respond`, for a dataclass with long lists, such as a plan: encodes each of their elements on its own in a
     thread. Encoding 100,000 at once would stop all other threads, and so delay health checks."""
-    body = await asyncio.to_thread(encode_in_parts, value)
-    headers = {} if etag is None else {"ETag": f'"{etag}"'}
-    return Response(body, headers=headers, media_type="application/json")
+    return json_response(await asyncio.to_thread(encode_in_parts, value), etag)
 
 
 def encode_in_parts(value: Any) -> bytes:
@@ -181,16 +181,16 @@ def encode(value: Any, shape: Any) -> bytes:
     return _adapter(shape).dump_json(value)
 
 
-def matches_etag(request: Request, tag: str) -> bool:
+def matches_etag(request: Request, etag: int | str) -> bool:
     """Whether the client already has the version with this ETag (RFC 9110 section 13.1.2), which a proxy may have
     marked as weak."""
     known = [one.strip().removeprefix("W/") for one in request.headers.get("if-none-match", "").split(",")]
-    return tag in known or known == ["*"]
+    return f'"{etag}"' in known or known == ["*"]
 
 
-def not_modified(tag: str) -> Response:
+def not_modified(etag: int | str) -> Response:
     """Status 304: the client's version is current."""
-    return Response(status_code=304, headers={"ETag": tag})
+    return Response(status_code=304, headers={"ETag": f'"{etag}"'})
 
 
 @cache

@@ -12,7 +12,7 @@ from fastapi import Query, Response
 from pydantic import BaseModel, ConfigDict
 
 from trunkline.api.access import Caller, ThisNode
-from trunkline.api.bodies import encode
+from trunkline.api.bodies import encode, json_response
 from trunkline.api.documents import Documents
 from trunkline.api.resources import shown_to
 from trunkline.api.router import Seconds, V1Router
@@ -34,7 +34,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import Explanation, ProbeRow, Simulation
 from trunkline.results.documents import References
 from trunkline.results.line_table import CatalogueLine
-from trunkline.results.status import AddressStatus, DomainStatus, MonitorStatus, PoolStatus
+from trunkline.results.status import StatusRows
 
 router = V1Router("diagnostics")
 Name = Annotated[str, Query(description="a domain name", examples=["www.example.com"])]
@@ -44,17 +44,6 @@ MAX_KEYS = 200
 
 ROWS_AT_ONCE = 50
 """Status rows that are written before other work of the event loop gets its turn."""
-
-
-class StatusRows(BaseModel):
-    """The rows of the status lists."""
-
-    model_config = ConfigDict(frozen=True, extra="forbid")
-
-    monitors: tuple[MonitorStatus, ...] = ()
-    addresses: tuple[AddressStatus, ...] = ()
-    pools: tuple[PoolStatus, ...] = ()
-    access_domains: tuple[DomainStatus, ...] = ()
 
 
 class Dependencies(BaseModel):
@@ -134,7 +123,7 @@ async def read_dependencies(
     found = dependencies(config, [(kind, one) for one in key])
     documents = [(one, encode(shown_to(caller, config.documents[one]), KINDS[one[0]])) for one in found]
     body = b'{"documents":%b,"status":%b}' % (_by_section(documents), _by_section(await _rows(node, found)))
-    return Response(body, headers={"ETag": f'"{config.revision}"'}, media_type="application/json")
+    return json_response(body, config.revision)
 
 
 @router.add("GET /catalogue", VIEWERS, "All lines that pools may serve")

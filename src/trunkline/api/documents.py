@@ -11,11 +11,11 @@ from typing import Annotated, Any
 from fastapi import Query, Request, Response
 from pydantic import BaseModel, ConfigDict, create_model
 
-from trunkline.api.access import Caller, ThisNode, Why
-from trunkline.api.bodies import encode, respond, respond_in_parts, take_bytes
+from trunkline.api.access import Caller, ThisNode
+from trunkline.api.bodies import encode, json_response, respond, respond_in_parts, take_bytes
 from trunkline.api.document_sections import read_sections
-from trunkline.api.headers import IdempotencyKey, expected_revision
-from trunkline.api.resources import of_kind, shown_to
+from trunkline.api.headers import Sent, expected_revision
+from trunkline.api.resources import shown_to
 from trunkline.api.router import JSON, Revision, Schemas, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, with_author
 from trunkline.control.documents.exclusive import prepared
@@ -58,10 +58,7 @@ Secrets = Annotated[
 
 Prune = Annotated[bool, Query(description="delete all documents that are not sent, except overrides and tokens")]
 
-Kind = Annotated[
-    str,
-    Query(description="pool, address, monitor, place, line or contact_group", examples=["address"]),
-]
+Kind = Annotated[str, Query(description="pool, address, monitor, place, line or contact_group", examples=["address"])]
 
 Name = Annotated[str, Query(alias="key", description="its current name", examples=["server-mobile"])]
 NewName = Annotated[str, Query(alias="to", description="its new name", examples=["beijing-mobile"])]
@@ -72,7 +69,7 @@ async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = True
     """All sections that the token may read, at one revision, which is the ETag and the value for `apply?expected=`."""
     config = node.config
     body = await asyncio.to_thread(_encode_documents, config, caller, secrets=secrets)
-    return Response(body, headers={"ETag": f'"{config.revision}"'}, media_type="application/json")
+    return json_response(body, config.revision)
 
 
 def _encode_documents(config: Config, caller: Holder, *, secrets: bool) -> memoryview:
@@ -82,7 +79,8 @@ def _encode_documents(config: Config, caller: Holder, *, secrets: bool) -> memor
     for section, model in SECTIONS.items():
         if caller.role in readers(model.kind):
             body += b'%b"%b":[' % (b"," if len(body) > 1 else b"", section.encode())
-            for number, one in enumerate(of_kind(config, model)):
+            for number, key in enumerate(config.sorted_keys(model.kind)):
+                one = config.documents[model.kind, key]
                 body += b"," if number else b""
                 body += encode(shown_to(caller, one) if secrets else without_secrets(one), model)
             body += b"]"
@@ -93,20 +91,12 @@ def _encode_documents(config: Config, caller: Holder, *, secrets: bool) -> memor
 @router.add(
     "POST /apply", OPERATORS, "Create or replace documents, all or none", response_model=ApplyResult, body=_body
 )
-async def apply_documents(
-    request: Request,
-    node: ThisNode,
-    caller: Caller,
-    idempotency_key: IdempotencyKey,
-    why: Why = "",
-    prune: Prune = False,
-    expected: Expected = None,
-) -> Response:
+async def apply_documents(sent: Sent, prune: Prune = False, expected: Expected = None) -> Response:
     """Documents that are not sent stay as they are, unless `prune` is set."""
     with operation(), gc_paused():
-        documents, warnings = await _documents(request, node, caller.name)
+        documents, warnings = await _documents(sent.request, sent.node, sent.caller.name)
         applied = await apply(
-            node, documents, by=caller, why=why, prune=prune, expected=expected, token=idempotency_key
+            sent.node, documents, prune=prune, expected=expected, by=sent.caller, why=sent.why, token=sent.token
         )
         applied = replace(applied, warnings=(*warnings, *applied.warnings))
         return await respond_in_parts(applied, etag=applied.revision)
@@ -140,27 +130,24 @@ async def plan_new_name(node: ThisNode, kind: Kind, key: Name, new: NewName) -> 
 
 
 @router.add("POST /rename", OPERATORS, "Rename a document and all references to it", response_model=ApplyResult)
-async def rename_document(
-    request: Request,
-    node: ThisNode,
-    caller: Caller,
-    idempotency_key: IdempotencyKey,
-    kind: Kind,
-    key: Name,
-    new: NewName,
-    why: Why = "",
-    expected: Expected = None,
-) -> Response:
+async def rename_document(sent: Sent, kind: Kind, key: Name, new: NewName, expected: Expected = None) -> Response:
     """One write, which also changes overrides and internal documents. `If-Match` takes the ETag of the document."""
 
     async def attempt() -> ApplyResult:
-        present = node.config.revisions.get((kind, key), 0)
-        own = expected_revision(request, present, f"{kind} {key}")
+        present = sent.node.config.revisions.get((kind, key), 0)
+        own = expected_revision(sent.request, present, f"{kind} {key}")
         return await rename(
-            node, (kind, key), new, by=caller, why=why, document_revision=own, expected=expected, token=idempotency_key
+            sent.node,
+            (kind, key),
+            new,
+            document_revision=own,
+            expected=expected,
+            by=sent.caller,
+            why=sent.why,
+            token=sent.token,
         )
 
-    applied = await prepared(node, idempotency_key, attempt, lambda config: False)
+    applied = await prepared(sent.node, sent.token, attempt, lambda config: False)
     return respond(applied, etag=applied.revision)
 
 
@@ -172,12 +159,10 @@ async def plan_back(node: ThisNode, to: To) -> Response:
 
 
 @router.add("POST /rollback", OPERATORS, "Restore all documents of a revision, all or none", response_model=ApplyResult)
-async def roll_back(
-    node: ThisNode, caller: Caller, idempotency_key: IdempotencyKey, to: To, why: Why = "", expected: Expected = None
-) -> Response:
+async def roll_back(sent: Sent, to: To, expected: Expected = None) -> Response:
     """Makes a new write; documents created since are deleted. Overrides and tokens stay as they are."""
-    why = why or f"rollback to revision {to}"
-    applied = await rollback(node, to, by=caller, why=why, expected=expected, token=idempotency_key)
+    why = sent.why or f"rollback to revision {to}"
+    applied = await rollback(sent.node, to, by=sent.caller, why=why, expected=expected, token=sent.token)
     return respond(applied, etag=applied.revision)
 
 

@@ -7,11 +7,12 @@ executed once, and gets the same response.
 from __future__ import annotations
 
 import re
+from dataclasses import dataclass
 from typing import Annotated
 
 from fastapi import Depends, Header, Request
 
-from trunkline.api.access import CallerName
+from trunkline.api.access import Caller, CallerName, ThisNode, Why
 from trunkline.api.bodies import read_bytes
 from trunkline.errors import BadRequest, Conflict
 from trunkline.store.contract import ClientToken
@@ -48,6 +49,20 @@ async def client_token(
 IdempotencyKey = Annotated[ClientToken | None, Depends(client_token)]
 
 
+@dataclass(frozen=True)
+class WriteRequest:
+    """What the requests that change documents have in common."""
+
+    request: Request
+    node: ThisNode
+    caller: Caller
+    token: IdempotencyKey
+    why: Why = ""
+
+
+Sent = Annotated[WriteRequest, Depends()]
+
+
 def expected_revision(request: Request, present: int, what: str) -> int | None:
     """The revision that the document must be at: 0 if it must not exist, None for any.
 
@@ -58,27 +73,15 @@ def expected_revision(request: Request, present: int, what: str) -> int | None:
     if match is not None and none_match is not None:
         raise BadRequest("If-Match and If-None-Match exclude each other: send one")
     if none_match is not None:
-        return _must_be_new(none_match)
+        if none_match.strip() != "*":
+            raise BadRequest(f"If-None-Match: {none_match} is not supported: send * to create only")
+        return 0
     if match is None:
         return None
-    if match.strip() == "*":
-        return _must_exist(present, what)
-    return _revision(match)
-
-
-def _must_be_new(value: str) -> int:
-    if value.strip() != "*":
-        raise BadRequest(f"If-None-Match: {value} is not supported: send * to create only")
-    return 0
-
-
-def _must_exist(present: int, what: str) -> int:
+    if tag := _TAG.fullmatch(match.strip()):
+        return int(tag[1])
+    if match.strip() != "*":
+        raise BadRequest(f'If-Match: {match} is no ETag of this API: send the one from GET, such as "12", or *')
     if not present:
         raise Conflict(f"{what} does not exist, as If-Match: * requires: leave out the header to create it")
     return present
-
-
-def _revision(value: str) -> int:
-    if not (tag := _TAG.fullmatch(value.strip())):
-        raise BadRequest(f'If-Match: {value} is no ETag of this API: send the one from GET, such as "12", or *')
-    return int(tag[1])

@@ -55,18 +55,8 @@ async def read_history(
 ) -> tuple[HistoryEntry, ...]:
     """Newest first; with `kind` and `key` only changes of such documents. `before` and `after` are empty for documents
     that the token may not read."""
-    return await history(
-        node,
-        reader=caller.role,
-        kind=kind,
-        key=key,
-        limit=limit,
-        before=before,
-        since=since,
-        until=until,
-        by=by,
-        changes=changes,
-    )
+    wanted = {"kind": kind, "key": key, "by": by, "since": since, "until": until, "limit": limit, "before": before}
+    return await history(node, reader=caller.role, changes=changes, **wanted)
 
 
 def _add_log(name: str, entry: type[Logged], summary: str) -> None:

@@ -17,7 +17,7 @@ from weakref import ref
 
 from fastapi import Query, Request, Response
 
-from trunkline.api.bodies import matches_etag, not_modified
+from trunkline.api.bodies import json_response, matches_etag, not_modified
 from trunkline.runtime.memory import Latest
 
 MAX_LIMIT = 1000
@@ -87,20 +87,21 @@ def page(
 ) -> Response:
     """The rows of the page as a JSON list, one per line. The ETag is the `revision`, if the rows depend only on that,
     or else a digest of their content."""
+    if revision is not None and matches_etag(request, revision):
+        return not_modified(revision)
     first = selection.first(keys)
     shown = keys[first : first + selection.limit]
-    headers = {TOTAL: str(len(keys))}
+    body = b"[%b]" % b",\n".join(map(row, shown))
+    etag = sha256(body).hexdigest()[:32] if revision is None else revision
+    if matches_etag(request, etag):
+        return not_modified(etag)
+    response = json_response(body, etag)
+    response.headers[TOTAL] = str(len(keys))
     if shown and first + len(shown) < len(keys):
         given = request.query_params.multi_items()
         parameters = [(name, value) for name, value in given if name not in ("after", "skip")]
-        headers["Link"] = f'<?{urlencode([*parameters, ("after", shown[-1])])}>; rel="next"'
-    if revision is not None and matches_etag(request, tag := f'"{revision}"'):
-        return not_modified(tag)
-    body = b"[%b]" % b",\n".join(map(row, shown))
-    tag = f'"{sha256(body).hexdigest()[:32]}"' if revision is None else f'"{revision}"'
-    if matches_etag(request, tag):
-        return not_modified(tag)
-    return Response(body, headers={**headers, "ETag": tag}, media_type="application/json")
+        response.headers["Link"] = f'<?{urlencode([*parameters, ("after", shown[-1])])}>; rel="next"'
+    return response
 
 
 class SelectedKeys:

@@ -10,7 +10,7 @@ from typing import Annotated, Any
 
 from fastapi import Depends, Request, Response
 
-from trunkline.api.access import Caller, ThisNode, Why
+from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import (
     ZONE_FILE,
     encode,
@@ -23,7 +23,7 @@ from trunkline.api.bodies import (
     zone_from_file,
 )
 from trunkline.api.filters import FILTERS, Filter, matching_keys
-from trunkline.api.headers import IdempotencyKey, expected_revision
+from trunkline.api.headers import Sent, WriteRequest, expected_revision
 from trunkline.api.pagination import LIST_RESPONSES, Page, SelectedKeys, list_of, page
 from trunkline.api.router import JSON, Schemas, V1Router, schema_reference
 from trunkline.control.documents.apply import delete, put, with_author
@@ -50,19 +50,6 @@ from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
 router = V1Router()
 
 
-@dataclass(frozen=True)
-class WriteRequest:
-    """What the requests that change a document have in common."""
-
-    request: Request
-    node: ThisNode
-    caller: Caller
-    token: IdempotencyKey
-    why: Why = ""
-
-
-Sent = Annotated[WriteRequest, Depends()]
-
 Write = Callable[[int | None], Awaitable[ApplyResult]]
 """Executes a write if the document is at that revision; 0 if it must not exist, None for any."""
 
@@ -80,11 +67,10 @@ class Resource:
         """The ETag is the revision of the document. An address can also be found by its endpoint."""
         key = find_key(node.config, self.model.kind, self.key(request))
         document, revision = self.find(node, key)
-        if matches_etag(request, tag := f'"{revision}"'):
-            return not_modified(tag)
+        if matches_etag(request, revision):
+            return not_modified(revision)
         if isinstance(document, Zone) and ZONE_FILE in request.headers.get("accept", ""):
-            headers = {"ETag": f'"{revision}"'}
-            return Response(write_zone_file(document), headers=headers, media_type=ZONE_FILE)
+            return Response(write_zone_file(document), headers={"ETag": f'"{revision}"'}, media_type=ZONE_FILE)
         return respond(shown_to(caller, document), etag=revision)
 
     async def put(self, sent: Sent) -> Response:
@@ -123,10 +109,7 @@ class Resource:
         """The key in a path. Domain names may be in any case, with or without a final dot."""
         name, *others = request.path_params.values()
         if self.model in (Zone, AccessDomain):
-            try:
-                name = normalize_name(name)
-            except ValueError as error:
-                raise NotFound(reason_of(error)) from None
+            name = name_in_path(name)
         return "/".join([name, *map(str.upper, others)])
 
     def find(self, node: Node, key: str) -> tuple[Document, int]:
@@ -196,9 +179,12 @@ def shown_to(caller: Holder, document: Document) -> Document:
     return document if reads_secrets(caller.role, document.kind) else without_secrets(document)
 
 
-def of_kind(config: Config, model: type[Document]) -> tuple[Document, ...]:
-    """The documents of one kind, by name."""
-    return tuple(config.documents[model.kind, key] for key in config.sorted_keys(model.kind))
+def name_in_path(text: str) -> str:
+    """A domain name in normal form; raises NotFound."""
+    try:
+        return normalize_name(text)
+    except ValueError as error:
+        raise NotFound(reason_of(error)) from None
 
 
 def _add_list(section: str, model: type[Document]) -> None:

@@ -6,13 +6,12 @@ import asyncio
 from collections import defaultdict
 from typing import Annotated, Any
 
-from fastapi import Query, Request, Response
+from fastapi import Query, Response
 from pydantic import BaseModel, ConfigDict, create_model
 
-from trunkline.api.access import Caller, ThisNode, Why
 from trunkline.api.bodies import read_json, respond
 from trunkline.api.documents import Documents
-from trunkline.api.headers import IdempotencyKey
+from trunkline.api.headers import Sent
 from trunkline.api.router import JSON, V1Router
 from trunkline.control.documents.scenario import draft, set_up
 from trunkline.control.roles import VIEWERS
@@ -47,19 +46,13 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
     route, summary = f"POST /scenarios/{code}", f"Set up a scenario: {model.summary}"
 
     @router.add(route, VIEWERS, summary, lambda: {JSON: schema_of(model)}, response_model=ScenarioSetUp)
-    async def set_up_scenario(
-        request: Request,
-        node: ThisNode,
-        caller: Caller,
-        idempotency_key: IdempotencyKey,
-        why: Why = "",
-        dry_run: DryRun = False,
-    ) -> Response:
+    async def set_up_scenario(sent: Sent, dry_run: DryRun = False) -> Response:
         """Writes all documents or none; existing ones are an error. Without parameters it sets up an example."""
-        scenario = await asyncio.to_thread(read_scenario, code, await read_json(request))
-        result = await (
-            draft(node, scenario) if dry_run else set_up(node, scenario, by=caller, why=why, token=idempotency_key)
-        )
+        scenario = await asyncio.to_thread(read_scenario, code, await read_json(sent.request))
+        if dry_run:
+            result = await draft(sent.node, scenario)
+        else:
+            result = await set_up(sent.node, scenario, by=sent.caller, why=sent.why, token=sent.token)
         sections: dict[str, Any] = defaultdict(tuple)
         for document in result.documents:
             sections[SECTION_OF[document.kind]] += (document,)

@@ -5,20 +5,20 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from fastapi import Query, Request
+from fastapi import Depends, Query, Request
 
-from trunkline.api.access import Caller, CallerName, ThisNode, Why
-from trunkline.api.headers import IdempotencyKey
+from trunkline.api.access import Caller, ThisNode, Why
+from trunkline.api.headers import Sent
+from trunkline.api.resources import name_in_path
 from trunkline.api.router import V1Router
 from trunkline.control.diagnostics.delegation import check_delegation
-from trunkline.control.diagnostics.parent_zone import check_parent_ds
+from trunkline.control.diagnostics.parent_zone import Lookup, check_parent_ds
 from trunkline.control.dnssec import retire_old_key, roll_key, signing_status
 from trunkline.control.documents.apply import delete_dynamic_records
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.control.secondary.fetch import retransfer
-from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.ip_text import read_address
-from trunkline.errors import DocumentError, NotFound, Problem
+from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import reason_of
 from trunkline.results.diagnostics import Delegation, ParentDs
 from trunkline.results.documents import ApplyResult, Retransferred
@@ -27,67 +27,52 @@ from trunkline.runtime.threads import off_loop
 
 router = V1Router()
 
-Resolver = Annotated[str | None, Query(description="the IP address of a resolver; default: the system's")]
-Parent = Annotated[
-    str | None, Query(description="the IP address of a server of the parent zone; default: all, looked up")
-]
-Port = Annotated[int, Query(ge=1, le=65535, description="the port of all these servers")]
 
-
-@router.add("GET /zones/{name:path}/delegation", VIEWERS, "Check the delegation of a zone", tags=["diagnostics"])
-async def read_delegation(
-    node: ThisNode,
-    name: str,
-    resolver: Resolver = None,
+async def _lookup(
+    resolver: Annotated[str | None, Query(description="the IP address of a resolver; default: the system's")] = None,
     parent: Annotated[
         str | None, Query(description="the IP address of a server of the parent zone; default: looked up")
     ] = None,
-    port: Port = 53,
-) -> Delegation:
+    port: Annotated[int, Query(ge=1, le=65535, description="the port of all these servers")] = 53,
+) -> Lookup:
+    return Lookup(_query_address("resolver", resolver), _query_address("parent", parent), port)
+
+
+Servers = Annotated[Lookup, Depends(_lookup)]
+
+
+@router.add("GET /zones/{name:path}/delegation", VIEWERS, "Check the delegation of a zone", tags=["diagnostics"])
+async def read_delegation(node: ThisNode, name: str, lookup: Servers) -> Delegation:
     """Queries the servers of the parent zone, and then each name server that they or the zone name."""
-    resolver, parent = _query_address("resolver", resolver), _query_address("parent", parent)
-    return await check_delegation(node, _zone_name(name), resolver=resolver, parent=parent, port=port)
+    return await check_delegation(node, name_in_path(name), lookup)
 
 
 @router.add("GET /zones/{name:path}/dnssec", VIEWERS, "The keys of a signed zone, and the next step", tags=["dnssec"])
 async def read_signing(node: ThisNode, name: str) -> ZoneSigningStatus:
     """With the DS record for the parent. Private keys are never shown."""
-    zone = _zone_name(name)
+    zone = name_in_path(name)
     return await off_loop(lambda: signing_status(node, zone), len(node.config.access_domains))
 
 
 @router.add("GET /zones/{name:path}/dnssec/parent", VIEWERS, "The DS records of a zone's parent", tags=["dnssec"])
-async def read_parent_ds(
-    node: ThisNode, name: str, resolver: Resolver = None, parent: Parent = None, port: Port = 53
-) -> ParentDs:
+async def read_parent_ds(node: ThisNode, name: str, lookup: Servers) -> ParentDs:
     """Queries the servers of the parent zone, and compares their DS records with the zone's keys."""
-    where = {"resolver": _query_address("resolver", resolver), "parent": _query_address("parent", parent)}
-    return await check_parent_ds(node, _zone_name(name), **where, port=port)
+    return await check_parent_ds(node, name_in_path(name), lookup)
 
 
 @router.add("POST /zones/{name:path}/dnssec/roll", OPERATORS, "Add a new key to a signed zone", tags=["dnssec"])
-async def roll(
-    node: ThisNode, caller: CallerName, name: str, idempotency_key: IdempotencyKey, why: Why = ""
-) -> KeyAdded:
+async def roll(sent: Sent, name: str) -> KeyAdded:
     """The zone is signed with the old and the new key until the old one is retired."""
-    return KeyAdded(await roll_key(node, _zone_name(name), by=caller, why=why, token=idempotency_key))
+    return KeyAdded(await roll_key(sent.node, name_in_path(name), by=sent.caller.name, why=sent.why, token=sent.token))
 
 
 @router.add("POST /zones/{name:path}/dnssec/retire", OPERATORS, "Retire the old key of a signed zone", tags=["dnssec"])
-async def retire(
-    node: ThisNode,
-    caller: CallerName,
-    name: str,
-    idempotency_key: IdempotencyKey,
-    why: Why = "",
-    resolver: Resolver = None,
-    parent: Parent = None,
-    port: Port = 53,
-) -> Retired:
+async def retire(sent: Sent, name: str, lookup: Servers) -> Retired:
     """Queries the servers of the parent zone; 422 while one of them has the DS record of the old key. The key is
     deleted when no cache has that record any more."""
-    where = {"resolver": _query_address("resolver", resolver), "parent": _query_address("parent", parent)}
-    return await retire_old_key(node, _zone_name(name), by=caller, why=why, **where, port=port, token=idempotency_key)
+    return await retire_old_key(
+        sent.node, name_in_path(name), lookup, by=sent.caller.name, why=sent.why, token=sent.token
+    )
 
 
 @router.add(
@@ -99,30 +84,19 @@ async def retire(
 async def post_retransfer(request: Request, node: ThisNode, caller: Caller, name: str, why: Why = "") -> Retransferred:
     """Replaces all records, whatever the serial there is. Any node can do so, if the primary servers let it transfer
     the zone."""
-    return await retransfer(node, _zone_name(name), request.app.state.destinations, by=caller, why=why)
+    return await retransfer(node, name_in_path(name), request.app.state.destinations, by=caller, why=why)
 
 
 @router.add("DELETE /dynamic_records", OPERATORS, "Delete records that came from dynamic updates", tags=["zones"])
 async def delete(
-    node: ThisNode,
-    caller: Caller,
-    idempotency_key: IdempotencyKey,
+    sent: Sent,
     name: Annotated[str, Query(max_length=1000, description="the full name of the records")],
     type_: Annotated[
         str | None, Query(alias="type", max_length=20, description="only those of this type; default: all")
     ] = None,
-    why: Why = "",
 ) -> ApplyResult:
     """Documents, files and rollbacks leave them as they are, and tools delete only what they know."""
-    return await delete_dynamic_records(node, name, type_, by=caller, why=why, token=idempotency_key)
-
-
-def _zone_name(text: str) -> str:
-    """The normalized name of a zone in a path; raises NotFound."""
-    try:
-        return normalize_name(text)
-    except ValueError as error:
-        raise NotFound(reason_of(error)) from None
+    return await delete_dynamic_records(sent.node, name, type_, by=sent.caller, why=sent.why, token=sent.token)
 
 
 def _query_address(field: str, text: str | None) -> str | None:

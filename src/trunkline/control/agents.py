@@ -60,9 +60,11 @@ def note_contact(node: Node, place: str) -> None:
 
 
 def location_statuses(node: Node) -> dict[str, LocationStatus]:
-    """Every location by name: those of the documents, and those of all nodes."""
-    last_contact, known = node.health.last_contact, _locations(node)
-    runs = Counter(place for place in known for task in _tasks(node) if runs_at(node.config.monitors[task], place))
+    """Every location by name: those of the documents, and those of all nodes, which need no document."""
+    config = node.config
+    known = {name: Location(name=name) for name in (node.place, *config.nodes)} | {**config.location_documents}
+    monitors = [config.monitors[ref.monitor] for address in config.addresses.values() for ref in address.monitors]
+    runs = Counter(place for place in known for monitor in monitors if runs_at(monitor, place))
     speaking = node.health.reporting_locations(time.time())
     return {
         name: LocationStatus(
@@ -72,9 +74,9 @@ def location_statuses(node: Node) -> dict[str, LocationStatus]:
             one.remark,
             here=name == node.place,
             tasks=runs[name],
-            heard=last_contact.get(name),
+            heard=node.health.last_contact.get(name),
             silent=runs[name] > 0 and name not in speaking,
-            node=name == node.place or name in node.config.nodes,
+            node=name == node.place or name in config.nodes,
         )
         for name, one in known.items()
     }
@@ -110,17 +112,6 @@ class LocationWatch:
             ends = self._node.health.report_ends()
             silent = sorted(name for name in agents & ends.keys() if now - ends[name] > SILENT_AFTER)
         self._node.problems.note(PROBLEM, Reason(PROBLEM, places=tuple(silent)) if silent else None)
-
-
-def _locations(node: Node) -> dict[str, Location]:
-    """The locations of the documents, and those of all nodes, which need no document."""
-    nodes = {name: Location(name=name) for name in (node.place, *node.config.nodes)}
-    return {**nodes, **node.config.location_documents}
-
-
-def _tasks(node: Node) -> list[str]:
-    """The monitor of every health check."""
-    return [ref.monitor for address in node.config.addresses.values() for ref in address.monitors]
 
 
 def _require_agent(node: Node, place: str) -> None:

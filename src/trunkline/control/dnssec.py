@@ -5,15 +5,14 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 
-import dns.exception
 import dns.rdataset
 
 from trunkline.control.diagnostics.parent_zone import (
+    Lookup,
     has_ds_of,
     hosted_zone,
     keys_in_use,
     parent_ds,
-    parent_not_found,
     signing_step,
 )
 from trunkline.control.documents.exclusive import write_internal
@@ -69,15 +68,7 @@ async def roll_key(node: Node, name: str, *, by: str, why: str, token: ClientTok
 
 
 async def retire_old_key(
-    node: Node,
-    name: str,
-    *,
-    by: str,
-    why: str,
-    resolver: str | None = None,
-    parent: str | None = None,
-    port: int = 53,
-    token: ClientToken | None = None,
+    node: Node, name: str, lookup: Lookup, *, by: str, why: str, token: ClientToken | None = None
 ) -> Retired:
     """Lets the old key be deleted when no cache needs it any more: when the old DS record has expired there, and the
     records that were cached before the new key signed them too (RFC 7583 sections 3.2.2 and 3.3.1).
@@ -90,15 +81,13 @@ async def retire_old_key(
         raise _refusal(name, Reason("one_key", name=name))
     if keys.keys[0].ends:
         return Retired(node.config.revisions[keys.kind, keys.key], keys.keys[0].ends)
-    try:
-        found = await parent_ds(name, resolver=resolver, parent=parent, port=port)
-    except (dns.exception.DNSException, OSError) as error:
-        raise _refusal(name, parent_not_found(error)) from None
-    if not found:
-        raise _refusal(name, Reason("parent_silent"))
+    found = await parent_ds(name, lookup)
+    if isinstance(found, Reason):
+        raise _refusal(name, found)
     for rdatas in found:
         _refuse_if_needed(name, keys, rdatas)
-    cached = await off_loop(lambda: _longest_cached(node.config, name), len(node.config.access_domains))
+    config = node.config
+    cached = await off_loop(lambda: longest_ttl(hosted_zone(config, name), config), len(config.access_domains))
     ends = time.time() + max(cached, max((rdatas.ttl for rdatas in found if rdatas), default=DS_CACHED))
 
     def retired(present: ZoneKeys) -> ZoneKeys:
@@ -107,10 +96,6 @@ async def retire_old_key(
         return present.retired(ends)
 
     return Retired(await _write(node, name, retired, by=by, why=why, token=token), ends)
-
-
-def _longest_cached(config: Config, name: str) -> int:
-    return longest_ttl(hosted_zone(config, name), config)
 
 
 def _refuse_if_needed(name: str, keys: ZoneKeys, rdatas: dns.rdataset.Rdataset) -> None:

@@ -14,7 +14,7 @@ from trunkline.errors import NotFound
 from trunkline.node.maintenance import new_cookie_secret
 from trunkline.node.node import Node
 from trunkline.results.security import CookieStatus
-from trunkline.store.contract import ClientToken, Contents, Edit, Store
+from trunkline.store.contract import ClientToken, Edit, Store
 from trunkline.store.document_codec import edit_of
 
 
@@ -24,23 +24,19 @@ async def create_internal_documents(store: Store, secret: str, name: str = LOCAL
     A saved snapshot may wait for this before it answers, so no other documents are read.
     """
     contents = await store.read(Token.kind, CookieSecret.kind)
-    token, cookies = missing_token(contents, secret, name), missing_secret(contents)
-    if token or cookies:
-        created = ["token of the state folder"] * len(token) + ["secret of cookies"] * len(cookies)
-        await store.write([*token, *cookies], by=LOCAL, why=", ".join(created), at=time.time())
+    edits: dict[str, Edit] = {}
+    if token := missing_token(contents, secret, name):
+        edits["token of the state folder"] = token
+    if not any(one.kind == CookieSecret.kind for one in contents.documents):
+        edits["secret of cookies"] = edit_of(CookieSecret(present=new_cookie_secret(), made=time.time()))
+    if edits:
+        await store.write([*edits.values()], by=LOCAL, why=", ".join(edits), at=time.time())
 
 
 def cookie_status(node: Node) -> CookieStatus:
     """According to the newest documents."""
     found = node.config.cookie_secret
     return CookieStatus(node.config.settings.dns.cookies, found.made if found else None)
-
-
-def missing_secret(contents: Contents) -> list[Edit]:
-    """The edit that creates the secret, if there is none."""
-    if any(one.kind == CookieSecret.kind for one in contents.documents):
-        return []
-    return [edit_of(CookieSecret(present=new_cookie_secret(), made=time.time()))]
 
 
 async def rotate_cookie_secret(node: Node, *, by: str, why: str, token: ClientToken | None = None) -> int:

@@ -42,28 +42,14 @@ async def read_log(node: Node, entry: type[T], **wanted: Any) -> tuple[T, ...]:
     return found
 
 
-async def history(
-    node: Node,
-    *,
-    reader: Role,
-    kind: str | None = None,
-    key: str | None = None,
-    limit: int = 100,
-    before: int | None = None,
-    since: float | None = None,
-    until: float | None = None,
-    by: str | None = None,
-    changes: int | None = None,
-) -> tuple[HistoryEntry, ...]:
-    """The last `limit` writes, newest first; with `before` only those older than that revision.
+async def history(node: Node, *, reader: Role, changes: int | None = None, **wanted: Any) -> tuple[HistoryEntry, ...]:
+    """The last writes, newest first; `wanted` says which, see `Store.history`.
 
-    `since` and `until` are inclusive, in seconds since the epoch; `by` is the name of a token. The contents of tokens,
-    of internal documents and of documents that the `reader` may not read are left out, and secrets that it may not
-    read are hidden. With `changes` only the first so many of each write, and of these only the fields that differ.
+    The contents of tokens, of internal documents and of documents that the `reader` may not read are left out, and
+    secrets that it may not read are hidden. With `changes` only the first so many of each write, and of these only the
+    fields that differ.
     """
-    found = await node.store.history(
-        kind=kind, key=key, limit=limit, before=before, since=since, until=until, by=by, changes=changes
-    )
+    found = await node.store.history(changes=changes, **wanted)
 
     def entry(one: Write) -> HistoryEntry:
         shown: Iterable[RecordedChange] = (_change(change, reader) for change in one.changes)

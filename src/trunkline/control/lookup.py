@@ -3,7 +3,7 @@ document, and those that it uses."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from difflib import get_close_matches
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
@@ -75,29 +75,28 @@ def references(config: Config, kind: str, key: str) -> References:
     """All documents that depend on this one; raises NotFound if it does not exist."""
     if (kind, key) not in config.documents:
         raise NotFound(Reason("not_found", kind=kind, name=key))
-    return References(kind, key, tuple(_referrers(config, (kind, key))))
+    found = _reached([(kind, key)], lambda present: sorted(_direct_referrers(config, *present)))
+    referrers = (Referrer(*one, "" if by == (kind, key) else " ".join(by)) for one, by in found.items() if by)
+    return References(kind, key, tuple(referrers))
 
 
 def dependencies(config: Config, wanted: Iterable[Key]) -> list[Key]:
     """Those of these documents that exist, then everything that they use, directly or not, and the overrides of
     addresses."""
-    found = dict.fromkeys(key for key in wanted if key in config.documents)
+    exists = config.documents.__contains__
+    return [*_reached(filter(exists, wanted), lambda present: filter(exists, _used(config, *present)))]
+
+
+def _reached(first: Iterable[Key], following: Callable[[Key], Iterable[Key]]) -> dict[Key, Key | None]:
+    """These documents, those that follow them directly, and so on; each with the one that it was reached from."""
+    found: dict[Key, Key | None] = dict.fromkeys(first)
     waiting = [*found]
     for present in waiting:  # grows during the loop
-        for one in _used(config, *present):
-            if one not in found and one in config.documents:
-                found[one] = None
+        for one in following(present):
+            if one not in found:
+                found[one] = present
                 waiting.append(one)
-    return waiting
-
-
-def _referrers(config: Config, target: Key) -> Iterator[Referrer]:
-    seen, waiting = {target}, [target]
-    for present in waiting:  # grows during the loop, so that direct references come first
-        for one in sorted(set(_direct_referrers(config, *present)) - seen):
-            seen.add(one)
-            waiting.append(one)
-            yield Referrer(*one, through="" if present == target else " ".join(present))
+    return found
 
 
 def _direct_referrers(config: Config, kind: str, key: str) -> Iterator[Key]:

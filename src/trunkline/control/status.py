@@ -11,8 +11,7 @@ import time
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
-from functools import partial
-from itertools import chain
+from functools import cache, partial
 
 from trunkline.control.object_status import monitor_statuses
 from trunkline.documents.access_domain import AccessDomain
@@ -99,12 +98,12 @@ def statuses(node: Node, kind: str) -> Mapping[str, Status]:
 
 def by_severity(keys: Iterable[str], found: Mapping[str, Status]) -> list[str]:
     """First those that are down, then those that are degraded, then the others; otherwise in the given order."""
-    ranked: tuple[list[str], list[str], list[str]] = ([], [], [])
-    for key in keys:
+
+    def rank(key: str) -> int:
         status = found[key]
-        rank = _RANKS.get(status.health, 2)
-        ranked[2 if rank < 2 and status.is_disabled else rank].append(key)
-    return [*chain.from_iterable(ranked)]
+        return _RANKS[status.health] if status.health in _RANKS and not status.is_disabled else len(_RANKS)
+
+    return sorted(keys, key=rank)
 
 
 _RANKS = {Health.EXCEPTIONAL: 0, Health.OK_ALERT: 1}
@@ -151,18 +150,16 @@ def zone_status(
 
 def domains_by_zone(config: Config) -> Mapping[str, int]:
     """Zone → number of its access domains. Most of them share few parents, whose zone is looked up once."""
-    found, zone_of_parent = Counter[str](), dict[str, str]()
-    for domain in config.access_domains.values():
-        name, parent = domain.name, domain.name.partition(".")[2]
-        if name in config.zones or "\\" in name:
-            zone = config.zone_of(name)
-            found[zone.name if zone else ""] += 1
-            continue
-        if parent not in zone_of_parent:
-            zone = config.zone_of(parent)
-            zone_of_parent[parent] = zone.name if zone else ""
-        found[zone_of_parent[parent]] += 1
-    return found
+
+    @cache
+    def zone_name(name: str) -> str:
+        zone = config.zone_of(name)
+        return zone.name if zone else ""
+
+    names = (domain.name for domain in config.access_domains.values())
+    return Counter(
+        zone_name(name if name in config.zones or "\\" in name else name.partition(".")[2]) for name in names
+    )
 
 
 class IncidentReader:

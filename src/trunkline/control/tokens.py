@@ -119,10 +119,10 @@ def local_secret(path: Path) -> str:
     return secret
 
 
-def missing_token(contents: Contents, secret: str, name: str = LOCAL) -> list[Edit]:
+def missing_token(contents: Contents, secret: str, name: str) -> Edit | None:
     """The edit that lets this secret open the API, if it is needed."""
     hashes = [one.body.get("hash") for one in contents.documents if (one.kind, one.key) == (Token.kind, name)]
-    return [] if hashes == [_hash(secret)] else [edit_of(_token(name, secret, None))]
+    return None if hashes == [_hash(secret)] else edit_of(_token(name, secret, None))
 
 
 def _token(name: str, secret: str, expires: float | None, role: Role = Role.ADMIN, place: str | None = None) -> Token:

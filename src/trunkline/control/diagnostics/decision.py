@@ -7,7 +7,7 @@ An access domain is a DNS name whose answers are chosen from pools of addresses,
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise
 
 from trunkline.documents.access_domain import AccessDomain
@@ -25,12 +25,10 @@ from trunkline.policies import find_policy
 from trunkline.policies.policy import Member
 from trunkline.reasons.reason import Reason, read_reason, steps
 from trunkline.results.diagnostics import Considered
+from trunkline.snapshot.views import View
 from trunkline.steering.choice import Choice, ChosenPool
 from trunkline.steering.choose import CandidateList, choose, configured_lines, pool_members, why_not
 from trunkline.store.contract import LogEntry
-
-View = tuple[str, ...]
-"""The lines of a client, the most specific first, without those that make no difference to the access domain."""
 
 CNAME = "CNAME"
 
@@ -139,13 +137,13 @@ def _considered_pool(state: DecisionState, ref: PoolReference, choice: Choice, o
     names = tuple(pool.name for pool in choice.pools)
     first = _comes_first(ref.pool, names, order)
     reason = chosen.reason if chosen else why_not(ref, status, choice.served, names, first=first)
-    return _row(ref.pool, status, reason, chosen is not None, ref.lines, addresses=_addresses(state, ref.pool, chosen))
+    row = Considered(ref.pool, chosen is not None, status.available, str(status.health), str(reason), reason, ref.lines)
+    return replace(row, addresses=tuple(_addresses(state, ref.pool, chosen)))
 
 
-def _addresses(state: DecisionState, pool_name: str, chosen: ChosenPool | None) -> tuple[Considered, ...]:
+def _addresses(state: DecisionState, pool_name: str, chosen: ChosenPool | None) -> Iterator[Considered]:
     config, statuses = state.config, state.availability.addresses
     names = tuple(address.name for address in chosen.addresses) if chosen else ()
-    found = []
     refs = sorted(config.pools[pool_name].addresses, key=lambda ref: (ref.serial, ref.address))
     order = [ref.address for ref in refs]
     for ref in refs:
@@ -154,29 +152,14 @@ def _addresses(state: DecisionState, pool_name: str, chosen: ChosenPool | None) 
         if chosen and not is_chosen:
             first = _comes_first(ref.address, names, order)
             reason = why_not(ref, status, chosen.served, names, first=first)
-        endpoint = config.addresses[ref.address].endpoint
-        found.append(_row(ref.address, status, reason, is_chosen, ref.lines, endpoint=endpoint))
-    return tuple(found)
+        health, endpoint = str(status.health), config.addresses[ref.address].endpoint
+        yield Considered(ref.address, is_chosen, status.available, health, str(reason), reason, ref.lines, endpoint)
 
 
 def _comes_first(name: str, chosen: Sequence[str], order: Sequence[str]) -> bool:
     """Whether `name` is before everything that was chosen. This happens only if the policy does not return to an
     earlier member when it recovers."""
     return bool(chosen) and order.index(name) < min(map(order.index, chosen))
-
-
-def _row(
-    name: str,
-    status: Status,
-    reason: Reason,
-    chosen: bool,
-    lines: tuple[str, ...],
-    *,
-    endpoint: str | None = None,
-    addresses: tuple[Considered, ...] = (),
-) -> Considered:
-    health = str(status.health)
-    return Considered(name, chosen, status.available, health, str(reason), reason, lines, endpoint, addresses)
 
 
 def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[str]) -> Reason | None:

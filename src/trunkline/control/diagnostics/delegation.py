@@ -32,19 +32,11 @@ from trunkline.reasons.reason import Reason, several
 from trunkline.results.diagnostics import Delegation, NameServer
 
 
-async def check_delegation(
-    node: Node, name: str, *, resolver: str | None = None, parent: str | None = None, port: int = 53
-) -> Delegation:
-    """Queries the servers of the parent zone, and then each name server of the zone, all at `port`.
-
-    `resolver` and `parent` are IP addresses: of the resolver to use (default: the system's), and of a server of the
-    parent zone (default: looked up). Raises NotFound if the zone is not hosted here.
-    """
+async def check_delegation(node: Node, name: str, lookup: Lookup) -> Delegation:
+    """Queries the servers of the parent zone, and then each name server of the zone. Raises NotFound if the zone is not
+    hosted here."""
     zone = hosted_zone(node.config, name)
-    lookup = Lookup(resolver, port)
-    delegated, parent_problems = await _delegation_of_parent(
-        zone, keys_in_use(node.config, zone), lookup, [parent] if parent else None
-    )
+    delegated, parent_problems = await _delegation_of_parent(zone, keys_in_use(node.config, zone), lookup)
     own = tuple(sorted(_own_servers(zone)))
     servers = await asyncio.gather(*(_check_server(zone, server, lookup) for server in sorted({*delegated, *own})))
     problems = [
@@ -57,15 +49,14 @@ async def check_delegation(
 
 
 async def _delegation_of_parent(
-    zone: Zone, keys: ZoneKeys | None, lookup: Lookup, parents: Sequence[str] | None
+    zone: Zone, keys: ZoneKeys | None, lookup: Lookup
 ) -> tuple[frozenset[str], tuple[Reason, ...]]:
     """The name servers that the parent zone delegates to, and the problems found."""
     origin = dns.name.from_text(zone.name)
-    if parents is None:
-        try:
-            parents = await lookup.parent_servers(origin)
-        except (dns.exception.DNSException, OSError) as error:
-            return frozenset(), (parent_not_found(error),)
+    try:
+        parents = await lookup.parent_servers(origin)
+    except (dns.exception.DNSException, OSError) as error:
+        return frozenset(), (parent_not_found(error),)
     for address in parents:
         try:
             response = await lookup.query(address, origin, RdataType.NS)
@@ -80,9 +71,8 @@ async def _delegation_of_parent(
 
 async def _ds_problems(zone: Zone, keys: ZoneKeys | None, address: str, lookup: Lookup) -> tuple[Reason, ...]:
     """A problem if resolvers that validate do not accept the zone's answers, because of a DS record."""
-    try:
-        found = await query_ds(zone.name, address, lookup)
-    except (dns.exception.DNSException, OSError):
+    found = await query_ds(zone.name, address, lookup)
+    if found is None:
         return ()
     accepted, reason = judge([found], keys)
     return () if accepted else (reason,)
@@ -112,28 +102,20 @@ def _differences(delegated: frozenset[str], own: Sequence[str]) -> list[Reason]:
 
 
 async def _check_server(zone: Zone, server: str, lookup: Lookup) -> NameServer:
+    """The first address that does not answer correctly decides."""
     addresses = await _addresses_of(zone, server, lookup)
-    if not addresses:
-        return _name_server(server, (), Reason("nameserver_unresolved"), None)
-    serial = None
+    reason, serial = Reason("nameserver_answers" if addresses else "nameserver_unresolved"), None
     for address in addresses:
         try:
             response = await lookup.query(address, dns.name.from_text(zone.name), RdataType.SOA)
         except (dns.exception.DNSException, OSError) as error:
             reason = Reason("nameserver_silent", address=address, error=str(error))
-            return _name_server(server, addresses, reason, serial)
+            break
         if not response.flags & dns.flags.AA or not response.answer:
-            rcode = dns.rcode.to_text(response.rcode())
-            reason = Reason("nameserver_not_authoritative", address=address, rcode=rcode)
-            return _name_server(server, addresses, reason, serial)
+            reason = Reason("nameserver_not_authoritative", address=address, rcode=dns.rcode.to_text(response.rcode()))
+            break
         serial = response.answer[0][0].serial
-    return _name_server(server, addresses, Reason("nameserver_answers"), serial, in_order=True)
-
-
-def _name_server(
-    name: str, addresses: tuple[str, ...], reason: Reason, serial: int | None, *, in_order: bool = False
-) -> NameServer:
-    return NameServer(name, addresses, in_order, str(reason), reason, serial)
+    return NameServer(server, addresses, reason.code == "nameserver_answers", str(reason), reason, serial)
 
 
 async def _addresses_of(zone: Zone, server: str, lookup: Lookup) -> tuple[str, ...]:

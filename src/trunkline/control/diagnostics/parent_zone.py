@@ -5,6 +5,9 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property
 
 import dns.asyncquery
 import dns.asyncresolver
@@ -33,23 +36,31 @@ QUERY_TIMEOUT = 3.0
 """Seconds for one query."""
 
 
+@dataclass(frozen=True)
 class Lookup:
-    """Looks up addresses and queries servers."""
+    """Looks up addresses and queries servers, all at `port`.
 
-    def __init__(self, resolver: str | None, port: int) -> None:
-        self.port = port
-        self.resolver = dns.asyncresolver.Resolver(configure=resolver is None)
-        self.resolver.lifetime = QUERY_TIMEOUT
-        if resolver is not None:
-            self.resolver.nameservers, self.resolver.port = [resolver], port
+    `resolver` and `parent` are IP addresses: of the resolver to use (default: the system's), and of a server of the
+    parent zone (default: looked up).
+    """
+
+    resolver: str | None = None
+    parent: str | None = None
+    port: int = 53
+
+    @cached_property
+    def _resolver(self) -> dns.asyncresolver.Resolver:
+        resolver = dns.asyncresolver.Resolver(configure=self.resolver is None)
+        resolver.lifetime = QUERY_TIMEOUT
+        if self.resolver is not None:
+            resolver.nameservers, resolver.port = [self.resolver], self.port
+        return resolver
 
     async def addresses(self, name: dns.name.Name) -> list[str]:
         found: list[str] = []
         for kind in (RdataType.A, RdataType.AAAA):
-            try:
-                found += [rdata.address for rdata in await self.resolver.resolve(name, kind)]
-            except (dns.exception.DNSException, OSError):
-                continue
+            with suppress(dns.exception.DNSException, OSError):
+                found += [rdata.address for rdata in await self._resolver.resolve(name, kind)]
         return found
 
     async def query(self, address: str, name: dns.name.Name, kind: RdataType) -> dns.message.Message:
@@ -60,8 +71,10 @@ class Lookup:
 
     async def parent_servers(self, origin: dns.name.Name) -> list[str]:
         """The addresses of the name servers of a zone's parent; raises DNSException or OSError."""
-        parent = await dns.asyncresolver.zone_for_name(origin.parent(), IN, resolver=self.resolver)
-        found = await self.resolver.resolve(parent, RdataType.NS)
+        if self.parent:
+            return [self.parent]
+        parent = await dns.asyncresolver.zone_for_name(origin.parent(), IN, resolver=self._resolver)
+        found = await self._resolver.resolve(parent, RdataType.NS)
         return [address for rdata in found for address in await self.addresses(rdata.target)]
 
 
@@ -72,20 +85,12 @@ def parent_not_found(error: Exception) -> Reason:
     return Reason("parent_not_found", error=str(error))
 
 
-async def check_parent_ds(
-    node: Node, name: str, *, resolver: str | None = None, parent: str | None = None, port: int = 53
-) -> ParentDs:
-    """Queries every server of the parent zone, as `check_delegation` does. Raises NotFound if the zone is not hosted
-    here."""
+async def check_parent_ds(node: Node, name: str, lookup: Lookup) -> ParentDs:
+    """Queries every server of the parent zone. Raises NotFound if the zone is not hosted here."""
     zone = hosted_zone(node.config, name)
-    try:
-        found = await parent_ds(name, resolver=resolver, parent=parent, port=port)
-    except (dns.exception.DNSException, OSError) as error:
-        reason = parent_not_found(error)
-        return ParentDs(name, False, str(reason), reason)
-    if not found:
-        reason = Reason("parent_silent")
-        return ParentDs(name, False, str(reason), reason)
+    found = await parent_ds(name, lookup)
+    if isinstance(found, Reason):
+        return ParentDs(name, False, str(found), found)
     config, keys = node.config, keys_in_use(node.config, zone)
     accepted, reason = judge(found, keys)
     step = await off_loop(lambda: signing_step(zone, keys, config, time.time(), found), len(config.access_domains))
@@ -107,26 +112,25 @@ def keys_in_use(config: Config, zone: Zone) -> ZoneKeys | None:
     return config.zone_keys.get(zone.name) if zone.dnssec else None
 
 
-async def parent_ds(
-    name: str, *, resolver: str | None = None, parent: str | None = None, port: int = 53
-) -> list[dns.rdataset.Rdataset]:
-    """The DS records at each server of the parent zone that answers; raises DNSException or OSError if the parent zone
-    is not found."""
-    lookup = Lookup(resolver, port)
-    servers = [parent] if parent else await lookup.parent_servers(dns.name.from_text(name))
-    responses = await asyncio.gather(*(query_ds(name, one, lookup) for one in servers), return_exceptions=True)
-    for one in responses:
-        if isinstance(one, BaseException) and not isinstance(one, dns.exception.DNSException | OSError):
-            raise one
-    return [one for one in responses if not isinstance(one, BaseException)]
+async def parent_ds(name: str, lookup: Lookup) -> list[dns.rdataset.Rdataset] | Reason:
+    """The DS records at each server of the parent zone that answers; or why none does."""
+    try:
+        servers = await lookup.parent_servers(dns.name.from_text(name))
+    except (dns.exception.DNSException, OSError) as error:
+        return parent_not_found(error)
+    responses = await asyncio.gather(*(query_ds(name, one, lookup) for one in servers))
+    return [one for one in responses if one is not None] or Reason("parent_silent")
 
 
-async def query_ds(name: str, address: str, lookup: Lookup) -> dns.rdataset.Rdataset:
-    """The DS records at one server, perhaps none; raises DNSException or OSError."""
+async def query_ds(name: str, address: str, lookup: Lookup) -> dns.rdataset.Rdataset | None:
+    """The DS records at one server, perhaps an empty set; None if it does not answer, or with an error."""
     origin = dns.name.from_text(name)
-    response = await lookup.query(address, origin, RdataType.DS)
+    try:
+        response = await lookup.query(address, origin, RdataType.DS)
+    except (dns.exception.DNSException, OSError):
+        return None
     if response.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
-        raise OSError(f"{address} answers {dns.rcode.to_text(response.rcode())}")
+        return None
     found = response.get_rrset(response.answer, origin, IN, RdataType.DS)
     return found if found is not None else dns.rdataset.Rdataset(IN, RdataType.DS)
 

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.lines.table_diff import LineTableDiff
-from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState
 from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import DomainImpact, LineImpact, TableImpact
@@ -19,16 +18,11 @@ Amount = tuple[int, int]
 """IPv4 addresses, and IPv6 /48 networks."""
 
 
-def table_impact(diff: LineTableDiff, node: Node) -> TableImpact:
-    """The impact of these changes on the current answers; raises NotReady before the node answers.
+def impact_on_answers(diff: LineTableDiff, answered: EngineState) -> TableImpact:
+    """The impact of these changes on these answers. Both tables must include the custom lines.
 
     Takes 0.4 s for a thousand different access domains and as many changes: not for the event loop.
     """
-    return impact_on_answers(diff, node.published)
-
-
-def impact_on_answers(diff: LineTableDiff, answered: EngineState) -> TableImpact:
-    """The same for given answers. Both tables must include the custom lines."""
     lines = (
         LineImpact(line, one.gained_v4, one.lost_v4, one.gained_v6, one.lost_v6) for line, one in diff.by_line().items()
     )
@@ -54,13 +48,11 @@ def _domain_impacts(diff: LineTableDiff, answered: EngineState) -> Iterator[Doma
 
 def _changes_by_view(diff: LineTableDiff, configured: frozenset[str]) -> Mapping[tuple[View, View], Amount]:
     """The changes as seen by an access domain that uses only these lines."""
-    found: dict[tuple[View, View], Amount] = {}
-    for move in diff.changes:
-        before, after = (tuple(filter(configured.__contains__, lines)) for lines in (move.before, move.after))
-        if before != after:
-            v4, v6 = found.get((before, after), (0, 0))
-            found[before, after] = v4 + move.v4, v6 + move.v6
-    return found
+
+    def view(lines: Iterable[str]) -> View:
+        return tuple(filter(configured.__contains__, lines))
+
+    return _added_up((view(one.before), view(one.after), (one.v4, one.v6)) for one in diff.changes)
 
 
 def _changed_answers(
@@ -69,9 +61,14 @@ def _changed_answers(
     """The answers before and after, where they differ."""
     views_to_choose = dict.fromkeys(view for both in views for view in both)
     choices = choose_for_each(domain, views_to_choose, answered.compiled.config, answered.availability)
+    changes = ((choices[old].answers, choices[new].answers, amount) for (old, new), amount in views.items())
+    return _added_up(changes) if choices else {}
+
+
+def _added_up(changes: Iterable[tuple[Answer, Answer, Amount]]) -> Mapping[tuple[Answer, Answer], Amount]:
+    """The clients of each pair of views or answers, before and after, that differ."""
     found: dict[tuple[Answer, Answer], Amount] = {}
-    for (old, new), (v4, v6) in views.items() if choices else ():
-        before, after = choices[old].answers, choices[new].answers
+    for before, after, (v4, v6) in changes:
         if before != after:
             known_v4, known_v6 = found.get((before, after), (0, 0))
             found[before, after] = known_v4 + v4, known_v6 + v6

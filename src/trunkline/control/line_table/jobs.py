@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import shutil
 import time
-from collections.abc import AsyncIterable, Coroutine
+from collections.abc import AsyncIterable
 from dataclasses import replace
 from hashlib import sha256
 from pathlib import Path
@@ -13,7 +13,7 @@ from typing import Any
 
 import structlog
 
-from trunkline.control.line_table.impact import table_impact
+from trunkline.control.line_table.impact import impact_on_answers
 from trunkline.errors import Conflict, LayerRefused, LineTableUnreadable, NotFound, StoreUnreadable, TrunklineError
 from trunkline.line_tables.jobs import Job, JobRequest, JobResult
 from trunkline.line_tables.tables import LoadedTable
@@ -68,7 +68,9 @@ def start(node: Node, request: JobRequest, folder: Path | None = None) -> Job:
     except BaseException:
         node.line_tables.unlock()
         raise
-    _run_in_background(_run(node, job, folder))
+    task = asyncio.create_task(_run(node, job, folder))
+    _running.add(task)
+    task.add_done_callback(_running.discard)
     return job
 
 
@@ -132,11 +134,9 @@ def status_of(job: Job) -> JobStatus:
 
 async def status_with_impact(node: Node, job: Job) -> JobStatus:
     """The state of a job, with `moved`."""
-    status = status_of(job)
-    if job.result is None or job.result.diff is None:
-        return status
-    moved = await asyncio.to_thread(table_impact, job.result.diff, node)
-    return replace(status, moved=moved)
+    diff = job.result.diff if job.result else None
+    moved = None if diff is None else await asyncio.to_thread(impact_on_answers, diff, node.published)
+    return replace(status_of(job), moved=moved)
 
 
 async def _run(node: Node, job: Job, folder: Path) -> None:
@@ -149,7 +149,7 @@ async def _run(node: Node, job: Job, folder: Path) -> None:
         if result.generation is not None:
             result = replace(result, waits=not await use_table(node, await tables.load(result.generation)))
             await _log_change(node, f"{request.kind} {request.name}".rstrip(), result.version, request.by, request.why)
-        state = _state(request, result)
+        state = "refused" if result.violations and result.generation is None and not request.dry_run else "done"
     except TrunklineError as error:
         result, error_text = None, str(error)
     except asyncio.CancelledError:
@@ -168,10 +168,6 @@ def _clean_up(node: Node, folder: Path) -> None:
     """Deletes all files of the job that are not in use."""
     shutil.rmtree(folder, ignore_errors=True)
     node.line_tables.delete_unused()
-
-
-def _state(request: JobRequest, result: JobResult) -> State:
-    return "refused" if result.violations and result.generation is None and not request.dry_run else "done"
 
 
 async def use_table(node: Node, loaded: LoadedTable, since: float | None = None) -> bool:
@@ -231,9 +227,8 @@ def _new_folder(node: Node, request: JobRequest) -> Path:
     try:
         return node.line_tables.new_job_folder()
     except OSError as error:
-        raise LayerRefused(
-            request.file or request.name or "the line table", f"the node cannot keep it: {error}"
-        ) from error
+        name = request.file or request.name or "the line table"
+        raise LayerRefused(name, f"the node cannot keep it: {error}") from error
 
 
 def _name_on_disk(name: str) -> str:
@@ -255,12 +250,6 @@ async def _store(content: AsyncIterable[bytes], path: Path, name: str) -> str:
     except OSError as error:
         raise LayerRefused(name, f"the node cannot keep it: {error}") from error
     return digest.hexdigest()
-
-
-def _run_in_background(folder: Coroutine[Any, Any, None]) -> None:
-    task = asyncio.get_running_loop().create_task(folder)
-    _running.add(task)
-    task.add_done_callback(_running.discard)
 
 
 async def _log_change(node: Node, what: str, version: str, by: str, why: str) -> None:

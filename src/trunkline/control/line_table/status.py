@@ -33,11 +33,6 @@ CUSTOM_LINES = "own lines"
 """The name of the layer of custom lines."""
 
 
-def layers_in_use(node: Node) -> tuple[Layer, ...]:
-    """The layers of the line table, the lowest first; custom lines are above all of these."""
-    return node.line_tables.current.layers
-
-
 def table_in_use(node: Node) -> LineTable:
     """The line table that answers are based on, with custom lines."""
     return node.publisher.compiler.table
@@ -45,14 +40,14 @@ def table_in_use(node: Node) -> LineTable:
 
 def table_status(node: Node, today: date) -> TableStatus:
     """The layers and size of the line table in use."""
-    table, made = table_in_use(node), node.line_tables.current.info
-    imported = made.layers if made else ()
-    layers = [_status(layer, layer.name in imported, today) for layer in reversed(layers_in_use(node))]
-    if own := _own_status(layers_in_use(node), node.publisher.compiled.config):
+    table, current = table_in_use(node), node.line_tables.current
+    imported = current.info.layers if current.info else ()
+    layers = [_status(layer, layer.name in imported, today) for layer in reversed(current.layers)]
+    if own := _own_status(current.layers, node.publisher.compiled.config):
         layers.insert(0, own)
     clients = table.client_classes
     sizes = len(table.classes), len(clients.v4.classes), len(clients.v6.classes)
-    return TableStatus(table.version, *sizes, tuple(layers), made, node.line_tables.previous is not None)
+    return TableStatus(table.version, *sizes, tuple(layers), current.info, node.line_tables.previous is not None)
 
 
 def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
@@ -76,29 +71,21 @@ def find_client_lines(node: Node, address: str) -> ClientLines:
         client = parse_address(address)
     except ValueError as error:
         raise DocumentError([Problem("query", "address", reason_of(error))]) from None
-    match = table_in_use(node).find(client)
-    matches, facts = explain_layers(layers_in_use(node), client)
+    match, layers = table_in_use(node).find(client), node.line_tables.current.layers
+    matches, facts = explain_layers(layers, client)
     known = _fields(facts)
     config = node.publisher.compiled.config
-    own = (*_by_network(config, client), *_by_asn(config, layers_in_use(node), client))
+    own = (*_by_network(config, client), *_by_asn(config, layers, client))
     words = (*own, *(_layer_value(one, known) for one in matches))
     return ClientLines(str(client), match.lines, str(match.first), str(match.last), known, words)
 
 
 def compare_resolvers(node: Node, resolvers: Sequence[KnownResolver]) -> tuple[TestedResolver, ...]:
     """Compares the expected lines of these resolvers with those in the table."""
-    results = check_resolvers(table_in_use(node), resolvers)
+    results = ((one.resolver, one) for one in check_resolvers(table_in_use(node), resolvers))
     return tuple(
-        TestedResolver(
-            one.resolver.address,
-            one.resolver.line,
-            one.resolver.name,
-            one.lines,
-            one.right,
-            str(one.reason),
-            one.reason,
-        )
-        for one in results
+        TestedResolver(known.address, known.line, known.name, one.lines, one.right, str(one.reason), one.reason)
+        for known, one in results
     )
 
 
