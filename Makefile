@@ -18,7 +18,7 @@ LOAD := bench/load/target/release/load
 LOAD_SOURCES := bench/load/Cargo.toml bench/load/Cargo.lock $(shell find bench/load/src -name '*.rs')
 IN_LOAD := cd bench/load && cargo
 
-.PHONY: help install run cluster demo dist test-packages image test-image test test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots bench-scale bench-node bench-floods bench-signatures bench-zone bench-probing bench-checks bench-starved bench-cluster bench-writers bench-engine bench-lines bench-console bench-differential faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
+.PHONY: help install run cluster demo dist release test-packages test-upgrade image test-image test test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots bench-scale bench-node bench-floods bench-signatures bench-zone bench-probing bench-checks bench-starved bench-cluster bench-writers bench-engine bench-lines bench-console bench-differential faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 20
@@ -37,8 +37,14 @@ cluster: install ## start three nodes that share their documents in etcd, with t
 dist: ## build the files of a release in dist/: source, wheels, Debian and RPM packages, container image, Helm chart; URL= the repository's web address, ARCHITECTURES=x86_64 only this one
 	@$(MAKE) --no-print-directory --file packaging/Makefile dist
 
+release: ## commit and tag VERSION with the notes from CHANGELOG.md, and build its files in dist/; uploads nothing
+	@MAKE=$(MAKE) $(PYTHON) packaging/release.py $(VERSION)
+
 test-packages: install ## install a wheel and a Debian package on new systems, and run the tutorial there and in the container image (needs root, and Debian)
 	@$(MAKE) --no-print-directory --file packaging/Makefile test
+
+test-upgrade: install ## upgrade the wheel, the Debian and the RPM package of an older commit, or of FROM=, while the node answers (needs root, and Debian)
+	@$(MAKE) --no-print-directory --file packaging/Makefile test-upgrade
 
 image: ## build the container image in dist/ (needs root, and Debian); VARIANT=node: without console and alerts
 	@$(MAKE) --no-print-directory --file packaging/Makefile image
@@ -180,8 +186,8 @@ browser: ## install Chromium and a Chinese font from Debian, for the console's t
 	@command -v chromium >/dev/null && command -v chromium-headless-shell >/dev/null || { apt-get update -qq && \
 		apt-get install -y -qq --no-install-recommends chromium chromium-headless-shell fonts-noto-cjk >/dev/null; }
 
-tools: browser ## install the programs that some tests need: Chromium, dig, BIND, Knot DNS, NSD, PowerDNS, systemd-analyze, libfaketime, Prometheus, nginx, mmdebstrap, Helm
-	PYTHONPATH=bench python3 -c "from compare.servers.debian import install; install(['bind9-dnsutils', 'bind9-utils', 'bind9', 'knot', 'nsd', 'pdns-server', 'pdns-backend-sqlite3', 'sqlite3', 'systemd', 'libfaketime', 'iproute2', 'etcd-server', 'prometheus', 'nginx', 'mmdebstrap'])"
+tools: browser ## install the programs that some tests need: Chromium, dig, BIND, Knot DNS, NSD, PowerDNS, systemd-analyze, libfaketime, Prometheus, nginx, mmdebstrap, rpm, Helm
+	PYTHONPATH=bench python3 -c "from compare.servers.debian import install; install(['bind9-dnsutils', 'bind9-utils', 'bind9', 'knot', 'nsd', 'pdns-server', 'pdns-backend-sqlite3', 'sqlite3', 'systemd', 'libfaketime', 'iproute2', 'etcd-server', 'prometheus', 'nginx', 'mmdebstrap', 'rpm'])"
 	@packaging/helm/install.sh
 
 screenshots: install browser ## take screenshots of every page of the console: light and dark, English and Chinese, laptop and phone
@@ -212,7 +218,7 @@ $(LOAD): $(LOAD_SOURCES)
 # Installs the versions that users get, so that the tests run with them.
 $(INSTALLED): pyproject.toml packaging/requirements.txt $(ENGINE_SOURCES)
 	@test -n "$(PYTHON)" || { echo "trunkline needs Python 3.11 or newer with venv: install it, or name it as in make PYTHON=/path/to/python3" >&2; exit 1; }
-	@command -v cargo >/dev/null || { echo "trunkline's engine is built with Rust: install a toolchain, 1.86 or newer, from https://rustup.rs and run this again" >&2; exit 1; }
+	@command -v cargo >/dev/null || { echo "trunkline's engine is built with Rust: install a toolchain, 1.85 or newer, from https://rustup.rs and run this again" >&2; exit 1; }
 	@echo "Building trunkline and its engine into $(VENV): the first time this takes a minute or two."
 	test -x $(BIN)/python || $(PYTHON) -m venv $(VENV)
 	$(BIN)/python -m pip install --quiet --upgrade pip

@@ -10,15 +10,16 @@ URL ?= $(shell git remote get-url origin 2>/dev/null | grep '^https://')
 MAINTAINER ?= $(shell git log -1 --format='%an <%ae>')
 export URL MAINTAINER
 
-CHART_VERSION := $(shell sed -n 's/^version: //p' packaging/helm/trunkline/Chart.yaml)
 TOOLS := .cache/dist-tools
+VERSIONS := $(TOOLS)/bin/python packaging/versions.py
 INSTALLED := $(TOOLS)/.installed
 SOURCE := build/source
 TEST := build/test
 export PATH := $(CURDIR)/$(TOOLS)/bin:$(PATH)
+export MATURIN_NO_MISSING_BUILD_BACKEND_WARNING := 1
 export SOURCE_DATE_EPOCH := $(shell git log -1 --format=%ct)
 
-.PHONY: dist wheels native sbom chart dist-image image source test test-native test-image
+.PHONY: dist wheels native sbom chart dist-image image source test test-wheel test-native test-image test-upgrade
 
 dist: wheels native sbom chart dist-image
 	cd dist && sha256sum -- $$(ls | grep -v SHA256SUMS) > SHA256SUMS
@@ -29,6 +30,7 @@ wheels: source
 	cd $(SOURCE) && for architecture in $(ARCHITECTURES); do \
 		CARGO_TARGET_DIR=$(CURDIR)/build/target maturin build --release --zig --compatibility manylinux2014 \
 			--target $$architecture-unknown-linux-gnu --out $(CURDIR)/dist || exit 1; done
+	$(VERSIONS) stamp dist/*.whl dist/*.tar.gz
 	twine check --strict dist/*.whl dist/*.tar.gz
 
 native: wheels
@@ -44,26 +46,31 @@ sbom: $(INSTALLED)
 chart: $(INSTALLED)
 	@mkdir -p dist
 	rm -f dist/*.tgz
+	rm -rf build/chart && mkdir -p build/chart && cp -r packaging/helm/trunkline build/chart
+	sed -i -E "s/^(version: |appVersion: \")[^\"]+/\1$$($(VERSIONS) helm)/" build/chart/trunkline/Chart.yaml
 	tar --create --sort=name --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX --mtime=@$(SOURCE_DATE_EPOCH) \
-		--directory packaging/helm trunkline | gzip -9n > dist/trunkline-$(CHART_VERSION).tgz
+		--directory build/chart trunkline | gzip -9n > dist/trunkline-$$($(VERSIONS) helm).tgz
 
 dist-image: wheels
 	rm -f dist/trunkline-image*.tar
 	@if reason=$$(packaging/container/tools.sh); then $(MAKE) --no-print-directory --file packaging/Makefile image; \
 		else echo "NOT BUILT: the container image: $$reason"; fi
 
-# The image is for this machine's architecture. It contains the wheel in dist/, which is built if there is none.
+# The image is for this machine's architecture. It contains the wheel in dist/, which is built if there is none of this version.
 VARIANT ?=
 image: $(INSTALLED)
 	@packaging/container/tools.sh
-	@ls dist/trunkline-*_$(MACHINE).whl >/dev/null 2>&1 || $(MAKE) --file packaging/Makefile wheels ARCHITECTURES=$(MACHINE)
+	@ls dist/trunkline-$$($(VERSIONS))-*_$(MACHINE).whl >/dev/null 2>&1 || $(MAKE) --file packaging/Makefile wheels ARCHITECTURES=$(MACHINE)
 	packaging/container/build.sh dist/trunkline-*_$(MACHINE).whl dist/trunkline-image$(if $(VARIANT),-$(VARIANT)).tar $(VARIANT)
 
 # Uses the engine that `make install` has compiled.
-test: $(INSTALLED)
+test-wheel: $(INSTALLED)
 	@command -v mmdebstrap >/dev/null || apt-get install --yes --quiet=2 mmdebstrap
 	rm -rf $(TEST)
 	maturin build --release --compatibility linux --interpreter .venv/bin/python --out $(TEST)
+	$(VERSIONS) stamp $(TEST)/*.whl
+
+test: test-wheel
 	@$(MAKE) --no-print-directory --file packaging/Makefile --jobs 2 --output-sync test-native test-image
 
 test-native:
@@ -74,6 +81,21 @@ test-image:
 	@if reason=$$(packaging/container/tools.sh); then \
 		packaging/container/build.sh $(TEST)/*.whl $(TEST)/image.tar && packaging/container/test.sh $(TEST)/image.tar; \
 		else echo "NOT TESTED: the container image: $$reason"; fi
+
+# The packages of an older commit are built once, by its own scripts; its engine without optimization, which is faster.
+FROM ?= b4b0bc73
+OLD := build/old-$(FROM)
+$(OLD)/.built: | $(INSTALLED)
+	rm -rf $(OLD) && mkdir -p $(OLD)/dist
+	git archive $(FROM) | tar --extract --directory $(OLD)
+	cd $(OLD) && maturin build --profile dev --compatibility linux --out dist
+	cd $(OLD) && MAKEFLAGS= COMPRESSION=gzip packaging/native/build.sh $(MACHINE) dist/*.whl dist deb rpm
+	@touch $@
+
+test-upgrade: test-wheel $(OLD)/.built
+	MAKEFLAGS= COMPRESSION=gzip packaging/native/build.sh $(MACHINE) $(TEST)/*.whl $(TEST) deb rpm
+	packaging/test/run.sh $(TEST)/*.whl $(TEST)/*.deb $(OLD)/dist/*.whl $(OLD)/dist/*.deb
+	packaging/test/run.sh $(TEST)/*.whl $(TEST)/*.rpm $(OLD)/dist/*.whl $(OLD)/dist/*.rpm
 
 source: $(INSTALLED)
 	@mkdir -p $(SOURCE) dist

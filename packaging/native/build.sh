@@ -14,6 +14,7 @@ packages=$environment/lib/python3/site-packages
 toolchain=$(rustc --print sysroot)
 strip=$(find "$toolchain" -name rust-objcopy)
 VERSION=$(basename "$wheel" | cut -d- -f2)
+VERSION=${VERSION/.dev/\~dev} # sorts below the release
 export VERSION ARCHITECTURE=$architecture BUILD=$build
 
 install_for() { # PYTHON FOLDER

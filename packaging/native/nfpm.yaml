@@ -2,6 +2,7 @@
 name: trunkline
 arch: ${ARCHITECTURE}
 version: ${VERSION}
+version_schema: none
 release: "1"
 section: net
 priority: optional

@@ -1,8 +1,11 @@
 #!/usr/bin/env bash
-# Installs built files on clean systems, runs the tutorial there, and stops: run.sh WHEEL PACKAGE
+# Installs built files on clean systems, runs the tutorial there, and stops: run.sh WHEEL PACKAGE [OLD-WHEEL OLD-PACKAGE]
+# The old files are installed first, and upgraded.
 # The package is a .deb or an .rpm; DEBIAN names the release for it. Needs root, mmdebstrap and uv.
 set -euo pipefail
 wheel=$(realpath "$1") package=$(realpath "$2") source=$PWD
+old_wheel=${3:+$(realpath "$3")} first=$(realpath "${4:-$2}")
+version=$(basename "$wheel" | cut -d- -f2)
 work=$(mktemp -d)
 trap 'wait; rm -rf --one-file-system "$work"' EXIT
 unset PYTHONPATH
@@ -16,7 +19,13 @@ echo "== $(basename "$wheel") in an empty folder"
 mkdir "$work/empty"
 cd "$work/empty"
 python3 -m venv --without-pip environment
-uv pip install --quiet --compile-bytecode --python environment/bin/python "$wheel"
+if [ -n "$old_wheel" ]; then
+    uv pip install --quiet --python environment/bin/python "$old_wheel" pip
+    environment/bin/python -m pip install --quiet "$wheel"
+else
+    uv pip install --quiet --compile-bytecode --python environment/bin/python "$wheel"
+fi
+diff <(environment/bin/trunkline --version) <(echo "trunkline $version")
 cp -r "$source/examples/carrier-failover" .
 environment/bin/python -u carrier-failover/demo.py --short
 
@@ -25,15 +34,16 @@ mkdir -p "$root/source/packaging" "$root/source/examples"
 cp -r "$source/packaging/test" "$root/source/packaging/"
 cp -r "$source/examples/carrier-failover" "$root/source/examples/"
 installed=/trunkline.${package##*.}
-cp "$package" "$root$installed"
+cp "$first" "$root$installed"
 if [[ $package = *.rpm ]]; then
     # Debian's packages provide what it needs, which RPM does not know.
     chroot "$root" rpm --dbpath=/var/lib/rpm --nodeps --force-debian --install "$installed"
 else
     chroot "$root" apt-get install --yes --quiet=2 --no-install-recommends "$installed"
 fi
+cp "$package" "$root$installed"
 # Its own network has only loopback, so that port 53 is free.
 setsid --wait unshare --net --pid --fork --mount sh -ec '
     ip link set lo up
     mount -t proc proc "$0/proc"
-    exec chroot "$0" /usr/lib/trunkline/bin/python3 -u /source/packaging/test/service.py "$1"' "$root" "$installed"
+    exec chroot "$0" /usr/lib/trunkline/bin/python3 -u /source/packaging/test/service.py "$@"' "$root" "$installed" "$version"

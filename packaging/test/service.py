@@ -1,6 +1,7 @@
 """Tests the installed native package as the service uses it, in a root folder and a network namespace of its own.
 
-`service.py PACKAGE`: the tutorial on port 53 as the user trunkline, an upgrade during queries, a clean stop, a removal.
+`service.py PACKAGE VERSION`: the tutorial on port 53 as the user trunkline, an upgrade to that package during queries,
+a clean stop, a removal.
 """
 
 from __future__ import annotations
@@ -31,20 +32,25 @@ PROGRAMS = ("/usr/lib/trunkline", "/usr/bin/trunkline", str(UNIT))
 
 @dataclass(frozen=True)
 class Packages:
-    """The commands that upgrade and remove a package, and what a removal must delete."""
+    """The commands that upgrade and remove a package, and what a removal must delete. With the option `again` an
+    upgrade accepts the installed version."""
 
     upgrade: tuple[str, ...]
+    again: str
     remove: tuple[str, ...]
     deleted: tuple[str, ...]
 
 
 DEB = Packages(
-    ("dpkg", "--install"), ("dpkg", "--purge", "trunkline"), (*PROGRAMS, "/etc/trunkline", "/var/lib/trunkline")
+    ("apt-get", "install", "--yes", "--no-install-recommends"),
+    "--reinstall",
+    ("dpkg", "--purge", "trunkline"),
+    (*PROGRAMS, "/etc/trunkline", "/var/lib/trunkline"),
 )
 # RPM knows no purge: the state stays. The root folder is a Debian, where RPM knows none of the packages that it needs.
 RPM_DATABASE = ("--dbpath=/var/lib/rpm", "--nodeps", "--force-debian")
 RPM = Packages(
-    ("rpm", *RPM_DATABASE, "--upgrade", "--replacepkgs"), ("rpm", *RPM_DATABASE, "--erase", "trunkline"), PROGRAMS
+    ("rpm", *RPM_DATABASE, "--upgrade"), "--replacepkgs", ("rpm", *RPM_DATABASE, "--erase", "trunkline"), PROGRAMS
 )
 
 
@@ -75,7 +81,7 @@ def node_processes() -> list[int]:
 
 
 def upgrade(setup: ExampleSetup, command: tuple[str, ...]) -> int:
-    """Installs the package again and reloads the service during queries; returns how many answers were wrong."""
+    """Installs the package and reloads the service during queries; returns how many answers were wrong."""
     done, results = threading.Event(), []
 
     def query() -> None:
@@ -101,7 +107,7 @@ def upgrade(setup: ExampleSetup, command: tuple[str, ...]) -> int:
     return results.count(False) + (new in ([], old))
 
 
-def main(package: str) -> int:
+def main(package: str, version: str) -> int:
     """Returns 0 if everything was correct."""
     packages = RPM if package.endswith(".rpm") else DEB
     signal.signal(signal.SIGHUP, signal.SIG_DFL)  # under nohup, the node would ignore the request to reload
@@ -111,7 +117,11 @@ def main(package: str) -> int:
     with running(setup):
         wait_until_healthy(setup)
         wrong = run(setup, short=True)
-        wrong += upgrade(setup, (*packages.upgrade, package))
+        is_installed = version in subprocess.check_output([*setup.program, "--version"], text=True)
+        wrong += upgrade(setup, (*packages.upgrade, *([packages.again] if is_installed else []), package))
+        nodes = setup.trunkline("show", "nodes")
+        print(nodes)
+        wrong += version not in nodes
         (successor,) = node_processes()
         os.kill(successor, signal.SIGTERM)
         deadline = time.monotonic() + 15
@@ -127,4 +137,4 @@ def main(package: str) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1]))
+    sys.exit(main(*sys.argv[1:]))

@@ -1,0 +1,98 @@
+"""Makes a release in this clone, and uploads nothing: `python release.py VERSION`.
+
+Commits the version, builds dist/, tags the commit with the notes from the changelog, and commits the version of the
+builds that follow. `python release.py --notes` prints the notes of the version in the source.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from datetime import UTC, datetime
+
+from versions import ROOT, UNRELEASED, source_version, spelled, with_version
+
+VERSION_FILES = {
+    "pyproject.toml": "python",
+    "src/trunkline/__init__.py": "python",
+    "packaging/helm/trunkline/Chart.yaml": "helm",
+}
+"""The files that have the version, with its format."""
+
+CHANGELOG = ROOT / "CHANGELOG.md"
+NEXT = "Unreleased"
+MAX_LINES = 10
+
+
+def git(*arguments: str) -> str:
+    """The output of a command; exits if it fails."""
+    done = subprocess.run(["git", *arguments], cwd=ROOT, stdout=subprocess.PIPE, text=True)
+    if done.returncode:
+        raise SystemExit(f"git {arguments[0]} failed")
+    return done.stdout.strip()
+
+
+def notes(title: str) -> str:
+    """The text of the section of the changelog whose heading begins with this word; empty if there is none."""
+    found = re.search(rf"^## {re.escape(title)}(?: [^\n]*)?\n(.*?)(?=^## |\Z)", CHANGELOG.read_text(), re.M | re.S)
+    return found[1].strip() if found else ""
+
+
+def check(version: str) -> None:
+    """Exits with the reason if this release cannot be made."""
+    if not re.fullmatch(r"(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}", version):
+        raise SystemExit("name the version with three numbers: make release VERSION=1.2.3")
+    lowest = source_version().removesuffix(UNRELEASED)
+    if _numbers(version) < _numbers(lowest):
+        raise SystemExit(f"{version} would not be an upgrade of the present builds: choose {lowest} or higher")
+    if git("tag", "--list", f"v{version}"):
+        raise SystemExit(f"the tag v{version} exists: choose a higher version")
+    if git("status", "--porcelain"):
+        raise SystemExit("there are changes that are not committed: see git status")
+    lines = [line for line in notes(NEXT).splitlines() if line]
+    if not 0 < len(lines) <= MAX_LINES:
+        raise SystemExit(f"CHANGELOG.md needs 1 to {MAX_LINES} lines under '## {NEXT}', and has {len(lines)}")
+
+
+def _numbers(version: str) -> list[int]:
+    return [int(part) for part in version.split(".")]
+
+
+def commit(version: str, heading: tuple[str, str], message: str) -> None:
+    """Commits a version, and the replacement of a heading in the changelog."""
+    for name, form in VERSION_FILES.items():
+        (ROOT / name).write_text(with_version((ROOT / name).read_text(), spelled(version, form)))
+    CHANGELOG.write_text(re.sub(*heading, CHANGELOG.read_text(), count=1, flags=re.M))
+    git("commit", "--quiet", "--message", message, CHANGELOG.name, *VERSION_FILES)
+
+
+def release(version: str) -> None:
+    """If a step fails, the clone is as before, without dist/."""
+    check(version)
+    start, tag, (major, minor, patch) = git("rev-parse", "HEAD"), f"v{version}", _numbers(version)
+    following = f"{major}.{minor}.{patch + 1}{UNRELEASED}"
+    shutil.rmtree(ROOT / "dist", ignore_errors=True)
+    try:
+        commit(version, (rf"^## {NEXT}.*", f"## {version} ({datetime.now(UTC):%F})"), f"Release {version}")
+        if subprocess.run([os.environ.get("MAKE", "make"), "dist"], cwd=ROOT).returncode:
+            raise SystemExit("the build failed: nothing is committed or tagged")
+        commit(following, ("^## ", f"## {NEXT}\n\n## "), f"Begin the work after {version}")
+        git(
+            "tag", "--annotate", "--cleanup=whitespace", f"--message=trunkline {version}\n\n{notes(version)}", tag, "@~"
+        )
+    except BaseException:
+        git("reset", "--quiet", "--soft", start)
+        git("checkout", "--quiet", start, "--", CHANGELOG.name, *VERSION_FILES)
+        shutil.rmtree(ROOT / "dist", ignore_errors=True)
+        raise
+    print(f"\n{tag} is tagged, and its files are in dist/. Publish it with: git push --atomic origin HEAD {tag}")
+
+
+if __name__ == "__main__":
+    if sys.argv[1:] == ["--notes"]:
+        print(notes(source_version()) or notes(NEXT))
+    else:
+        release("".join(sys.argv[1:2]))
