@@ -26,7 +26,7 @@ help: ## list the targets
 install: $(INSTALLED) ## create .venv with trunkline, its engine and the development tools
 
 run: install ## start the tutorial: three HTTP servers and one node, DNS on 127.0.0.1:5300, HTTP on 127.0.0.1:8300, the console on 127.0.0.1:8301
-	@$(BIN)/python examples/carrier-failover/run.py
+	@$(BIN)/python -m trunkline.demo.run
 
 demo: install ## run the tutorial on free ports: failures, recovery, disable, enable; fails if any answer is wrong
 	@$(BIN)/python examples/carrier-failover/demo.py

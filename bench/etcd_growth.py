@@ -19,10 +19,7 @@ from uuid import uuid4
 
 import httpx
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "examples" / "carrier-failover"))
-
-from example_setup import free_ports  # the tutorial's
-
+from trunkline.demo.processes import free_ports
 from trunkline.replication import etcd_log
 from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog

@@ -7,7 +7,6 @@ import io
 import os
 import re
 import signal
-import sys
 import tempfile
 import time
 from pathlib import Path
@@ -16,11 +15,9 @@ from rich.console import Console
 from rich.terminal_theme import TerminalTheme
 from rich.text import Text
 
+from trunkline.demo.processes import ExampleSetup, free_ports, running
+
 ROOT = Path(__file__).parent.parent
-sys.path.insert(0, str(ROOT / "examples" / "carrier-failover"))
-
-from example_setup import ExampleSetup, free_ports, running  # noqa: E402  (examples are not a package)
-
 COLUMNS = 130
 COMMAND = "probe gtm.example.com --line mobile --line telecom --line unicom --line oversea"
 THEME = TerminalTheme(

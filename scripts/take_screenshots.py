@@ -17,12 +17,12 @@ from urllib.parse import quote
 from playwright.sync_api import Browser, Page, ViewportSize, expect, sync_playwright
 
 HERE = Path(__file__).parent.parent
-sys.path[:0] = [str(HERE / "examples" / "carrier-failover"), str(HERE / "bench")]
+sys.path[:0] = [str(HERE / "bench")]
 
 from chromium import MISSING, find_chromium  # noqa: E402
-from example_setup import ExampleSetup, free_ports, running  # noqa: E402
 
 from trunkline.console.page import all_pages  # noqa: E402
+from trunkline.demo.processes import ExampleSetup, free_ports, running  # noqa: E402
 
 ALL, README_PICTURES = HERE / "build" / "screenshots", HERE / "docs" / "pictures"
 SIZES: dict[str, ViewportSize] = {

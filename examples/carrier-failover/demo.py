@@ -16,7 +16,8 @@ from pathlib import Path
 import dns.edns
 import dns.message
 import dns.query
-from example_setup import CARRIERS, ExampleSetup, free_ports, running
+
+from trunkline.demo.processes import CARRIERS, ExampleSetup, free_ports, running
 
 MOBILE, TELECOM, UNICOM = CARRIERS.values()
 PLAIN = "127.9.9.9"

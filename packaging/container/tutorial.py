@@ -14,7 +14,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 from demo import MOBILE, TELECOM, UNICOM, Demo
-from example_setup import CARRIERS, HERE, ExampleSetup
+
+from trunkline.demo.processes import CARRIERS, HERE, ExampleSetup
 
 START_TIMEOUT = 60.0
 FAILOVER = 3.2

@@ -20,7 +20,8 @@ from string import Template
 
 sys.path.append(str(Path(__file__).parents[2] / "examples" / "carrier-failover"))
 from demo import MOBILE, Demo, run, wait_until_healthy
-from example_setup import ExampleSetup, running
+
+from trunkline.demo.processes import ExampleSetup, running
 
 STATE = Path("/var/lib/trunkline")
 UNIT = Path("/usr/lib/systemd/system/trunkline.service")

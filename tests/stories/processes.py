@@ -25,6 +25,7 @@ import dns.query
 from forked import ForkedProcess, run
 
 from trunkline.client import Client
+from trunkline.demo import processes as demo
 
 T = TypeVar("T")
 
@@ -154,7 +155,7 @@ class Server:
 
     def __init__(self, address: str, port: int, *, holding: bool = False) -> None:
         self.address, self.port = address, port
-        script = Path(__file__).with_name("delayed_server.py") if holding else EXAMPLE / "server.py"
+        script = Path(__file__).with_name("delayed_server.py") if holding else demo.HERE / "server.py"
         command = [sys.executable, str(script), address, str(port), address]
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE)
         eventually(lambda: _listens(address, port))

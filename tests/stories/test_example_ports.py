@@ -11,11 +11,10 @@ import pytest
 
 from ports import free_port
 
-EXAMPLE = Path(__file__).parents[2] / "examples" / "carrier-failover"
 PLAY = """
 import sys
 from pathlib import Path
-from example_setup import ExampleSetup, running
+from trunkline.demo.processes import ExampleSetup, running
 with running(ExampleSetup(Path(sys.argv[1]), *map(int, sys.argv[2:]))):
     print("started")
 """
@@ -40,7 +39,7 @@ def test_port_in_use_is_named_before_anything_is_started(
         ports = [str(free_port()) for _ in range(3)]
         ports[index] = str(other.getsockname()[1])
         state = tmp_path / "state"
-        done = subprocess.run([sys.executable, "-c", PLAY, state, *ports], cwd=EXAMPLE, capture_output=True, text=True)
+        done = subprocess.run([sys.executable, "-c", PLAY, state, *ports], capture_output=True, text=True)
     assert done.returncode == 1
     assert f"{host}:{ports[index]}, {message}" in done.stderr
     assert not state.exists()
@@ -49,7 +48,7 @@ def test_port_in_use_is_named_before_anything_is_started(
 WITH_CONSOLE = """
 import sys, urllib.request
 from pathlib import Path
-from example_setup import ExampleSetup, free_ports, running
+from trunkline.demo.processes import ExampleSetup, free_ports, running
 with running(ExampleSetup(Path(sys.argv[1]), *free_ports(), console_port=int(sys.argv[2]))):
     print(urllib.request.urlopen(f"http://127.0.0.1:{sys.argv[2]}/login").read().decode())
 """
@@ -57,6 +56,6 @@ with running(ExampleSetup(Path(sys.argv[1]), *free_ports(), console_port=int(sys
 
 def test_console_is_available_when_the_example_reports_that_it_runs(tmp_path: Path) -> None:
     command = [sys.executable, "-c", WITH_CONSOLE, tmp_path / "state", str(free_port())]
-    done = subprocess.run(command, cwd=EXAMPLE, capture_output=True, text=True)
+    done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
     assert "<title>Log in · trunkline</title>" in done.stdout

@@ -5,8 +5,7 @@ from __future__ import annotations
 import signal
 from pathlib import Path
 
-from example_setup import CARRIERS, HERE, ExampleSetup, running
-
+from trunkline.demo.processes import CARRIERS, HERE, ExampleSetup, running
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import domain_failover
 from trunkline.documents.reading.read import read_texts

@@ -1,0 +1,1 @@
+"""The tutorial, for `trunkline demo`: a node and three web servers, one for each carrier."""
