@@ -26,7 +26,7 @@ help: ## list the targets
 install: $(INSTALLED) ## create .venv with trunkline, its engine and the development tools
 
 run: install ## start the tutorial: three HTTP servers and one node, DNS on 127.0.0.1:5300, HTTP on 127.0.0.1:8300, the console on 127.0.0.1:8301
-	@$(BIN)/python -m trunkline.demo.run
+	@$(BIN)/trunkline demo --state .trunkline
 
 demo: install ## run the tutorial on free ports: failures, recovery, disable, enable; fails if any answer is wrong
 	@$(BIN)/python examples/carrier-failover/demo.py
@@ -219,9 +219,9 @@ $(LOAD): $(LOAD_SOURCES)
 $(INSTALLED): pyproject.toml packaging/requirements.txt $(ENGINE_SOURCES)
 	@test -n "$(PYTHON)" || { echo "trunkline needs Python 3.11 or newer with venv: install it, or name it as in make PYTHON=/path/to/python3" >&2; exit 1; }
 	@command -v cargo >/dev/null || { echo "trunkline's engine is built with Rust: install a toolchain, 1.85 or newer, from https://rustup.rs and run this again" >&2; exit 1; }
-	@echo "Building trunkline and its engine into $(VENV): the first time this takes a minute or two."
-	test -x $(BIN)/python || $(PYTHON) -m venv $(VENV)
-	$(BIN)/python -m pip install --quiet --upgrade pip
-	grep == packaging/requirements.txt | tr -d '\\' >$(VENV)/versions.txt
-	$(BIN)/python -m pip install --quiet --constraint $(VENV)/versions.txt --editable '.[dev]'
+	@echo "Building trunkline and its engine into $(VENV): the first time this takes a few minutes."
+	@test -x $(BIN)/python || $(PYTHON) -m venv $(VENV)
+	@$(BIN)/python -m pip install --quiet --upgrade pip
+	@grep == packaging/requirements.txt | tr -d '\\' >$(VENV)/versions.txt
+	@$(BIN)/python scripts/show_progress.py $(BIN)/python -m pip install --verbose --constraint $(VENV)/versions.txt --editable '.[dev]'
 	@touch $@

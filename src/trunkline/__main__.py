@@ -26,6 +26,7 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
         "backup": Entry("Save everything in a file, also while the node runs", "trunkline.local_commands:backup"),
     },
     "Run": {
+        "demo": Entry("Try it: a node and three test servers on this machine", "trunkline.local_commands:demo"),
         "serve": Entry("Run a node: DNS, health checks and the HTTP API", "trunkline.local_commands:serve"),
         "console": Entry("Run the web console", "trunkline.local_commands:console"),
         "agent": Entry("Run health checks at another location", "trunkline.local_commands:agent"),

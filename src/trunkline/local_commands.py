@@ -1,4 +1,4 @@
-"""The commands that need no node: serve, agent, console, check, backup and move-store."""
+"""The commands that need no node: serve, agent, console, demo, check, backup and move-store."""
 
 from __future__ import annotations
 
@@ -119,6 +119,23 @@ def console(
         node = find_node(context, url, state)
         folder = state / "console"
         run_console(Settings(place, node.url, folder, log_format.value, child=child, tls=tls, insecure=insecure))
+
+
+def demo(
+    state: Annotated[
+        Path | None,
+        typer.Option(help="Keep the state in this folder, and use only the usual ports; default: a temporary folder."),
+    ] = None,
+) -> None:
+    """Run the tutorial until Ctrl-C: a node and three web servers on loopback addresses, with commands to try.
+
+    It uses the ports 5300 (DNS), 8300 (API), 8301 (console) and 8080 (servers), or free ones if one is in use.
+
+    For example: trunkline demo
+    """
+    from trunkline.demo.run import run_demo  # slow to import
+
+    run_demo(state)
 
 
 def check(paths: Paths, origin: Origin = None, as_json: AsJson = False) -> None:

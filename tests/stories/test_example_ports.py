@@ -2,14 +2,20 @@
 
 from __future__ import annotations
 
+import os
+import re
 import socket
 import subprocess
 import sys
+from contextlib import suppress
+from itertools import takewhile
 from pathlib import Path
 
 import pytest
 
+from given import TUTORIAL
 from ports import free_port
+from trunkline.demo.processes import HERE
 
 PLAY = """
 import sys
@@ -59,3 +65,27 @@ def test_console_is_available_when_the_example_reports_that_it_runs(tmp_path: Pa
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
     assert "<title>Log in · trunkline</title>" in done.stdout
+
+
+def test_the_package_has_the_configuration_of_the_example() -> None:
+    assert (HERE / "gtm.yaml").read_text() == TUTORIAL.read_text()
+
+
+def test_the_demo_runs_beside_another_node_and_its_commands_work(tmp_path: Path) -> None:
+    other_node = {"TRUNKLINE_STATE": str(tmp_path / "service"), "TRUNKLINE_TOKEN": "other", "TMPDIR": str(tmp_path)}
+    command = [sys.executable, "-m", "trunkline"]
+    with socket.socket(type=socket.SOCK_DGRAM) as other:
+        with suppress(OSError):  # then it is in use already
+            other.bind(("127.0.0.1", 5300))
+        demo = subprocess.Popen([*command, "demo"], env=os.environ | other_node, stdout=subprocess.PIPE, text=True)
+        try:
+            assert demo.stdout
+            shown = "".join(takewhile(lambda line: not line.startswith("Ctrl-C"), demo.stdout))
+            (probe,) = re.findall(r"trunkline (probe .*)", shown)
+            assert "-p 5300 " not in shown
+            assert "127.2.2.2" in subprocess.check_output([*command, *probe.split()], text=True)
+        finally:
+            demo.terminate()
+            rest, _ = demo.communicate()
+    assert (demo.returncode, rest.split()) == (0, ["stopped"])
+    assert list(tmp_path.iterdir()) == []

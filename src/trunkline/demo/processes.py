@@ -1,4 +1,4 @@
-"""Starts three web servers and a node as processes, for `run.py` and `demo.py`."""
+"""Starts three web servers and a node as processes, for `trunkline demo` and the tests of the tutorial."""
 
 from __future__ import annotations
 
@@ -181,8 +181,9 @@ def _wait_for_port(address: str, port: int) -> None:
 
 
 def _is_ready(port: int) -> bool:
+    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     try:
-        with urllib.request.urlopen(f"http://127.0.0.1:{port}/readyz", timeout=2) as response:
+        with direct.open(f"http://127.0.0.1:{port}/readyz", timeout=2) as response:
             return bool(response.status == 200)
     except OSError:
         return False

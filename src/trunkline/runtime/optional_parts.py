@@ -18,7 +18,12 @@ def has_alerts() -> bool:
     return find_spec(ALERTS) is not None
 
 
+def has_console() -> bool:
+    """Whether this installation has the web console."""
+    return find_spec(CONSOLE) is not None
+
+
 def require_console() -> None:
     """Raises NotInstalled if this installation has no web console."""
-    if find_spec(CONSOLE) is None:
+    if not has_console():
         raise NotInstalled(f"the web console is not installed: pip install {CONSOLE}")

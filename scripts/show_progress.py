@@ -1,0 +1,42 @@
+"""Runs a verbose pip, and shows only what it is doing and for how long: `python show_progress.py COMMAND ...`.
+
+A terminal gets one line that changes, a log a line now and then. If the command fails, the end of its output follows.
+"""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+import tempfile
+import time
+from contextlib import suppress
+from pathlib import Path
+
+STEP = re.compile(r"^\s*((?:Collecting|Downloading|Downloaded|Compiling) [\w.-]+|Installing [a-z ]+[a-z])", re.M)
+LINES_OF_FAILURE = 80
+
+
+def main(command: list[str]) -> int:
+    """Returns the exit code of the command."""
+    began, is_terminal = time.monotonic(), sys.stdout.isatty()
+    with tempfile.NamedTemporaryFile() as log, subprocess.Popen(command, stdout=log, stderr=log) as process:
+        while process.returncode is None:
+            with suppress(subprocess.TimeoutExpired):
+                process.wait(1 if is_terminal else 15)
+            output = Path(log.name).read_text(errors="replace")
+            step = {None: ["Starting", *STEP.findall(output)][-1], 0: "Done"}.get(process.returncode, "Failed")
+            line = f"{time.monotonic() - began:4.0f} s  {step[:70]}"
+            print(f"\r\x1b[K{line}" if is_terminal else f"{line}\n", end="", flush=True)
+    if is_terminal:
+        print()
+    if process.returncode:
+        print(*output.splitlines()[-LINES_OF_FAILURE:], sep="\n", file=sys.stderr)
+    return process.returncode
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main(sys.argv[1:]))
+    except KeyboardInterrupt:
+        sys.exit(130)
