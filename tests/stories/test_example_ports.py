@@ -7,7 +7,6 @@ import re
 import socket
 import subprocess
 import sys
-from contextlib import suppress
 from itertools import takewhile
 from pathlib import Path
 
@@ -74,10 +73,10 @@ def test_the_package_has_the_configuration_of_the_example() -> None:
 def test_the_demo_runs_beside_another_node_and_its_commands_work(tmp_path: Path) -> None:
     other_node = {"TRUNKLINE_STATE": str(tmp_path / "service"), "TRUNKLINE_TOKEN": "other", "TMPDIR": str(tmp_path)}
     command = [sys.executable, "-m", "trunkline"]
-    with socket.socket(type=socket.SOCK_DGRAM) as other:
-        with suppress(OSError):  # then it is in use already
-            other.bind(("127.0.0.1", 5300))
-        demo = subprocess.Popen([*command, "demo"], env=os.environ | other_node, stdout=subprocess.PIPE, text=True)
+    with socket.create_server(("127.0.0.1", 0)) as other:
+        script = f"import trunkline.demo.run as run, trunkline.__main__ as m; run.CONSOLE = {other.getsockname()[1]}"
+        start = [sys.executable, "-c", f"{script}; m.main()", "demo"]
+        demo = subprocess.Popen(start, env=os.environ | other_node, stdout=subprocess.PIPE, text=True)
         try:
             assert demo.stdout
             shown = "".join(takewhile(lambda line: not line.startswith("Ctrl-C"), demo.stdout))
