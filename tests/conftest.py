@@ -2,6 +2,11 @@
 
 from __future__ import annotations
 
+import logging
+import sys
+import threading
+from collections.abc import Iterator
+
 import pytest
 from hypothesis import settings
 
@@ -21,3 +26,11 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Their files go first; see `--no-loadscope-reorder` in the Makefile."""
     order = {folder: index for index, folder in enumerate(SLOWEST)}
     items.sort(key=lambda item: order.get(item.path.parent.name, len(SLOWEST)))
+
+
+@pytest.fixture(autouse=True)
+def restored_hooks() -> Iterator[None]:
+    """`set_up_logs` replaces the hooks by which pytest notices errors in threads and finalizers."""
+    hooks = logging.lastResort, threading.excepthook, sys.unraisablehook
+    yield
+    logging.lastResort, threading.excepthook, sys.unraisablehook = hooks

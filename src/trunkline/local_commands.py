@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import inspect
+from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Any
 
 import typer
 
-from trunkline.cli.errors import exit_codes
+from trunkline.cli.errors import exit_code_of, exit_codes
 from trunkline.cli.node_address import find_node, given_token, read_other_nodes, wait_for_node
 from trunkline.cli.options import Origin, Paths
 from trunkline.cli.session import AsJson, Insecure, State, Token, TokenFile, Url
+from trunkline.errors import TrunklineError
 from trunkline.runtime.optional_parts import require_console
 from trunkline.serve.options import (
     Allowed,
@@ -35,6 +38,30 @@ from trunkline.serve.settings import Settings
 DEFAULT_CONSOLE = "127.0.0.1:8301"
 
 
+@contextmanager
+def _logged_errors(log_format: str) -> Iterator[None]:
+    """As `exit_codes`. If a program reads the log, the error that ends the process is a line of the log too."""
+    with exit_codes():
+        try:
+            yield
+        except Exception as error:
+            from trunkline.runtime.logs import is_journal  # slow to import
+
+            if isinstance(error, typer.BadParameter) or (log_format == LogFormat.TEXT and not is_journal()):
+                raise
+            _log(log_format).error(str(error), exc_info=not isinstance(error, TrunklineError))
+            raise typer.Exit(exit_code_of(error) if isinstance(error, TrunklineError) else 1) from None
+
+
+def _log(log_format: str) -> Any:
+    import structlog  # slow to import
+
+    from trunkline.runtime.logs import set_up_logs
+
+    set_up_logs(log_format)
+    return structlog.get_logger("trunkline")
+
+
 def serve(**options: Any) -> None:
     """Run a node until it is stopped.
 
@@ -43,7 +70,7 @@ def serve(**options: Any) -> None:
     settings = Settings(**options)
     from trunkline.serve.process import serve_forever  # slow to import
 
-    with exit_codes():
+    with _logged_errors(settings.log_format):
         if settings.console:
             require_console()
         serve_forever(settings)
@@ -84,8 +111,8 @@ def agent(
     others = read_other_nodes(other_node or [], token)
     from trunkline.agents.agent import run_agent  # slow to import
 
-    with exit_codes():
-        node, secret = wait_for_node(context, url, token, state)
+    with _logged_errors(log_format):
+        node, secret = wait_for_node(context, url, token, state, lambda text: _log(log_format).warning(text))
         urls = (node.url, *others)
         run_agent(place, urls, secret, prober, checks_at_once, log_format=log_format.value, insecure=insecure)
 
@@ -112,7 +139,7 @@ def console(
     For example: trunkline console --listen 127.0.0.1:8301 --url http://127.0.0.1:8300
     """
     place, tls = read_listen(listen), read_tls(tls_cert, tls_key, tls_client_ca)
-    with exit_codes():
+    with _logged_errors(log_format):
         require_console()
         from trunkline.console.process import Settings, run_console  # slow to import
 

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
 import select
+import socket
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -68,3 +70,44 @@ def test_unread_log_pipe_does_not_block_the_process() -> None:
             assert process.stdout.read() == b"went on\n"
         finally:
             process.kill()
+
+
+EVERY_SOURCE = """
+import logging, sys, threading, warnings, structlog
+from trunkline.runtime.logs import set_up_logs
+set_up_logs(sys.argv[1])
+structlog.get_logger("trunkline").info("all is well")
+logging.getLogger("uvicorn.error").warning("%d%% of\\\\na library", 100)
+warnings.warn("of Python")
+threading.Thread(target=lambda: 1 / 0).start()
+"""
+
+
+def test_what_python_and_libraries_report_is_json_too() -> None:
+    log = subprocess.run([sys.executable, "-c", EVERY_SOURCE, "json"], capture_output=True, text=True).stderr
+    lines = [json.loads(line) for line in log.splitlines()]
+    assert [line["level"] for line in lines] == ["info", "warning", "warning", "error"]
+    assert lines[1]["event"] == r"100% of\na library"
+    assert "ZeroDivisionError" in lines[3]["exception"]
+
+
+@pytest.mark.parametrize("is_journal", [True, False])
+def test_only_journald_gets_the_priority_of_each_line(tmp_path: Path, is_journal: bool) -> None:
+    with (tmp_path / "log").open("w") as log:
+        stream = os.fstat(log.fileno()) if is_journal else tmp_path.stat()
+        variables = os.environ | {"JOURNAL_STREAM": f"{stream.st_dev}:{stream.st_ino}"}
+        subprocess.run([sys.executable, "-c", EVERY_SOURCE, "text"], stderr=log, env=variables, check=True)
+    starts = [line[:3] for line in (tmp_path / "log").read_text().splitlines()]
+    if is_journal:
+        assert (starts[:3], set(starts[3:])) == (["<6>", "<4>", "<4>"], {"<3>"})
+    else:
+        assert not any(start.startswith("<") for start in starts)
+
+
+def test_the_error_that_ends_a_node_is_json(tmp_path: Path) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as other:
+        options = ["--state", str(tmp_path), "--dns", f"127.0.0.1:{other.getsockname()[1]}", "--log-format", "json"]
+        done = subprocess.run([sys.executable, "-m", "trunkline", "serve", *options], capture_output=True, text=True)
+    line = json.loads(done.stderr)
+    assert (done.returncode, line["level"]) == (8, "error")
+    assert "is in use" in line["event"]

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import fcntl
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -18,7 +18,6 @@ from urllib.parse import urlsplit
 
 import typer
 
-from trunkline.cli.errors import print_error
 from trunkline.errors import Unauthorized, Unreachable
 from trunkline.runtime.destinations import shown_url
 
@@ -95,7 +94,9 @@ def token_for(node: NodeAddress, token: str | None, state: Path) -> str | None:
     return saved
 
 
-def wait_for_node(context: typer.Context, url: str, token: str | None, state: Path) -> tuple[NodeAddress, str | None]:
+def wait_for_node(
+    context: typer.Context, url: str, token: str | None, state: Path, warn: Callable[[str], object]
+) -> tuple[NodeAddress, str | None]:
     """The node and its token, for a process that may be started before its node."""
     waiting = False
     while True:
@@ -104,7 +105,7 @@ def wait_for_node(context: typer.Context, url: str, token: str | None, state: Pa
             return node, token_for(node, token, state)
         except Unreachable as error:
             if not waiting:
-                print_error(f"{error}; waiting for it ...")
+                warn(f"{error}; waiting for it ...")
             waiting = True
             time.sleep(RETRY_DELAY)
 

@@ -84,7 +84,12 @@ def run_console(settings: Settings) -> None:
         app = create_console(settings.url, _secret(settings.folder / "cookie_secret"))
         tune_gc()
         config = uvicorn.Config(
-            app, log_level="warning", access_log=False, server_header=False, timeout_graceful_shutdown=1
+            app,
+            log_config=None,
+            log_level="warning",
+            access_log=False,
+            server_header=False,
+            timeout_graceful_shutdown=1,
         )
         config.load()
         config.ssl = certificate.context if certificate else None

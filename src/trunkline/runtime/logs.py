@@ -3,12 +3,17 @@ cause."""
 
 from __future__ import annotations
 
+import logging
+import os
 import re
 import select
 import sys
+import threading
 import time
+import warnings
 from collections.abc import Callable, Hashable
 from contextlib import suppress
+from functools import partialmethod
 from typing import Any
 
 import structlog
@@ -31,7 +36,7 @@ INTERVAL, MAX_LINES = 600.0, 100
 
 
 def set_up_logs(form: str) -> None:
-    """Configures structlog. `form` is "text" or "json"."""
+    """Configures structlog, and sends it what Python and libraries would print. `form` is "text" or "json"."""
     stamp = structlog.processors.MaybeTimeStamper(fmt="iso", utc=True)
     for_machines: Processor = structlog.processors.JSONRenderer(ensure_ascii=False)
     for_people: Processor = structlog.dev.ConsoleRenderer(colors=sys.stderr.isatty(), pad_event_to=0)
@@ -52,6 +57,30 @@ def set_up_logs(form: str) -> None:
         logger_factory=_StandardError,
         cache_logger_on_first_use=True,
     )
+    log = structlog.get_logger("trunkline")
+    logging.lastResort = _LibraryLog(logging.WARNING)
+    for name in ("engineio.server", "socketio.server"):  # without a level, these add a handler of their own
+        logging.getLogger(name).setLevel(logging.ERROR)
+    warnings.showwarning = lambda message, category, *_, **__: log.warning(f"{category.__name__}: {message}")
+    threading.excepthook = lambda raised: log.error("internal error in a thread", exc_info=raised.exc_value)
+    sys.unraisablehook = lambda raised: log.error("internal error, ignored", exc_info=raised.exc_value)
+
+
+def is_journal() -> bool:
+    """Whether standard error leads to journald. Child processes inherit the variable, also if theirs does not."""
+    with suppress(OSError):
+        file = os.fstat(sys.stderr.fileno())
+        return os.environ.get("JOURNAL_STREAM") == f"{file.st_dev}:{file.st_ino}"
+    return False
+
+
+class _LibraryLog(logging.Handler):
+    """Logs the warnings and errors of libraries."""
+
+    def emit(self, record: logging.LogRecord) -> None:
+        level = logging.ERROR if record.levelno >= logging.ERROR else logging.WARNING
+        with suppress(TypeError, ValueError):  # the arguments do not fit the message
+            structlog.get_logger(record.name).log(level, record.getMessage().strip(), exc_info=record.exc_info)
 
 
 class LogLimit:
@@ -88,10 +117,11 @@ class _StandardError:
     """Shared by all loggers. After one timeout they do not wait again until standard error is ready."""
 
     def __init__(self, name: str = "trunkline") -> None:
-        self.name = name
+        self.name, self._is_journal = name, is_journal()
 
-    def msg(self, line: str) -> None:
-        text = f"{line}\n"
+    def _write(self, priority: int, message: str) -> None:
+        prefix = f"<{priority}>" if self._is_journal else ""  # journald removes it: sd-daemon(3)
+        text = "".join(f"{prefix}{line}\n" for line in message.split("\n"))
         with suppress(OSError):
             for start in range(0, len(text), PIECE):
                 is_ready = _is_ready(_StandardError._timeout)
@@ -101,7 +131,8 @@ class _StandardError:
                 sys.stderr.write(text[start : start + PIECE])
                 sys.stderr.flush()
 
-    debug = info = warning = error = critical = msg
+    debug, info, warning = partialmethod(_write, 7), partialmethod(_write, 6), partialmethod(_write, 4)
+    error, critical = partialmethod(_write, 3), partialmethod(_write, 2)
 
 
 def _is_ready(timeout: int) -> bool:

@@ -59,6 +59,7 @@ def _config(app: FastAPI) -> uvicorn.Config:
         http=Connection,
         ws="none",
         backlog=BACKLOG,
+        log_config=None,
         log_level="warning",
         access_log=False,
         lifespan="off",
