@@ -10,6 +10,13 @@ getent passwd trunkline >/dev/null || useradd --system --user-group --home-dir /
 # The service cannot write here, and would compile all modules at each start.
 /usr/lib/trunkline/bin/python3 -m compileall -q -j 0 /usr/lib/trunkline/lib/python3 || true
 
+if [ "$1" = 1 ] || { [ "$1" = configure ] && [ -z "$2" ]; }; then
+    echo "Start the node with: systemctl enable --now trunkline. Options and the web console: /etc/trunkline/options"
+    if grep -Eqs '^ *[0-9]+: [0-9A-F]+:0035 ' /proc/net/udp /proc/net/udp6; then
+        echo "Another program uses port 53: the node will listen only on the addresses where that port is free."
+    fi
+fi
+
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload
     # The new version takes over from the running one without a lost query.

@@ -10,6 +10,7 @@ import os
 import re
 import shlex
 import signal
+import socket
 import subprocess
 import sys
 import threading
@@ -112,13 +113,16 @@ def main(package: str, version: str) -> int:
     """Returns 0 if everything was correct."""
     packages = RPM if package.endswith(".rpm") else DEB
     signal.signal(signal.SIGHUP, signal.SIG_DFL)  # under nohup, the node would ignore the request to reload
+    is_installed = version in subprocess.check_output(["/usr/bin/trunkline", "--version"], text=True)
     STATE.mkdir(mode=0o750, exist_ok=True)  # as systemd does for StateDirectory=
     subprocess.run(["chown", "trunkline:", str(STATE)], check=True)
+    resolver = socket.socket(type=socket.SOCK_DGRAM)
+    if is_installed:  # as on Ubuntu; older versions cannot start beside it
+        resolver.bind(("127.0.0.53", 53))
     setup = Service(STATE, 53, 8300, 8080, log=Path("/tmp/node.log"), program=("/usr/bin/trunkline",))
-    with running(setup):
+    with resolver, running(setup):
         wait_until_healthy(setup)
         wrong = run(setup, short=True)
-        is_installed = version in subprocess.check_output([*setup.program, "--version"], text=True)
         wrong += upgrade(setup, (*packages.upgrade, *([packages.again] if is_installed else []), package))
         nodes = setup.trunkline("show", "nodes")
         print(nodes)

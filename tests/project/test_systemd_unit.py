@@ -14,7 +14,7 @@ import pytest
 import typer
 
 from trunkline.__main__ import command_line
-from trunkline.serve.options import read_address_port
+from trunkline.serve.options import AUTO, read_dns
 
 UNIT = Path(__file__).parents[2] / "packaging" / "trunkline.service"
 
@@ -34,7 +34,7 @@ def test_its_command_line_is_valid() -> None:
     program, command, *arguments = shlex.split(service()["ExecStart"].replace("$OPTIONS", options[1]))
     assert (Path(program).name, command) == ("trunkline", "serve")
     found = serve.make_context("serve", arguments).params
-    assert [read_address_port(address) for address in found["dns"]] == [("0.0.0.0", 53), ("::", 53)]
+    assert read_dns(found["dns"]) == ((AUTO, 53),)
     assert found["state"] == Path("${STATE_DIRECTORY}")
 
 

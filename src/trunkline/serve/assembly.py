@@ -29,6 +29,7 @@ from trunkline.serve.console_process import console_running
 from trunkline.serve.http import HttpSockets
 from trunkline.serve.listening import InheritedSockets
 from trunkline.serve.open_store import SNAPSHOT, STORE, TOKEN, connect, open_store
+from trunkline.serve.options import AUTO
 from trunkline.serve.server import Server, Share
 from trunkline.serve.settings import Settings
 from trunkline.serve.systemd import Systemd
@@ -118,6 +119,12 @@ def _url_for_others(url: str, follow: str) -> str:
 
 def _log_addresses(node: Node, http: socket.socket, metrics: socket.socket | None, settings: Settings) -> None:
     dns = ", ".join(join_host_port(host, port) for host, port in node.dns)
+    for host, port in settings.dns:
+        if host == AUTO and ("0.0.0.0", port) not in node.dns:
+            log.warning(
+                f"another program, such as systemd-resolved, has port {port} on one address: DNS listens on the other "
+                "addresses of this machine; restart the node when they change"
+            )
     if metrics:
         log.info(f"metrics and health on {join_host_port(*metrics.getsockname()[:2])}")
     name = http.getsockname()

@@ -9,12 +9,14 @@ import socket
 from collections.abc import Iterator, MutableMapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from ipaddress import ip_address
 from pathlib import Path
 from typing import Self
 
 from trunkline.documents.ip_text import join_host_port
 from trunkline.engine import Engine, Sockets
 from trunkline.errors import AddressInUse
+from trunkline.serve.options import AUTO, read_dns
 from trunkline.serve.privileges import Identity
 
 BACKLOG = 64
@@ -33,9 +35,30 @@ OPTIONAL = ("url_lock", "https", "metrics")
 def bind_dns(engine: Engine, addresses: Sequence[tuple[str, int]], threads: int) -> tuple[tuple[str, int], ...]:
     """Has the engine listen on these addresses; returns them with their real ports. Raises AddressInUse."""
     try:
-        return tuple(engine.bind(addresses, threads=threads))
+        bound = engine.bind([one for one in addresses if one[0] != AUTO], threads=threads)
+        return *bound, *(one for host, port in addresses if host == AUTO for one in _bind_free(engine, port, threads))
     except OSError as error:
         raise AddressInUse(f"{error.strerror}; choose another with --dns") from None
+
+
+def _bind_free(engine: Engine, port: int, threads: int) -> list[tuple[str, int]]:
+    """Binds all addresses, or else each one that is free. Raises AddressInUse if other programs leave only loopback."""
+    try:
+        return engine.bind(read_dns([f"*:{port}"]), threads=threads)
+    except AddressInUse:
+        import ifaddr  # slow to import
+
+        listed = (one.ip for adapter in ifaddr.get_adapters() for one in adapter.ips)
+        found = (ip_address(one if isinstance(one, str) else one[0]) for one in listed)
+        own = [one for one in dict.fromkeys(found) if not one.is_link_local]
+        bound = []
+        for address in own:
+            with suppress(AddressInUse, OSError):  # a new IPv6 address cannot be used at once
+                bound += engine.bind([(str(address), port)], threads=threads)
+        needed = [one for one in own if not one.is_loopback] or own
+        if not any((str(one), port) in bound for one in needed):
+            raise
+        return bound
 
 
 def take_over_dns(engine: Engine, inherited: Sequence[Sockets]) -> tuple[tuple[str, int], ...]:

@@ -30,6 +30,9 @@ FOLLOW_TOKEN = "TRUNKLINE_FOLLOW_TOKEN"
 
 MAX_PORT = 65535
 
+AUTO = "auto"
+"""As an address for DNS: all addresses, or, if the port is in use on some of them, each of the others."""
+
 _ADDRESS_PORT = re.compile(r"(?:\[(?P<v6>[0-9a-fA-F:.]+)\]|(?P<v4>[0-9.]+)):(?P<port>\d{1,5})")
 
 
@@ -96,9 +99,17 @@ def read_listen(text: str) -> tuple[str, int]:
 
 
 def read_dns(texts: list[str]) -> tuple[tuple[str, int], ...]:
-    """As `read_listen`, for DNS: there each socket has one family."""
+    """As `read_listen`, for DNS: there each socket has one family, and the address can be AUTO."""
     both = [text.replace("*", "0.0.0.0", 1) for text in texts if text[:1] == "*" and _has_ipv6()]
-    return tuple(read_listen(text) for text in (*both, *texts))
+    return tuple(_read_auto(text) or read_listen(text) for text in (*both, *texts))
+
+
+def _read_auto(text: str) -> tuple[str, int] | None:
+    if not text.startswith(f"{AUTO}:"):
+        return None
+    if not re.fullmatch(r"[0-9]{1,5}", port := text.removeprefix(f"{AUTO}:")) or not 0 < int(port) <= MAX_PORT:
+        raise typer.BadParameter(f"{text!r} needs a port from 1 to {MAX_PORT}")
+    return AUTO, int(port)
 
 
 def _has_ipv6() -> bool:

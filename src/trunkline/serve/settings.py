@@ -59,8 +59,8 @@ class Settings:
             list[str] | None,
             typer.Option(
                 envvar="TRUNKLINE_DNS",
-                help="ADDRESS:PORT for DNS, UDP and TCP, or *:PORT for all addresses; repeatable; default: "
-                f"{DEFAULT_DNS}.",
+                help=f"ADDRESS:PORT for DNS, UDP and TCP; repeatable; default: {DEFAULT_DNS}. *:PORT is all addresses, "
+                "auto:PORT all on which the port is free.",
             ),
         ] = None,
         http: Annotated[
@@ -128,6 +128,7 @@ class Settings:
         console: Annotated[
             str | None,
             typer.Option(
+                envvar="TRUNKLINE_CONSOLE",
                 help="ADDRESS:PORT of the web console, with TLS if there is a certificate and it is not on loopback; "
                 "default: no console.",
             ),
