@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from trunkline.client import Json
-from trunkline.console.console_state import ConsoleState, Documents
+from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.diagnostics.legend import names_by_endpoint
 from trunkline.reasons.reason import text
 from trunkline.results.status import AddressStatus
@@ -21,15 +21,15 @@ def domain(name: str, *pools: str) -> Json:
     return {"name": name, "type": "A", "pools": [{"pool": one} for one in pools]}
 
 
+ENDPOINTS = {"shop": "192.0.2.1", "blog": "192.0.2.1", "other": "192.0.2.2"}
+
 WORLD = ConsoleState(
-    addresses=(
-        address("shop", "192.0.2.1"),
-        address("blog", "192.0.2.1"),
-        address("other", "192.0.2.2"),
-    ),
-    documents=Documents(
-        pools=[pool("Shop", "shop"), pool("Blog", "blog"), pool("Both", "shop", "blog")],
-        access_domains=[domain("shop.example.com", "Shop"), domain("blog.example.com", "Blog")],
+    rows={("address", name): address(name, endpoint) for name, endpoint in ENDPOINTS.items()},
+    documents=stored_documents(
+        {
+            "pools": [pool("Shop", "shop"), pool("Blog", "blog"), pool("Both", "shop", "blog")],
+            "access_domains": [domain("shop.example.com", "Shop"), domain("blog.example.com", "Blog")],
+        }
     ),
 )
 

@@ -20,6 +20,7 @@ from trunkline.console.alerts.channels import SERVICES
 from trunkline.console.alerts.contacts import USUAL, channel_of
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.pages.alerts import DELIVERED, NOBODY, NOT_DELIVERED, PENDING, alert_rows
+from trunkline.documents.contact_group import Channel
 from trunkline.reasons.reason import text
 from trunkline.results.logs import LoggedAlert, LoggedDelivery
 
@@ -36,7 +37,7 @@ KEPT = {"title": "chat", "url": "json://127.0.0.1/secret"}
     ],
 )
 def test_an_empty_url_field_keeps_the_stored_url(way: str, typed: str, channel: dict[str, str]) -> None:
-    assert channel_of(KEPT, "chat", way, typed) == channel
+    assert channel_of(Channel(**KEPT), "chat", way, typed) == channel
 
 
 def test_all_services_are_described_in_both_languages() -> None:

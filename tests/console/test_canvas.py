@@ -37,7 +37,7 @@ def test_a_reconnected_page_shows_changes_made_meanwhile(open_page: Open, consol
     expect(card(page, "Addresses", "server-unicom")).to_contain_text("Up")
     page.evaluate("window.socket.disconnect()")
     console.tutorial.servers["unicom"].pause()
-    eventually(console.tutorial.statuses, lambda rows: not all(row["available"] for row in rows))
+    eventually(console.tutorial.statuses, lambda rows: not all(row.available for row in rows))
     page.evaluate("window.socket.connect()")
     expect(card(page, "Addresses", "server-unicom")).to_contain_text("Down")
     console.tutorial.servers["unicom"].resume()

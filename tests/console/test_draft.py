@@ -9,18 +9,24 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from trunkline.console.console_state import ConsoleState, Documents
-from trunkline.console.drafts.draft import Change, Draft, member_names, move_by, move_onto, sorted_members, with_members
+from trunkline.console.console_state import ConsoleState
+from trunkline.console.drafts.draft import Change, Draft, members, move_by, move_onto, parse_document, with_members
+from trunkline.documents.document import Document
+from trunkline.documents.pool import Override, Pool
 from trunkline.errors import DocumentError
 
-POOL = {"name": "Mobile", "policy": "sequence", "remark": "", "addresses": []}
+POOL = Pool(name="Mobile", policy="sequence")
 ID = ("pool", "Mobile")
 
 orders = st.lists(st.text(min_size=1, max_size=3), min_size=1, max_size=6, unique=True)
 
 
-def world(*pools: dict[str, Any], revision: int = 1) -> ConsoleState:
-    return ConsoleState(documents=Documents(pools=list(pools)), revision=revision)
+def changed(pool: Pool, **fields: Any) -> Pool:
+    return pool.model_copy(update=fields)
+
+
+def world(*documents: Document, revision: int = 1) -> ConsoleState:
+    return ConsoleState(documents={(one.kind, one.key): one for one in documents}, revision=revision)
 
 
 @given(order=orders, data=st.data())
@@ -46,86 +52,99 @@ def test_moving_an_unknown_member_changes_nothing() -> None:
 
 
 def test_members_are_sorted_by_serial_and_renumbered_after_a_move() -> None:
-    pool = {"addresses": [{"address": "b", "serial": 20, "weight": 3}, {"address": "a", "serial": 10, "weight": 1}]}
-    assert member_names("pool", pool) == ["a", "b"]
-    after = sorted_members("pool", with_members("pool", pool, ["b", "c", "a"]))
-    assert [(one["address"], one["serial"], one["weight"]) for one in after] == [("b", 1, 3), ("c", 2, 1), ("a", 3, 1)]
+    pool = Pool(name="p", addresses=[{"address": "b", "serial": 20, "weight": 3}, {"address": "a", "serial": 10}])
+    assert members(pool) == [("address", "a"), ("address", "b")]
+    after = with_members(pool, [("address", name) for name in "bca"]).addresses
+    assert [(one.address, one.serial, one.weight) for one in after] == [("b", 1, 3), ("c", 2, 1), ("a", 3, 1)]
 
 
 def test_a_reverted_change_leaves_no_draft() -> None:
-    draft = Draft().with_document(world(POOL), ID, {**POOL, "remark": "ours"})
+    draft = Draft().with_document(world(POOL), changed(POOL, remark="ours"))
     assert draft.changes[ID].fields == ("remark",)
-    assert not draft.with_document(world(POOL), ID, POOL).changes
+    assert not draft.with_document(world(POOL), POOL).changes
 
 
 def test_the_state_with_a_draft_has_the_drafted_and_all_other_documents() -> None:
-    other = {**POOL, "name": "Telecom"}
+    other = changed(POOL, name="Telecom")
     before = world(POOL, other)
-    draft = Draft().with_document(before, ID, {**POOL, "policy": "weight"})
-    documents = draft.applied_to(before).documents["pools"]
-    assert {one["name"]: one["policy"] for one in documents} == {"Mobile": "weight", "Telecom": "sequence"}
-    assert before.documents["pools"] == [POOL, other]
+    draft = Draft().with_document(before, changed(POOL, policy="weight"))
+    pools = draft.applied_to(before).of_kind(Pool)
+    assert {name: one.policy for name, one in pools.items()} == {"Mobile": "weight", "Telecom": "sequence"}
+    assert [*before.documents.values()] == [POOL, other]
 
 
 def test_writes_of_others_to_other_documents_are_no_conflict() -> None:
-    draft = Draft().with_document(world(POOL), ID, {**POOL, "policy": "weight"})
-    assert draft.conflicts(world(POOL, {**POOL, "name": "Telecom"}, revision=9)) == {}
+    draft = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
+    assert draft.conflicts(world(POOL, changed(POOL, name="Telecom"), revision=9)) == {}
 
 
 def test_writes_of_others_to_a_drafted_document_are_a_conflict_with_its_fields() -> None:
-    draft = Draft().with_document(world(POOL), ID, {**POOL, "policy": "weight"})
-    assert draft.conflicts(world({**POOL, "remark": "theirs"})) == {ID: ("remark",)}
+    draft = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
+    assert draft.conflicts(world(changed(POOL, remark="theirs"))) == {ID: ("remark",)}
     assert draft.conflicts(world()) == {ID: ()}
 
 
 def test_keeping_own_changes_overwrites_only_the_own_fields() -> None:
-    draft = Draft().with_document(world(POOL), ID, {**POOL, "policy": "weight"})
-    now = world({**POOL, "remark": "theirs", "policy": "round_robin"})
+    draft = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
+    now = world(changed(POOL, remark="theirs", policy="round_robin"))
     again = draft.rebased_on(now)
     assert again.conflicts(now) == {}
-    assert again.changes[ID].after == {**POOL, "remark": "theirs", "policy": "weight"}
+    assert again.changes[ID].after == changed(POOL, remark="theirs", policy="weight")
 
 
 def test_equal_writes_of_others_end_the_draft() -> None:
-    draft = Draft().with_document(world(POOL), ID, {**POOL, "policy": "weight"})
-    assert not draft.rebased_on(world({**POOL, "policy": "weight"})).changes
+    draft = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
+    assert not draft.rebased_on(world(changed(POOL, policy="weight"))).changes
 
 
 def test_keeping_own_changes_restores_a_deleted_document() -> None:
-    draft = Draft().with_document(world(POOL), ID, {**POOL, "policy": "weight"})
+    draft = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
     again = draft.rebased_on(world())
     assert again.conflicts(world()) == {}
-    assert again.changes[ID].after["policy"] == "weight"
+    assert again.changes[ID].after.policy == "weight"
 
 
-def test_an_invalid_draft_is_reported_with_its_field() -> None:
-    draft = Draft().with_document(world(), ID, {"name": "Mobile", "policy": "fastest"})
+def test_invalid_content_is_reported_with_its_field() -> None:
     with pytest.raises(DocumentError, match="pool Mobile: policy"):
-        draft.documents()
+        parse_document("pool", {"name": "Mobile", "policy": "fastest"})
+
+
+def test_changes_that_exclude_each_other_are_not_combined() -> None:
+    web = {"name": "web", "protocol": "tcp", "port": 80, "interval": 10, "timeout": 5}
+    draft = Draft().with_document(
+        world(parse_document("monitor", web)), parse_document("monitor", web | {"timeout": 9})
+    )
+    with pytest.raises(DocumentError, match="monitor web"):
+        draft.rebased_on(world(parse_document("monitor", web | {"interval": 6})))
+
+
+def test_a_draft_that_was_saved_with_some_fields_only_is_restored() -> None:
+    saved = [["override", "one", None, {"name": "one", "state": "drain", "reason": "new disks"}]]
+    assert Draft.from_json(saved).documents() == [Override(name="one", state="drain", reason="new disks")]
 
 
 def test_writes_since_a_form_was_opened_are_a_conflict() -> None:
     begun = Draft().original(world(POOL), ID)
-    theirs = {**POOL, "remark": "theirs"}
-    draft = Draft().with_change(ID, Change(begun, {**POOL, "policy": "weight"}))
+    theirs = changed(POOL, remark="theirs")
+    draft = Draft().with_change(Change(begun, changed(POOL, policy="weight")))
     assert draft.conflicts(world(theirs)) == {ID: ("remark",)}
-    assert draft.rebased_on(world(theirs)).changes[ID].after == {**theirs, "policy": "weight"}
+    assert draft.rebased_on(world(theirs)).changes[ID].after == changed(theirs, policy="weight")
 
 
 def test_a_restored_draft_is_unchanged_and_has_conflicts_with_later_writes() -> None:
-    draft = Draft().with_document(world(POOL), ID, {**POOL, "policy": "weight"})
+    draft = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
     again = Draft.from_json(json.loads(json.dumps(draft.to_json())))
     assert again == draft
-    assert again.conflicts(world({**POOL, "remark": "theirs"})) == {ID: ("remark",)}
+    assert again.conflicts(world(changed(POOL, remark="theirs"))) == {ID: ("remark",)}
     assert Draft().to_json() is None
     assert Draft.from_json(None) == Draft()
 
 
 def test_applied_documents_leave_the_draft_and_conflicts_remain() -> None:
-    other = {**POOL, "name": "Telecom"}
-    draft = Draft().with_document(world(POOL, other), ID, {**POOL, "policy": "weight"})
-    draft = draft.with_document(world(POOL, other), ("pool", "Telecom"), {**other, "policy": "weight"})
-    now = world({**POOL, "policy": "weight"}, {**other, "remark": "theirs"})
+    other = changed(POOL, name="Telecom")
+    draft = Draft().with_document(world(POOL, other), changed(POOL, policy="weight"))
+    draft = draft.with_document(world(POOL, other), changed(other, policy="weight"))
+    now = world(changed(POOL, policy="weight"), changed(other, remark="theirs"))
     assert draft.without_applied(now).conflicts(now) == {("pool", "Telecom"): ("remark",)}
 
 
@@ -134,12 +153,12 @@ def test_applied_documents_leave_the_draft_and_conflicts_remain() -> None:
     [
         ({"policy": "weight"}, {"policy": "sequence"}),
         ({"policy": "weight", "remark": "theirs"}, {"policy": "sequence", "remark": "theirs"}),
-        ({"policy": "order"}, None),
+        ({"policy": "round_robin"}, None),
         (None, None),
     ],
     ids=["as it was written", "another field changed since", "the same field changed since", "deleted since"],
 )
 def test_only_own_changes_are_reverted(now: dict[str, Any] | None, after: dict[str, Any] | None) -> None:
-    written = Draft().with_document(world(POOL), ID, {**POOL, "policy": "weight"})
-    back = written.reverted_on(world({**POOL, **now}) if now else world())
-    assert {id: change.after for id, change in back.changes.items()} == ({ID: {**POOL, **after}} if after else {})
+    written = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
+    back = written.reverted_on(world(changed(POOL, **now)) if now else world())
+    assert {id: change.after for id, change in back.changes.items()} == ({ID: changed(POOL, **after)} if after else {})

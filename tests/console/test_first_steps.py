@@ -12,7 +12,7 @@ from processes import CLIENTS, MOBILE, TELECOM, UNICOM, eventually, running_node
 from console.console_server import READY, Console, running_console
 from ports import free_port
 from trunkline.console.i18n import CHINESE
-from trunkline.console.pages.getting_started import FIELDS, SECTIONS, SUMMARIES, TITLES
+from trunkline.console.pages.getting_started import FIELDS, SUMMARIES, TITLES
 from trunkline.scenarios.presets import SCENARIOS
 
 NAME = "shop.example.com"
@@ -20,7 +20,7 @@ NAME = "shop.example.com"
 
 def test_every_preset_has_a_title_and_a_summary_in_both_languages() -> None:
     assert {one.replace("-", "_") for one in SCENARIOS} == TITLES.keys() == SUMMARIES.keys()
-    texts = [*TITLES.values(), *SUMMARIES.values(), *FIELDS.values(), *SECTIONS.values()]
+    texts = [*TITLES.values(), *SUMMARIES.values(), *FIELDS.values()]
     assert [text for text in texts if text not in CHINESE] == []
 
 

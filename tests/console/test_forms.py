@@ -12,8 +12,8 @@ from console.console_server import TutorialConsole
 from console.test_canvas import card
 from console.test_editing import serious
 from console.test_every_page import PHONE
-from trunkline.console.console_state import ConsoleState, Documents
-from trunkline.console.drafts.draft import Draft
+from trunkline.console.console_state import ConsoleState, stored_documents
+from trunkline.console.drafts.draft import Draft, values_of
 from trunkline.console.forms.layout import LAYOUTS, Field
 from trunkline.console.forms.members import LineNames
 from trunkline.console.forms.related import RelatedDocuments, failover_time
@@ -32,7 +32,8 @@ def fields(kind: str) -> list[Field]:
 
 
 def related() -> RelatedDocuments:
-    return RelatedDocuments(ConsoleState(documents=Documents(monitors=[WEB], addresses=[SERVER])), Draft())
+    documents = stored_documents({"monitors": [WEB], "addresses": [SERVER]})
+    return RelatedDocuments(ConsoleState(documents=documents), Draft())
 
 
 @pytest.mark.parametrize("kind", LAYOUTS)
@@ -66,9 +67,9 @@ def test_an_entered_ip_address_means_its_address_or_a_new_one_with_the_same_moni
     assert documents.name_of("address", "192.0.2.1", pool) == "server"
     assert documents.name_of("address", "nothing", pool) == "nothing"
     assert documents.name_of("address", "192.0.2.2", pool) == "192.0.2.2"
-    created = dict(documents.created_for("pool", {"addresses": [{"address": "192.0.2.2"}]}, Draft()))
-    assert created["address", "192.0.2.2"].after["monitors"] == SERVER["monitors"]
-    assert dict(documents.created_for("pool", pool, Draft())) == {}
+    (created,) = documents.created_for([("address", "192.0.2.2")], Draft()).documents()
+    assert values_of(created)["monitors"] == SERVER["monitors"]
+    assert documents.created_for([("address", "server")], Draft()) == Draft()
 
 
 @pytest.mark.parametrize(

@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
-from trunkline.console.console_state import ConsoleState
+from trunkline.console.console_state import ConsoleState, ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.objects.object_rows import facts, reason_text, summary
 from trunkline.console.page import all_pages
-from trunkline.console.parts.state import ObjectStatus, state_of
+from trunkline.console.parts.state import state_of
 from trunkline.console.search_dialog import find
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.read import read_document

@@ -15,6 +15,7 @@ from console.test_canvas import CANVAS
 from console.test_editing import choose
 from console.test_zone_draft import WWW, body, draft, marks
 from trunkline.console.drafts.zone import RecordInput, ZoneDraft
+from trunkline.documents.zones.zone import Zone
 
 OTHER = {"name": "other", "type": "A", "data": ["192.0.2.8"]}
 
@@ -31,7 +32,7 @@ def drafted() -> Any:
 
 def test_a_saved_zone_draft_keeps_writes_of_others_to_other_records() -> None:
     elsewhere = {"name": "elsewhere", "type": "A", "data": ["192.0.2.6"]}
-    again, clashes = ZoneDraft.of(body(OTHER, elsewhere), 9).with_saved_changes(drafted())
+    again, clashes = ZoneDraft.of(Zone.model_validate(body(OTHER, elsewhere)), 9).with_saved_changes(drafted())
     assert clashes == ()
     assert marks(again) == {"new A": "new", "www A": "changed", "other A": "deleted"}
 
@@ -39,14 +40,16 @@ def test_a_saved_zone_draft_keeps_writes_of_others_to_other_records() -> None:
 def test_changes_of_others_to_drafted_records_are_conflicts() -> None:
     now = body({**OTHER, "data": ["192.0.2.5"]}, {"name": "new", "type": "A", "data": ["192.0.2.4"]})
     now["records"] = [one for one in now["records"] if one["name"] != WWW["name"]]
-    again, clashes = ZoneDraft.of(now, 9).with_saved_changes(drafted())
+    again, clashes = ZoneDraft.of(Zone.model_validate(now), 9).with_saved_changes(drafted())
     assert sorted(clashes) == ["new A", "other A", "www A"]
     assert marks(again) == {"new A": "changed", "www A": "new", "other A": "deleted"}
 
 
 def test_equal_writes_of_others_end_the_draft() -> None:
-    written = ZoneDraft.of(body(OTHER), 9).with_saved_changes(drafted())[0].document()
-    again, clashes = ZoneDraft.of({**body(), "records": written["records"]}, 10).with_saved_changes(drafted())
+    written = ZoneDraft.of(Zone.model_validate(body(OTHER)), 9).with_saved_changes(drafted())[0].document()
+    again, clashes = ZoneDraft.of(
+        Zone.model_validate({**body(), "records": written["records"]}), 10
+    ).with_saved_changes(drafted())
     assert (again.changes, clashes) == (0, ())
 
 

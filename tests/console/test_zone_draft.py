@@ -24,7 +24,7 @@ def body(*records: Any) -> Any:
 
 
 def draft(*records: Any) -> ZoneDraft:
-    return ZoneDraft.of(body(*records), 7)
+    return ZoneDraft.of(Zone(**body(*records)), 7)
 
 
 def marks(found: ZoneDraft) -> dict[str, str]:
@@ -57,7 +57,7 @@ def test_invalid_numbers_remain_text_for_the_node_to_refuse(typed: str, read: in
 def test_a_draft_keeps_the_fields_that_have_no_inputs() -> None:
     updates = [{"key": {"name": "certbot", "secret": "c2VjcmV0"}}]
     with_updates = Zone.model_validate({**body(), "updates": updates, "ttl": 60})
-    found = ZoneDraft.of(with_updates.model_dump(mode="json"), 7)
+    found = ZoneDraft.of(with_updates, 7)
     assert Zone.model_validate(found.document()).updates == with_updates.updates
     found = replace(found, fields={**found.fields, "ttl": ""})
     assert Zone.model_validate(found.document()).ttl == Zone.model_fields["ttl"].default
@@ -66,7 +66,7 @@ def test_a_draft_keeps_the_fields_that_have_no_inputs() -> None:
 def test_the_key_stays_as_long_as_there_are_other_servers() -> None:
     key = {"name": "transfer", "secret": "c2VjcmV0"}
     copied = Zone.model_validate({**body(), "secondaries": ["192.0.2.53", "192.0.2.54:5353"], "tsig": key})
-    found = ZoneDraft.of(copied.model_dump(mode="json"), 7)
+    found = ZoneDraft.of(copied, 7)
     same = Zone.model_validate(found.document())
     assert (same.secondaries, same.tsig) == (copied.secondaries, copied.tsig)
     without = replace(found, fields={**found.fields, "secondaries": ""})

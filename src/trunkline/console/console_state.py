@@ -2,36 +2,36 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from functools import cache, cached_property
+from typing import TypeVar, cast
 
 from trunkline.client import Json
+from trunkline.documents.document import Document
+from trunkline.documents.kinds import SECTIONS
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import LocationStatus
-from trunkline.results.status import AddressStatus, DomainStatus, MonitorStatus, NodeStatus, PoolStatus
+from trunkline.results.status import AddressStatus, DomainStatus, MonitorStatus, NodeStatus, PoolStatus, ZoneStatus
+
+D = TypeVar("D", bound=Document)
 
 CACHED_STATES = 8
 """Size of caches whose keys are states: one for each of the tokens in use."""
 
 
-class Documents(dict[str, Json]):
-    """Section → list of documents. It must not change after the first search."""
+DocumentId = tuple[str, str]
+"""Kind and key of a document."""
 
-    def named(self, section: str, name: str) -> Sequence[Json]:
-        """The documents of that name. Access domains of one name can have several types."""
-        return self._index(section).get(name, ())
+ObjectStatus = AddressStatus | DomainStatus | MonitorStatus | PoolStatus
+"""A status row of the API."""
 
-    @cached_property
-    def _index(self) -> Callable[[str], Mapping[str, list[Json]]]:
-        @cache
-        def index(section: str) -> Mapping[str, list[Json]]:
-            named: dict[str, list[Json]] = {}
-            for one in self.get(section, ()):
-                named.setdefault(one["name"], []).append(one)
-            return named
-
-        return index
+STATUS_TYPES: Mapping[str, type[ObjectStatus]] = {
+    "access_domain": DomainStatus,
+    "pool": PoolStatus,
+    "address": AddressStatus,
+    "monitor": MonitorStatus,
+}
+"""Kind → type of its status rows."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -48,12 +48,9 @@ class ConsoleState:
     """
 
     status: NodeStatus | None = None
-    domains: tuple[DomainStatus, ...] = ()
-    pools: tuple[PoolStatus, ...] = ()
-    addresses: tuple[AddressStatus, ...] = ()
-    monitors: tuple[MonitorStatus, ...] = ()
+    rows: Mapping[DocumentId, ObjectStatus] = field(default_factory=dict)
     locations: tuple[LocationStatus, ...] = ()
-    documents: Documents = field(default_factory=Documents)
+    documents: Mapping[DocumentId, Document] = field(default_factory=dict)
     revision: int = 0
     read_at: float = 0.0
     error: Reason | None = None
@@ -65,6 +62,27 @@ class ConsoleState:
         """Whether there is any access domain."""
         return bool(self.status and self.status.documents.get("access_domains"))
 
-    def document(self, section: str, name: str, **fields: Json) -> Json | None:
-        """The document of that section with this name and these fields, or None."""
-        return next((one for one in self.documents.named(section, name) if fields.items() <= one.items()), None)
+    @property
+    def addresses(self) -> list[AddressStatus]:
+        """The status rows of addresses."""
+        return [row for row in self.rows.values() if isinstance(row, AddressStatus)]
+
+    def of_kind(self, model: type[D]) -> dict[str, D]:
+        """The documents of that class, by key."""
+        return {one.key: one for one in self.documents.values() if isinstance(one, model)}
+
+
+def row_key(row: ObjectStatus | ZoneStatus) -> str:
+    """The key of the document that a status row is about."""
+    return f"{row.name}/{row.type}" if isinstance(row, DomainStatus) else row.name
+
+
+def stored_document(model: type[D], body: Json) -> D:
+    """A document as the API returns it. Fields that only a newer node knows are ignored."""
+    return cast(D, model.model_for(body).model_validate(body, extra="ignore"))
+
+
+def stored_documents(sections: Mapping[str, Iterable[Json]]) -> dict[DocumentId, Document]:
+    """The same for documents by section."""
+    found = (stored_document(SECTIONS[section], body) for section, bodies in sections.items() for body in bodies)
+    return {(one.kind, one.key): one for one in found}

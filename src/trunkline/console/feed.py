@@ -19,9 +19,10 @@ from typing import Any, TypeVar
 import structlog
 
 from trunkline.client import Client, Json, Rows
-from trunkline.console.console_state import ConsoleState, Documents
+from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.readers import Meter, NodeReader, RecentActivityReader
 from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.line import CustomLine
 from trunkline.errors import Forbidden, TrunklineError, Unauthorized
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.checks import LocationStatus
@@ -214,9 +215,9 @@ class Feed:
         status, revision, documents = changes.status, changes.revision, before.documents
         if not status.ready:
             return replace(before, status=status, read_at=time.time(), error=None, is_unauthorized=False)
-        if revision != before.revision or not documents:
-            documents = Documents(self._few_documents())
-            if not self.lines or documents.get("lines") != before.documents.get("lines"):
+        if revision != before.revision or not revision:
+            documents = stored_documents(dict(self._few_documents()))
+            if not self.lines or ConsoleState(documents=documents).of_kind(CustomLine) != before.of_kind(CustomLine):
                 self.lines.update((one.code, one) for one in self.client.catalogue())
         locations = self._locations.of(map(self._timer.received, self.client.status_pages(LocationStatus)))
         return ConsoleState(

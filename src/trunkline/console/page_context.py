@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, ParamSpec, Protocol, TypeVar
@@ -14,8 +14,8 @@ from nicegui import app, background_tasks, ui
 from nicegui import context as page_context
 from nicegui.storage import request_contextvar
 
-from trunkline.client import Client, Json, StatusPage
-from trunkline.console.console_state import ConsoleState
+from trunkline.client import Client, Fetched, Json, StatusPage
+from trunkline.console.console_state import ConsoleState, D, DocumentId, stored_document
 from trunkline.console.feed import Feed, Listener
 from trunkline.console.i18n import Translator, preferred, zone_of
 from trunkline.errors import Conflict, TrunklineError
@@ -102,6 +102,15 @@ class PageContext:
         TrunklineError."""
         read_at = self.state.read_at
         return await self.call(lambda: self.feed.reader.statuses(read_at, shape, limit=limit, **filters))
+
+    async def get(self, model: type[D], key: str) -> Fetched[D]:
+        """A document as it is now, and its revision. Raises NotFound and other TrunklineErrors."""
+        found = await self.call(self.client.get, model.kind, key)
+        return Fetched(await self.call(stored_document, model, found.body), found.revision)
+
+    async def read_documents(self, ids: Iterable[DocumentId]) -> ConsoleState:
+        """The state with these documents as they are now, and everything that they use. Raises TrunklineError."""
+        return await self.call(self.feed.reader.read_documents, self.state, ids)
 
     async def write(self, work: Callable[P, W], *given: P.args, **named: P.kwargs) -> W:
         """The same for methods that change documents. It returns when the pages show the change."""

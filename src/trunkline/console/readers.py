@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import time
-from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from concurrent.futures import Future
 from dataclasses import dataclass, field, replace
@@ -13,13 +12,19 @@ from typing import Any, TypeVar
 
 from trunkline.client import Client, Json, StatusPage
 from trunkline.client.answer_groups import AnswerGroup, group_answers
-from trunkline.console.console_state import ConsoleState, Documents
+from trunkline.console.console_state import (
+    STATUS_TYPES,
+    ConsoleState,
+    DocumentId,
+    ObjectStatus,
+    row_key,
+    stored_documents,
+)
 from trunkline.results.answers import Incidents, Traffic
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.logs import LoggedSwitch
-from trunkline.results.status import AddressStatus, DomainStatus, MonitorStatus, PoolStatus, StatusCount
+from trunkline.results.status import StatusCount, StatusRows
 
-S = TypeVar("S", AddressStatus, DomainStatus, MonitorStatus, PoolStatus)
 T = TypeVar("T")
 
 MAX_KEYS = 100
@@ -78,35 +83,25 @@ class NodeReader:
         read = partial(self._client.status_page, shape, limit=limit, order=order, **filters)
         return self._once(read_at, (shape, limit, order, *sorted(filters.items())), read)
 
-    def documents(self, state: ConsoleState, ids: Collection[tuple[str, str]]) -> ConsoleState:
-        """The state with these documents, everything that they use, and the status rows of all of them. Documents that
-        do not exist are left out."""
+    def documents(self, state: ConsoleState, ids: Collection[DocumentId]) -> ConsoleState:
+        """The feed's state with these documents, everything that they use, and the status rows of all of them.
+        Documents that do not exist are left out."""
         return self._once(state.read_at, frozenset(ids), lambda: self.read_documents(state, ids))
 
-    def read_documents(self, state: ConsoleState, ids: Iterable[tuple[str, str]]) -> ConsoleState:
+    def read_documents(self, state: ConsoleState, ids: Iterable[DocumentId]) -> ConsoleState:
         """The same as they are now."""
         by_kind: dict[str, list[str]] = {}
         for kind, key in ids:
             # An override is read with its address.
             by_kind.setdefault("address" if kind == "override" else kind, []).append(key)
-        found = [
-            self._client.dependencies(kind, keys[first : first + MAX_KEYS])
-            for kind, keys in by_kind.items()
-            for first in range(0, len(keys), MAX_KEYS)
-        ]
-        documents = defaultdict[str, dict[str, Json]](dict)
-        for one in found:
-            for section, some in one.body.documents.items():
-                documents[section].update((f"{body['name']}/{body.get('type')}", body) for body in some)
-        return replace(
-            state,
-            revision=found[-1].revision if found else state.revision,
-            documents=Documents(state.documents | {section: [*some.values()] for section, some in documents.items()}),
-            monitors=_unique(one.body.status.monitors for one in found),
-            addresses=_unique(one.body.status.addresses for one in found),
-            pools=_unique(one.body.status.pools for one in found),
-            domains=_unique(one.body.status.access_domains for one in found),
-        )
+        documents, rows, revision = dict(state.documents), dict[DocumentId, ObjectStatus](), state.revision
+        for kind, keys in by_kind.items():
+            for first in range(0, len(keys), MAX_KEYS):
+                found = self._client.dependencies(kind, keys[first : first + MAX_KEYS])
+                documents |= stored_documents(found.body.documents)
+                rows |= _rows_by_id(found.body.status)
+                revision = found.revision
+        return replace(state, revision=revision, documents=documents, rows=rows)
 
     def _once(self, read_at: float, what: object, read: Callable[[], T]) -> T:
         """The result of `read`, which is called once for all pages that ask for the same."""
@@ -129,9 +124,10 @@ class NodeReader:
         return result.result()
 
 
-def _unique(parts: Iterable[Iterable[S]]) -> tuple[S, ...]:
-    """The rows of all parts, each once."""
-    return tuple({(row.name, getattr(row, "type", "")): row for part in parts for row in part}.values())
+def _rows_by_id(status: StatusRows) -> dict[DocumentId, ObjectStatus]:
+    kinds = {shape: kind for kind, shape in STATUS_TYPES.items()}
+    rows: list[ObjectStatus] = [*status.access_domains, *status.pools, *status.addresses, *status.monitors]
+    return {(kinds[type(row)], row_key(row)): row for row in rows}
 
 
 class Meter:

@@ -13,15 +13,13 @@ from typing import NamedTuple
 
 from nicegui import ui
 
-from trunkline.console.console_state import ConsoleState
+from trunkline.console.console_state import STATUS_TYPES, ConsoleState, ObjectStatus, row_key
 from trunkline.console.content_policy import allowed
 from trunkline.console.diagnostics.query_form import page_url
-from trunkline.console.drafts.draft import row_key
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Page
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
-from trunkline.console.parts.state import STATUS_TYPES, ObjectStatus
 from trunkline.console.readers import NodeReader
 from trunkline.results.status import AddressStatus, ZoneStatus
 

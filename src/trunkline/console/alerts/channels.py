@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 
 from nicegui import ui
 
 from trunkline.client import Client, Json
+from trunkline.console.console_state import stored_document
+from trunkline.console.drafts.draft import values_of
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.state import State, StateChip
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.alert_services import CHATS, MAIL, WEBHOOK, describe
+from trunkline.documents.contact_group import Channel
 from trunkline.documents.reading.read import read_data
+from trunkline.documents.settings import Settings
 from trunkline.errors import Conflict
 from trunkline.results.documents import ApplyResult
 from trunkline.results.logs import DeliveryResult
@@ -56,11 +61,11 @@ def choice_for(service: str) -> str:
     return "feishu" if service == "lark" else service if service in SERVICES else ""
 
 
-def channel_text(t: Translator, channel: Json) -> str:
+def channel_text(t: Translator, channel: Channel) -> str:
     """A stored channel without secrets, such as `DingTalk: https://…`."""
-    if channel.get("url_env"):
-        return t("Environment variable {name}", name=channel["url_env"])
-    service, shown = describe(channel["url"])
+    if channel.url_env:
+        return t("Environment variable {name}", name=channel.url_env)
+    service, shown = describe(channel.url)
     name = CHATS["lark"].name if service == "lark" else t(SERVICES[service].name) if service in SERVICES else ""
     return f"{name}: {shown}" if name else shown
 
@@ -98,19 +103,19 @@ def set_alerted(client: Client, name: str, alerted: bool, new: Json = None) -> A
     """Whether a contact group receives all alerts, or only those of access domains that name it. A `new` group is saved
     at the same time. Tries again if other documents change meanwhile."""
     why = f"{name} {'receives all' if alerted else 'no longer receives all'} alerts"
-    for attempt in range(1, ATTEMPTS + 1):
+
+    def write() -> ApplyResult:
         found = client.list("settings")
-        settings = found.body[0] if found.body else {"name": "global"}
-        others = [one for one in settings.get("alert_groups", ()) if one != name]
-        changed = {**settings, "alert_groups": [*others, name] if alerted else others}
-        read = read_data({"contact_groups": [new] if new else [], "settings": [changed]})
-        try:
-            documents = [one.document for one in read]
-            return client.apply(documents, why="new contact for alerts" if new else why, expected=found.revision)
-        except Conflict:
-            if attempt == ATTEMPTS:
-                raise
-    raise AssertionError
+        settings = stored_document(Settings, found.body[0]) if found.body else Settings()
+        others = [one for one in settings.alert_groups if one != name]
+        changed = values_of(settings) | {"alert_groups": [*others, name] if alerted else others}
+        documents = [one.document for one in read_data({"contact_groups": [new] if new else [], "settings": [changed]})]
+        return client.apply(documents, why="new contact for alerts" if new else why, expected=found.revision)
+
+    for _ in range(ATTEMPTS - 1):
+        with suppress(Conflict):
+            return write()
+    return write()
 
 
 def remove_contact(client: Client, name: str) -> ApplyResult:

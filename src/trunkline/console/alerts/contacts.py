@@ -14,7 +14,6 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.alerts.channels import SendResults, channel_text, remove_contact, set_alerted
-from trunkline.console.console_state import ConsoleState
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.confirm import confirm_by_name
@@ -24,7 +23,11 @@ from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.markup import MarkupElement, facts, span, with_note
 from trunkline.console.parts.widgets import Text, row_button
 from trunkline.documents.alert_services import channel_url
+from trunkline.documents.contact_group import Channel, ContactGroup
+from trunkline.documents.settings import Settings
 from trunkline.errors import TrunklineError
+
+NEW_CHANNEL = Channel.model_construct()
 
 
 class Contacts:
@@ -41,20 +44,16 @@ class Contacts:
             none = t("No contacts yet. Add one below to receive alerts.")
             self._rows = DataTable(titles, self._cells, none, self._draw_inputs)
             self._results = SendResults(t)
-        ctx.on_update(self._show)
+        ctx.on_update(lambda state: self._rows.show(state.of_kind(ContactGroup)))
 
-    def _show(self, state: ConsoleState) -> None:
-        self._rows.show({one["name"]: one for one in state.documents.get("contact_groups", ())})
-
-    def _cells(self, group: Json) -> tuple[str | Cell, ...]:
-        channels = "\n".join(channel_text(self._t, channel) for channel in group["channels"])
-        return with_note(span(group["name"], "name"), group.get("remark", "")), Cell(channels, "channels")
+    def _cells(self, group: ContactGroup) -> tuple[str | Cell, ...]:
+        channels = "\n".join(channel_text(self._t, channel) for channel in group.channels)
+        return with_note(span(group.name, "name"), group.remark), Cell(channels, "channels")
 
     def _is_alerted(self, name: str) -> bool:
-        settings = self._ctx.state.document("settings", name="global") or {}
-        return name in settings.get("alert_groups", ())
+        return any(name in one.alert_groups for one in self._ctx.state.of_kind(Settings).values())
 
-    def _draw_inputs(self, name: str) -> Callable[[Json], object]:
+    def _draw_inputs(self, name: str) -> Callable[[ContactGroup], object]:
         t, place = self._t, self._section
         with ui.element("td").classes("receives") as receives:
             receives.props["data-title"] = t("Receives all alerts")
@@ -91,11 +90,11 @@ async def edit_group(ctx: PageContext, name: str = "") -> None:
     """Opens the form for the contact group of that name, or for a new one, which then receives all alerts."""
     t = ctx.t
 
-    def draw(fields: Fields, group: Json) -> Callable[[], Json]:
+    def draw(fields: Fields, group: ContactGroup) -> Callable[[], Json]:
         typed = fields.text("name", t("Name"), value=name)
         typed.set_enabled(not name)
-        remark = fields.text("remark", t("Remark"), value=group.get("remark", ""))
-        channels = _Channels(t, fields, group.get("channels") or [{}])
+        remark = fields.text("remark", t("Remark"), value=group.remark)
+        channels = _Channels(t, fields, group.channels if name else [NEW_CHANNEL])
         _draw_usual(t)
         return lambda: {
             "name": (typed.value or "").strip(),
@@ -103,14 +102,14 @@ async def edit_group(ctx: PageContext, name: str = "") -> None:
             "channels": channels.values(),
         }
 
-    saved = await edit_document(ctx, "contact_group", name, t("New contact group"), draw)
+    saved = await edit_document(ctx, ContactGroup, name, t("New contact group"), draw)
     if saved and not name:
-        await ctx.try_call(set_alerted, ctx.client, saved["name"], alerted=True)
+        await ctx.try_call(set_alerted, ctx.client, saved.name, alerted=True)
 
 
 @dataclass(frozen=True, slots=True)
 class _Channel:
-    saved: Json
+    saved: Channel
     box: ui.element
     title: ui.input
     way: ui.select
@@ -120,13 +119,13 @@ class _Channel:
 class _Channels:
     """The inputs of all channels."""
 
-    def __init__(self, t: Translator, fields: Fields, channels: Sequence[Json]) -> None:
+    def __init__(self, t: Translator, fields: Fields, channels: Sequence[Channel]) -> None:
         self._t, self._fields = t, fields
         self._channels: list[_Channel] = []
         self._list = ui.element("div").classes("wide")
         for channel in channels:
             self._add(channel)
-        ui.button(t("Add channel"), icon="add", on_click=lambda: self._add({})).props("flat no-caps")
+        ui.button(t("Add channel"), icon="add", on_click=lambda: self._add(NEW_CHANNEL)).props("flat no-caps")
 
     def values(self) -> list[Json]:
         for index, one in enumerate(self._channels):
@@ -135,21 +134,21 @@ class _Channels:
             channel_of(one.saved, one.title.value or "", one.way.value, one.where.value or "") for one in self._channels
         ]
 
-    def _add(self, saved: Json) -> None:
+    def _add(self, saved: Channel) -> None:
         t = self._t
         with self._list, ui.element("fieldset").classes("channel") as box:
             Text("legend", t("Channel"))
-            title = ui.input(t("Display name"), value=saved.get("title", "")).classes("wide")
+            title = ui.input(t("Display name"), value=saved.title).classes("wide")
             way = ui.select(
                 {"url": t("URL"), "url_env": t("Environment variable of the node")},
                 label=t("URL from"),
-                value="url_env" if saved.get("url_env") else "url",
+                value="url_env" if saved.url_env else "url",
             ).classes("wide")
-            where = ui.input(t("URL or variable"), value=saved.get("url_env", ""))
+            where = ui.input(t("URL or variable"), value=saved.url_env)
             where.props("autocomplete=off").classes("wide")
-            if saved.get("url"):
+            if saved.url:
                 where.props["hint"] = t("The saved URL is not shown. Enter a new one to replace it.")
-                where.props["placeholder"] = f"{saved['url'].partition('://')[0]}://…"
+                where.props["placeholder"] = f"{saved.url.partition('://')[0]}://…"
                 where.props("stack-label")
             channel = _Channel(saved, box, title, way, where)
             self._channels.append(channel)
@@ -160,9 +159,9 @@ class _Channels:
         channel.box.set_visibility(False)
 
 
-def channel_of(saved: Json, title: str, way: str, typed: str) -> Json:
+def channel_of(saved: Channel, title: str, way: str, typed: str) -> Json:
     """The channel for the inputs. An empty URL means that the saved one is kept. The node refuses what is no URL."""
-    where = typed.strip() or (saved.get(way, "") if way == "url" else "")
+    where = typed.strip() or (saved.url if way == "url" else "")
     if way == "url":
         with suppress(ValueError):
             where = channel_url(where)

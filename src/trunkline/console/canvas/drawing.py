@@ -8,8 +8,7 @@ from functools import lru_cache
 from nicegui import ui
 
 from trunkline.console.canvas.graph import Card, Edge, Graph
-from trunkline.console.console_state import CACHED_STATES
-from trunkline.console.drafts.draft import DocumentId
+from trunkline.console.console_state import CACHED_STATES, DocumentId
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span
 from trunkline.console.parts.state import chip

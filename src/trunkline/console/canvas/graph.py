@@ -3,30 +3,21 @@ connections between them."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import Generic, TypeVar
 
-from trunkline.client import Json
-from trunkline.console.console_state import CACHED_STATES, ConsoleState
-from trunkline.console.drafts.draft import (
-    DocumentId,
-    Draft,
-    find_document,
-    find_row,
-    member_names,
-    row_key,
-    sorted_members,
-)
+from trunkline.console.console_state import CACHED_STATES, ConsoleState, DocumentId
+from trunkline.console.drafts.draft import Draft, members
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import policy_name
 from trunkline.console.parts.state import DEGRADED, DOWN, UNKNOWN, UP, State, line_state, state_of, task_state
-from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, PoolStatus, TaskStatus
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.document import Document
+from trunkline.documents.monitors.monitor import Monitor, PortMonitor
+from trunkline.documents.pool import Address, Pool
+from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, MonitorStatus
 
-R = TypeVar("R", AddressStatus, PoolStatus)
-
-EMPTY_DRAFT = Draft()
 ENGLISH = Translator()
 
 
@@ -74,53 +65,38 @@ class Graph:
 EMPTY = Graph(((),) * 5, ((),) * 4)
 
 
-def build_graph(
-    state: ConsoleState, name: str, type: str, draft: Draft = EMPTY_DRAFT, t: Translator = ENGLISH
-) -> Graph | None:
+def build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draft) -> Graph | None:
     """The graph of an access domain with the changes of a draft; None if there is no such access domain."""
-    return _cached_graph(state, name, type, t) if not draft.changes else _build_graph(state, name, type, draft, t)
+    return _build_graph(t, state, id, draft) if draft.changes else _cached_graph(t, state, id)
 
 
 @lru_cache(CACHED_STATES)
-def _cached_graph(state: ConsoleState, name: str, type: str, t: Translator) -> Graph | None:
+def _cached_graph(t: Translator, state: ConsoleState, id: DocumentId) -> Graph | None:
     """Without a draft the graph is the same for all users."""
-    return _build_graph(state, name, type, EMPTY_DRAFT, t)
+    return _build_graph(t, state, id, Draft())
 
 
-def _build_graph(state: ConsoleState, name: str, type: str, draft: Draft, t: Translator) -> Graph | None:
-    id = ("access_domain", f"{name}/{type}")
-    row, document = find_row(state, id), draft.body(state, id)
-    if not isinstance(row, DomainStatus) or document is None:
+def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draft) -> Graph | None:
+    state = draft.applied_to(state)
+    row, domain = state.rows.get(id), state.documents.get(id)
+    if not isinstance(row, DomainStatus) or not isinstance(domain, AccessDomain):
         return None
-    state, drafted = draft.applied_to(state), draft.changes
-    domain = _domain(t, row, document, id in drafted)
-    lines = tuple(_line(t, one) for one in row.answers)
-    shares = sorted_members("access_domain", document)
-    pools = _find_members("pool", state, [one["pool"] for one in shares], state.pools)
-    members = {pool.name: member_names("pool", pool.body) for pool in pools}
-    names = [name for pool in pools for name in members[pool.name]]
-    addresses = _find_members("address", state, names, state.addresses)
-    tasks = [(one.name, task) for one in addresses if one.row for task in one.row.tasks]
-    served = {one["pool"]: one.get("lines", ()) for one in shares}
-    states = {one.name: one.state for one in addresses}
+
+    def cards(ids: Iterable[DocumentId]) -> dict[DocumentId, Card]:
+        documents = filter(None, map(state.documents.get, ids))
+        return {(one.kind, one.key): _card(t, one, _facts(t, one, domain), state, draft) for one in documents}
+
+    lines, pools = tuple(_line(t, one) for one in row.answers), cards(members(domain))
+    pairs = [(pool, address) for pool in pools for address in members(state.documents[pool])]
+    addresses = cards(address for _, address in pairs)
+    checks = tuple(edge for address in addresses for edge in _checks(state, address))
     return Graph(
+        (lines, (*cards([id]).values(),), (*pools.values(),), (*addresses.values(),), _monitors(state, checks, draft)),
         (
-            lines,
-            (domain,),
-            tuple(_pool(t, one, served[one.name], ("pool", one.name) in drafted) for one in pools),
-            tuple(_address(t, one, _is_drafted(draft, one.name)) for one in addresses),
-            _monitors(state, [task for _, task in tasks], draft),
-        ),
-        (
-            tuple(Edge(line.id, domain.id, line.state) for line in lines),
-            tuple(Edge(domain.id, ("pool", one.name), one.state) for one in pools),
-            tuple(
-                Edge(("pool", pool), ("address", name), states[name])
-                for pool, found in members.items()
-                for name in found
-                if name in states
-            ),
-            tuple(Edge(("address", name), ("monitor", task.monitor), task_state(task)) for name, task in tasks),
+            tuple(Edge(line.id, id, line.state) for line in lines),
+            tuple(Edge(id, pool.id, pool.state) for pool in pools.values()),
+            tuple(Edge(pool, one, addresses[one].state) for pool, one in pairs if one in addresses),
+            checks,
         ),
     )
 
@@ -131,46 +107,48 @@ def _line(t: Translator, row: LineStatus) -> Card:
     )
 
 
-def _domain(t: Translator, row: DomainStatus, document: Json, drafted: bool) -> Card:
-    facts = (document["type"], policy_name(t, document["policy"]), f"{document['ttl']} s")
-    failover = t.reason(row.failover) if row.failover else ""
-    return Card(("access_domain", row_key(row)), row.name, state_of(row), facts, _why(t, row), drafted, failover)
-
-
-def _pool(t: Translator, pool: _Member[PoolStatus], lines: Iterable[str], drafted: bool) -> Card:
-    """The policy is shown only if there are several addresses to choose from."""
-    policy = (policy_name(t, pool.body["policy"]),) if len(pool.body["addresses"]) > 1 else ()
-    facts = (*map(t.line, lines), *policy)
-    return Card(("pool", pool.name), pool.name, pool.state, facts, _why(t, pool.row) if pool.row else "", drafted)
-
-
-def _address(t: Translator, address: _Member[AddressStatus], drafted: bool) -> Card:
-    why = t.reason(address.row.reason) if address.row else ""
-    return Card(("address", address.name), address.name, address.state, (address.body["endpoint"],), why, drafted)
-
-
-def _is_drafted(draft: Draft, address: str) -> bool:
-    return ("address", address) in draft.changes or ("override", address) in draft.changes
-
-
-def _why(t: Translator, row: DomainStatus | PoolStatus) -> str:
+def _card(t: Translator, document: Document, facts: tuple[str, ...], state: ConsoleState, draft: Draft) -> Card:
+    """Of an access domain, a pool or an address. New documents of the draft have no status."""
+    id = document.kind, document.key
+    drafted = id in draft.changes or (id[0] == "address" and ("override", id[1]) in draft.changes)
+    row = state.rows.get(id)
+    if row is None or isinstance(row, MonitorStatus):
+        return Card(id, document.name, UNKNOWN, facts, drafted=drafted)
     why = t.reason(row.reason)
-    return t("{why}; active: {name}", why=why, name=row.on_duty) if row.on_duty else why
+    if not isinstance(row, AddressStatus) and row.on_duty:
+        why = t("{why}; active: {name}", why=why, name=row.on_duty)
+    failover = t.reason(row.failover) if isinstance(row, DomainStatus) and row.failover else ""
+    return Card(id, document.name, state_of(row), facts, why, drafted, failover)
 
 
-def _monitors(state: ConsoleState, tasks: Iterable[TaskStatus], draft: Draft) -> tuple[Card, ...]:
-    found: dict[str, list[State]] = {}
-    for task in tasks:
-        found.setdefault(task.monitor, []).append(task_state(task))
-    return tuple(_monitor(state, name, states, ("monitor", name) in draft.changes) for name, states in found.items())
+def _facts(t: Translator, document: Document, domain: AccessDomain) -> tuple[str, ...]:
+    """The policy of a pool is shown only if there are several addresses to choose from."""
+    if isinstance(document, Address):
+        return (document.endpoint,)
+    if isinstance(document, Pool):
+        lines = [t.line(line) for one in domain.pools if one.pool == document.name for line in one.lines]
+        return (*lines, policy_name(t, document.policy)) if len(document.addresses) > 1 else (*lines,)
+    return domain.type, policy_name(t, domain.policy), f"{domain.ttl} s"
 
 
-def _monitor(state: ConsoleState, name: str, states: list[State], drafted: bool) -> Card:
-    document: Mapping[str, Json] = find_document(state, ("monitor", name)) or {}
-    port = document.get("port")
-    what = f"{document.get('protocol', '')}:{port}" if port else str(document.get("protocol", ""))
-    up = sum(one is UP for one in states)
-    return Card(("monitor", name), name, _monitor_state(states), (what, f"{up}/{len(states)}"), "", drafted)
+def _checks(state: ConsoleState, address: DocumentId) -> list[Edge]:
+    row = state.rows.get(address)
+    tasks = row.tasks if isinstance(row, AddressStatus) else ()
+    return [Edge(address, ("monitor", task.monitor), task_state(task)) for task in tasks]
+
+
+def _monitors(state: ConsoleState, checks: Iterable[Edge], draft: Draft) -> tuple[Card, ...]:
+    found: dict[DocumentId, list[State]] = {}
+    for check in checks:
+        found.setdefault(check.end, []).append(check.state)
+    return tuple(_monitor(state, id, states, id in draft.changes) for id, states in found.items())
+
+
+def _monitor(state: ConsoleState, id: DocumentId, states: list[State], drafted: bool) -> Card:
+    monitor = state.documents.get(id)
+    protocol = monitor.protocol if isinstance(monitor, Monitor) else ""
+    port = f":{monitor.port}" if isinstance(monitor, PortMonitor) and monitor.port else ""
+    return Card(id, id[1], _monitor_state(states), (protocol + port, f"{states.count(UP)}/{len(states)}"), "", drafted)
 
 
 def _monitor_state(states: list[State]) -> State:
@@ -178,23 +156,3 @@ def _monitor_state(states: list[State]) -> State:
     if DOWN in states:
         return DOWN if all(state is DOWN for state in states) else DEGRADED
     return UNKNOWN if UNKNOWN in states else UP
-
-
-@dataclass(frozen=True, slots=True)
-class _Member(Generic[R]):
-    """A pool or an address with its status row, which new documents of the draft do not have."""
-
-    name: str
-    body: Json
-    row: R | None
-
-    @property
-    def state(self) -> State:
-        return state_of(self.row) if self.row else UNKNOWN
-
-
-def _find_members(kind: str, state: ConsoleState, names: Iterable[str], rows: Iterable[R]) -> list[_Member[R]]:
-    """The existing documents of these names, without duplicates."""
-    known = {row.name: row for row in rows}
-    bodies = ((name, find_document(state, (kind, name))) for name in dict.fromkeys(names))
-    return [_Member(name, body, known.get(name)) for name, body in bodies if body is not None]

@@ -7,8 +7,8 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.draft import DocumentId, changed_fields, key_fields, parse_document
+from trunkline.console.console_state import ConsoleState, DocumentId
+from trunkline.console.drafts.draft import changed_fields, parse_document
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.pages.history import change_kind
 from trunkline.console.parts.markup import MarkupElement, span
@@ -23,7 +23,7 @@ MAX_REVISIONS = 10
 
 def draw_history(session: DraftSession, id: DocumentId) -> Update:
     """Draws the history, and reads it again after each change of documents."""
-    if session.body(id) is None:
+    if session.document(id) is None:
         return lambda state: None
     with ui.element("section"):
         Text("h3", session.ctx.t("Change history"))
@@ -67,5 +67,6 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
 async def _restore(session: DraftSession, id: DocumentId, body: Json, newest: int) -> None:
     """Restores a version into the draft. Stored bodies do not repeat the fields of the key."""
     await session.ctx.wait_for_revision(newest)
-    document = parse_document(id[0], {**key_fields(*id), **body})
-    session.change_document(id, document.model_dump(mode="json"))
+    name, _, type = id[1].partition("/")
+    key = {"name": name, "type": type} if type else {"name": name}
+    session.change_document(parse_document(id[0], key | body))

@@ -9,8 +9,17 @@ from typing import Literal
 from nicegui import ui
 
 from trunkline.console.canvas.override_dialog import ask_override
-from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.draft import USER_KINDS, Change, DocumentId, Draft, member_names, move_by, row_key
+from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, row_key
+from trunkline.console.drafts.draft import (
+    REFERENCES,
+    USER_KINDS,
+    Change,
+    Draft,
+    members,
+    move_by,
+    values_of,
+    with_members,
+)
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import FormDialog, SavedForm, new_label
 from trunkline.console.forms.layout import Values
@@ -18,13 +27,13 @@ from trunkline.console.forms.related import RelatedDocuments
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.confirm import confirm_by_name
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
-from trunkline.console.parts.state import STATUS_TYPES
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.document import Document
+from trunkline.documents.pool import Address, Pool
+from trunkline.documents.reference import MonitorReference
 
 Action = Callable[[], object]
-
-CHILD_KIND = {"access_domain": "pool", "pool": "address", "address": "monitor"}
-"""Kind → kind of the documents that can be created in it."""
 
 
 MAX_USERS = 20
@@ -59,40 +68,29 @@ class OperationButtons:
         return show
 
     def _available_actions(self, id: DocumentId) -> dict[str, Action]:
-        t, body = self._t, self._session.body(id)
-        if body is None:
+        t, document = self._t, self._session.document(id)
+        if document is None:
             return {}
         found: dict[str, Action] = {}
-        if "enabled" in body:
-            on = bool(body["enabled"])
-            found[t("Disable") if on else t("Enable")] = partial(self._enable, id, not on)
+        if isinstance(document, AccessDomain | Pool | Address):
+            found[t("Disable") if document.enabled else t("Enable")] = partial(self._enable, id, not document.enabled)
         if id[0] == "address":
             found |= self._override_actions(id[1])
-        if owner := self._containing_list(id):
-            found[t("Move up")] = partial(self._move, owner, id[1], -1)
-            found[t("Move down")] = partial(self._move, owner, id[1], 1)
+        owners = self._session.lists_with(self._domain, id) if self._domain else []
+        if owner := next((one for one in owners if len(members(one)) > 1), None):
+            found[t("Move up")] = partial(self._move, owner, id, -1)
+            found[t("Move down")] = partial(self._move, owner, id, 1)
         return {**found, t("Delete …"): partial(self._delete, id)}
 
     def _override_actions(self, name: str) -> dict[str, Action]:
         t = self._t
-        if self._session.body(("override", name)) is not None:
+        if self._session.document(("override", name)) is not None:
             return {t("Remove override"): partial(self._remove_override, name)}
         return {
             t("Drain …"): partial(self._override, name, "drain"),
             t("Force down …"): partial(self._override, name, "down"),
             t("Force up …"): partial(self._override, name, "up"),
         }
-
-    def _containing_list(self, id: DocumentId) -> DocumentId | None:
-        """The document in whose list it can be moved: the access domain of a pool, or the first pool of an address."""
-        if self._domain is None or id[0] not in ("pool", "address"):
-            return None
-        pools = [("pool", name) for name in self._members(self._domain)]
-        owners = [self._domain] if id[0] == "pool" else pools
-        return next((one for one in owners if id[1] in (names := self._members(one)) and len(names) > 1), None)
-
-    def _members(self, owner: DocumentId) -> list[str]:
-        return member_names(owner[0], self._session.body(owner) or {})
 
     async def _enable(self, id: DocumentId, on: bool) -> None:
         t = self._t
@@ -103,15 +101,15 @@ class OperationButtons:
             name = id[1].partition("/")[0]
             if not await confirm_by_name(t, t("Disable {name}", name=id[1]), warning, name, t("Disable")):
                 return
-        if body := self._session.body(id):
-            self._session.change_document(id, {**body, "enabled": on})
+        if document := self._session.document(id):
+            self._session.change_document(document.model_copy(update={"enabled": on}))
             await self._session.review()
 
     async def _override(self, name: str, state: Literal["up", "down", "drain"]) -> None:
         session, id = self._session, ("override", name)
         before = session.draft.original(session.state, id)
         if override := await ask_override(self._t, name, state):
-            session.add_change(id, Change(before, override.model_dump(mode="json", exclude_unset=True)))
+            session.add_change(Change(before, override))
             if not session.draft.conflicts(session.state):
                 await session.review(override.reason)
 
@@ -122,8 +120,8 @@ class OperationButtons:
         else:
             await session.delete(id)
 
-    def _move(self, owner: DocumentId, name: str, by: int) -> None:
-        self._session.change_members(owner, move_by(self._members(owner), name, by))
+    def _move(self, owner: Document, id: DocumentId, by: int) -> None:
+        self._session.change_document(with_members(owner, move_by(members(owner), id, by)))
 
     async def _delete(self, id: DocumentId) -> None:
         t, ctx = self._t, self._session.ctx
@@ -165,33 +163,35 @@ class FormButtons:
 
     def draw(self, id: DocumentId) -> Update:
         """Draws the buttons."""
-        if self._session.body(id) is not None:
+        if self._session.document(id) is not None:
             with ui.element("div").classes("row row-actions"):
                 ui.button(self._t("Edit …"), icon="edit", on_click=lambda: self.open(id)).props("outline dense no-caps")
-                if id[0] in CHILD_KIND:
-                    new = ui.button(new_label(self._t, CHILD_KIND[id[0]]), icon="add", on_click=lambda: self._add(id))
+                if id[0] in REFERENCES:
+                    new = ui.button(
+                        new_label(self._t, REFERENCES[id[0]][1]), icon="add", on_click=lambda: self._add(id)
+                    )
                     new.props("outline dense no-caps")
         return lambda state: None
 
     async def open(self, id: DocumentId) -> None:
         """Opens the form of an existing document."""
-        if self._session.body(id) is not None:
+        if self._session.document(id) is not None:
             self._take_over(await self._form(id[0], id[1]).ask())
 
     async def _add(self, owner: DocumentId) -> None:
         """Opens the form of a new document, which is then added to `owner`."""
-        session, kind = self._session, CHILD_KIND[owner[0]]
-        defaults = RelatedDocuments(session.state, session.draft).defaults(kind, session.body(owner) or {})
+        session, kind = self._session, REFERENCES[owner[0]][1]
+        defaults = RelatedDocuments(session.state, session.draft).defaults(kind, values_of(session.document(owner)))
         saved = await self._form(kind, None, defaults, can_apply=False).ask()
-        body = session.body(owner)  # others may have changed it meanwhile
-        if saved is None or body is None:
+        document = session.document(owner)  # others may have changed it meanwhile
+        if saved is None or document is None:
             return
         self._take_over(saved)
-        if owner[0] == "address":
-            references = [*body["monitors"], {"monitor": saved.key, "port": None}]
-            session.change_document(owner, {**body, "monitors": references})
+        if isinstance(document, Address):
+            monitors = (*document.monitors, MonitorReference(monitor=saved.key))
+            session.change_document(document.model_copy(update={"monitors": monitors}))
         else:
-            session.change_members(owner, [*member_names(owner[0], body), saved.key])
+            session.change_document(with_members(document, [*members(document), (kind, saved.key)]))
 
     def _form(
         self, kind: str, key: str | None, defaults: Values | None = None, *, can_apply: bool = True
@@ -215,5 +215,5 @@ class FormButtons:
         if saved.applied is not None:
             self._session.replace_draft(Draft(), saved.applied)
             return
-        for id, change in saved.changes.changes.items():
-            self._session.add_change(id, change)
+        for change in saved.changes.changes.values():
+            self._session.add_change(change)

@@ -9,6 +9,7 @@ from string import ascii_uppercase
 from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState
+from trunkline.console.drafts.draft import members
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.widgets import Text
@@ -82,10 +83,8 @@ async def read_names(ctx: PageContext, access_domains: Iterable[str]) -> Console
 
 def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> Mapping[str, str]:
     """Endpoint → name of its address. If there are several, those that this access domain uses, else all of them."""
-    domain = state.document("access_domains", name, type=type)
-    names = [one["pool"] for one in domain["pools"]] if domain else []
-    pools = [pool for one in names for pool in state.documents.named("pools", one)]
-    used = {one["address"] for pool in pools for one in pool["addresses"]}
+    pools = members(state.documents.get(("access_domain", f"{name}/{type}")))
+    used = {address for pool in pools for _, address in members(state.documents.get(pool))}
     found = defaultdict[str, list[str]](list)
     for row in state.addresses:
         found[row.endpoint].append(row.name)

@@ -9,15 +9,15 @@ from functools import partial
 
 from nicegui import ui
 
-from trunkline.client import Json
-from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.draft import Change, DocumentId, Draft, parse_document, with_members
+from trunkline.console.console_state import ConsoleState, DocumentId
+from trunkline.console.drafts.draft import Change, Draft, members
 from trunkline.console.drafts.kept import KeptDraft
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.confirm import confirm_plan, confirm_write
 from trunkline.console.parts.formatting import document_title, object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text
+from trunkline.documents.document import Document
 from trunkline.documents.pool import Override
 from trunkline.errors import Conflict
 from trunkline.reasons.reason import Reason
@@ -64,21 +64,22 @@ class DraftSession:
             task.request()
         self._redraw_page()
 
-    def body(self, id: DocumentId) -> Json | None:
+    def document(self, id: DocumentId) -> Document | None:
         """The document in the draft, else the node's."""
-        return self.draft.body(self.state, id)
+        return self.draft.document(self.state, id)
 
-    def change_document(self, id: DocumentId, body: Mapping[str, Json]) -> None:
+    def change_document(self, document: Document) -> None:
         """Adds a change to the draft."""
-        self.replace_draft(self.draft.with_document(self.state, id, body))
+        self.replace_draft(self.draft.with_document(self.state, document))
 
-    def change_members(self, id: DocumentId, names: Sequence[str]) -> None:
-        """Gives the document exactly these members in this order."""
-        self.change_document(id, with_members(id[0], self.body(id) or {}, names))
+    def lists_with(self, domain: DocumentId, member: DocumentId) -> list[Document]:
+        """Those of an access domain and its pools that refer to the member."""
+        owners = map(self.document, [domain, *members(self.document(domain))])
+        return [owner for owner in owners if owner and member in members(owner)]
 
-    def add_change(self, id: DocumentId, change: Change) -> None:
+    def add_change(self, change: Change) -> None:
         """Adds a change that was started when a form was opened, so that later changes by others become conflicts."""
-        self.replace_draft(self.draft.with_change(id, change))
+        self.replace_draft(self.draft.with_change(change))
         self._bar.focus()
 
     def replace_draft(self, draft: Draft, applied: AppliedDraft | None = None) -> None:
@@ -151,7 +152,7 @@ class DraftSession:
 
     async def _revert_fields(self, draft: Draft, reason: str) -> bool:
         """Undoes the changes of the draft that nobody has changed since. Returns False if that is not done."""
-        now = await read_documents(self.ctx, self.state, draft)
+        now = await self.ctx.read_documents(draft.used())
         back = draft.reverted_on(now)
         if not back.changes:
             self.ctx.show_error_text(self.ctx.t("There is nothing to undo: other people have changed all of it since."))
@@ -165,8 +166,8 @@ class DraftSession:
         """Restores an override, because a rollback does not change them. Returns whether the user agreed."""
         if change.before is None:
             return await self._delete(id, reason)
-        body, client = parse_document(id[0], change.before), self.ctx.client
-        return await confirm_write(self.ctx, await self.ctx.call(client.plan, [body]), client.put, body, reason=reason)
+        plan = await self.ctx.call(self.ctx.client.plan, [change.before])
+        return await confirm_write(self.ctx, plan, self.ctx.client.put, change.before, reason=reason)
 
     async def _delete(self, id: DocumentId, reason: str = "") -> bool:
         plan, client = await self.ctx.call(self.ctx.client.plan_deletion, *id), self.ctx.client
@@ -239,9 +240,7 @@ class DraftBar:
 
     def _drop_own(self) -> None:
         draft = self._session.draft
-        for id in draft.conflicts(self._session.state):
-            draft = draft.without(id)
-        self._session.replace_draft(draft)
+        self._session.replace_draft(draft.without(*draft.conflicts(self._session.state)))
 
 
 MAX_ATTEMPTS = 5
@@ -266,12 +265,7 @@ async def apply_draft(ctx: PageContext, draft: Draft, state: ConsoleState, why: 
         try:
             done = await ctx.write(ctx.client.apply, draft.documents(), why=why, expected=state.revision)
         except Conflict:
-            state = await read_documents(ctx, state, draft)
+            state = await ctx.read_documents(draft.used())
         else:
             return AppliedDraft(draft, done.revision, state.revision)
     raise Conflict(Reason("draft_outdated", revision=state.revision))
-
-
-async def read_documents(ctx: PageContext, state: ConsoleState, draft: Draft) -> ConsoleState:
-    """The state with the node's current versions of the documents in the draft, and of those that they use."""
-    return await ctx.call(ctx.feed.reader.read_documents, state, {*draft.used()})

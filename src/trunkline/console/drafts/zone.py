@@ -8,7 +8,7 @@ from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 from trunkline.client import Json
-from trunkline.documents.zones.zone import Zone
+from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import DocumentError, Problem
 
 SIGNED = "yes"
@@ -30,11 +30,10 @@ class RecordInput:
     data: str = ""
 
     @classmethod
-    def of(cls, record: Mapping[str, Any], zone: str) -> RecordInput:
+    def of(cls, record: RecordSet, zone: str) -> RecordInput:
         """From a record set of a document. Names inside the zone become relative."""
-        ttl = record.get("ttl")
-        ttl_text = "" if ttl is None else str(ttl)
-        return cls(relative(record["name"], zone), record["type"].upper(), ttl_text, "\n".join(record["data"]))
+        ttl = "" if record.ttl is None else str(record.ttl)
+        return cls(relative(record.name, zone), record.type.upper(), ttl, "\n".join(record.data))
 
     def record(self) -> dict[str, Any]:
         """The record set for a document. A TTL that is not a number stays text, and the node reports the error."""
@@ -67,29 +66,29 @@ class RecordRow:
 
 @dataclass(frozen=True, slots=True)
 class ZoneDraft:
-    """`body` is the node's zone at `revision`; `fields` are the inputs for the zone itself."""
+    """`zone` is the node's at `revision`; `fields` are the inputs for the zone itself."""
 
-    body: Mapping[str, Any]
+    zone: Zone
     revision: int
     fields: Mapping[str, str]
     rows: tuple[RecordRow, ...]
 
     @classmethod
-    def of(cls, body: Mapping[str, Any], revision: int) -> ZoneDraft:
+    def of(cls, zone: Zone, revision: int) -> ZoneDraft:
         """A draft without changes."""
-        found = [RecordInput.of(record, body["name"]) for record in body["records"]]
+        found = [RecordInput.of(record, zone.name) for record in zone.records]
         rows = tuple(RecordRow(number, one, one) for number, one in enumerate(found))
-        return cls(body, revision, _fields_of(body), rows)
+        return cls(zone, revision, _fields_of(zone), rows)
 
     @property
     def name(self) -> str:
         """The name of the zone, without a final dot."""
-        return str(self.body["name"])
+        return self.zone.name
 
     @property
     def changes(self) -> int:
         """Number of changed rows and fields."""
-        fields = sum(one != self.fields[field] for field, one in _fields_of(self.body).items())
+        fields = sum(one != self.fields[field] for field, one in _fields_of(self.zone).items())
         return fields + sum(bool(row.mark) for row in self.rows)
 
     def row(self, number: int) -> RecordRow:
@@ -124,10 +123,10 @@ class ZoneDraft:
     def with_imported(self, zone: Zone) -> ZoneDraft:
         """With exactly the record sets of `zone`. Rows with the same meaning keep their text, and changed ones their
         position."""
-        meanings, has = _meanings(zone), {meaning: index for index, meaning in _meanings(self._zone()).items()}
+        meanings, has = _meanings(zone), {meaning: index for index, meaning in _meanings(self.zone).items()}
         unchanged = {has[meaning] for meaning in meanings.values() if meaning in has}
         others = [record for index, record in enumerate(zone.records) if meanings.get(index) not in has]
-        changed = {_key(one): one for one in (RecordInput.of(record.model_dump(), self.name) for record in others)}
+        changed = {_key(one): one for one in (RecordInput.of(record, self.name) for record in others)}
         old_rows = [
             replace(row, now=row.was if row.number in unchanged else changed.pop(_key(row.was), None))
             for row in self.rows
@@ -139,7 +138,7 @@ class ZoneDraft:
 
     def to_json(self) -> Json | None:
         """The changes as JSON, for `with_saved_changes`; None if there are none."""
-        was = _fields_of(self.body)
+        was = _fields_of(self.zone)
         fields = {field: [was[field], one] for field, one in self.fields.items() if one != was[field]}
         rows = [[row.was and asdict(row.was), row.now and asdict(row.now)] for row in self.rows if row.mark]
         rows = [row for row in rows if row != [None, asdict(RecordInput())]]  # new rows without content
@@ -147,16 +146,14 @@ class ZoneDraft:
 
     def with_saved_changes(self, saved: Json | None) -> tuple[ZoneDraft, tuple[str, ...]]:
         """With saved changes on the current zone; and the record sets and fields that others changed since."""
-        draft, conflicts = self, list[str]()
-        for was, now in (saved or {}).get("rows", ()):
+        draft, conflicts, saved = self, list[str](), saved or {"rows": [], "fields": {}}
+        for was, now in saved["rows"]:
             before, after = (one and RecordInput(**one) for one in (was, now))
             draft, is_conflict = draft._with_saved_row(before, after)
             conflicts += [f"{(before or after).name} {(before or after).type}"] if is_conflict else []
-        fields = (saved or {}).get("fields", {})
-        conflicts += [field for field, (was, now) in fields.items() if self.fields[field] not in (was, now)]
-        return replace(draft, fields={**self.fields, **{field: now for field, (_, now) in fields.items()}}), (
-            *conflicts,
-        )
+        changed = saved["fields"].items()
+        conflicts += [field for field, (was, now) in changed if self.fields[field] not in (was, now)]
+        return replace(draft, fields={**self.fields, **{field: now for field, (_, now) in changed}}), tuple(conflicts)
 
     def _with_saved_row(self, before: RecordInput | None, after: RecordInput | None) -> tuple[ZoneDraft, bool]:
         """With one saved row, and whether the node's version of it has changed since."""
@@ -168,18 +165,14 @@ class ZoneDraft:
         draft = self.with_row(found.number, after) if found else self.with_new_row(after)[0] if after else self
         return draft, current != before
 
-    def _zone(self) -> Zone:
-        return Zone.model_validate(self.body)
-
     def document(self) -> dict[str, Any]:
         """The changed zone as a document. Fields that have no inputs stay as they are."""
         values: dict[str, Any] = {field: as_number(text) for field, text in self.fields.items() if text.strip()}
         records = [row.now.record() for row in self.rows if row.now]
         texts = {"remark": self.fields["remark"], "dnssec": self.fields["dnssec"] == SIGNED}
         servers = {field: read_servers(self.fields[field]) for field in ("primaries", "secondaries")}
-        tsig = self.body["tsig"] if any(servers.values()) else None
-        kept = {field: value for field, value in self.body.items() if field not in self.fields}
-        return {**kept, **values, **texts, **servers, "tsig": tsig, "records": records}
+        without = {*self.fields, "records"} if any(servers.values()) else {*self.fields, "records", "tsig"}
+        return {**self.zone.model_dump(mode="json", exclude=without), **values, **texts, **servers, "records": records}
 
     def locate(self, problem: Problem) -> tuple[int, str] | None:
         """Row number and field of a problem in `document()`; None for problems of the zone itself."""
@@ -233,10 +226,10 @@ def absolute(name: str, zone: str) -> str:
     return name.lower().removesuffix(".") if name.endswith(".") else f"{name}.{zone}".lower()
 
 
-def _fields_of(body: Mapping[str, Any]) -> dict[str, str]:
-    texts = {"ttl": str(body["ttl"]), "min_ttl": str(body["min_ttl"]), "remark": body["remark"]}
-    servers = {field: ", ".join(body[field]) for field in ("primaries", "secondaries")}
-    return {**texts, "dnssec": SIGNED if body["dnssec"] else "", **servers}
+def _fields_of(zone: Zone) -> dict[str, str]:
+    texts = {"ttl": str(zone.ttl), "min_ttl": str(zone.min_ttl), "remark": zone.remark}
+    servers = {"primaries": ", ".join(zone.primaries), "secondaries": ", ".join(zone.secondaries)}
+    return {**texts, "dnssec": SIGNED if zone.dnssec else "", **servers}
 
 
 def read_servers(text: str) -> list[str]:

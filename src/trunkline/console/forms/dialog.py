@@ -4,24 +4,24 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from copy import deepcopy
 from dataclasses import dataclass
 
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.draft import REFERENCES, Change, DocumentId, Draft, find_document, key_of, parse_document
+from trunkline.console.console_state import ConsoleState, stored_document
+from trunkline.console.drafts.draft import Change, Draft, parse_document, values_of
 from trunkline.console.drafts.kept import KeptDraft
-from trunkline.console.drafts.session import AppliedDraft, apply_draft, read_documents
+from trunkline.console.drafts.session import AppliedDraft, apply_draft
 from trunkline.console.forms.controls import Controls
 from trunkline.console.forms.layout import DEFAULTS, Values
-from trunkline.console.forms.related import FormContent, RelatedDocuments
+from trunkline.console.forms.related import FormContent, RelatedDocuments, references
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.confirm import draw_answers, draw_later_answers, draw_warnings
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
+from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.errors import Conflict, DocumentError, NotFound, Problem, TrunklineError
 from trunkline.reasons.reason import Reason, text
@@ -34,8 +34,8 @@ async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
     Returns the key after the change was applied, or None if the user cancelled. Raises TrunklineError.
     """
     ids = [] if key is None else [(kind, key)]
-    state = await ctx.call(ctx.feed.reader.read_documents, ctx.state, ids)
-    if key is not None and find_document(state, (kind, key)) is None:
+    state = await ctx.read_documents(ids)
+    if key is not None and (kind, key) not in state.documents:
         raise NotFound(Reason("not_found", kind=kind, name=key))
     saved = await FormDialog(ctx, state, kind, key).ask()
     return None if saved is None else saved.key
@@ -75,16 +75,15 @@ class FormDialog:
         self._shows_errors = key is not None
         self._related = RelatedDocuments(state, self._draft)
         self._original = None if key is None else self._draft.original(state, (kind, key))
-        found = None if key is None else self._draft.body(state, (kind, key))
-        self._values: dict[str, Json] = deepcopy(dict(found or {**DEFAULTS.get(kind, {}), **(defaults or {})}))
+        found = None if key is None else self._draft.document(state, (kind, key))
+        self._values = values_of(found) or {**DEFAULTS.get(kind, {}), **(defaults or {})}
         self._kept = KeptDraft(ctx, f"/forms/{kind}/{key or ''}", lambda saved: None)
 
     async def ask(self) -> SavedForm | None:
         """Opens the dialog. Returns None if the user cancelled."""
         if (kept := self._kept.read()) is not None:
             self._restore(kept)
-        field, member = REFERENCES.get(self._kind, ("", ""))
-        await self._related.read_missing(self._ctx, ((member, one[member]) for one in self._values.get(field, ())))
+        await self._related.read_missing(self._ctx, references(self._kind, self._values))
         new = new_label(self._t, self._kind).rstrip(" …")
         title = new if self._key is None else self._t("Edit {name}", name=self._key)
         with titled_dialog(title, "form-dialog kept") as self._dialog:
@@ -117,9 +116,9 @@ class FormDialog:
 
     def _restore(self, kept: Json) -> None:
         """Restores the input of a form that was left without saving."""
-        self._values, created = kept["values"], Draft.from_json(kept["created"])
-        self._original = kept["original"]
-        self._related.add(created)
+        self._values = kept["values"]
+        self._original = kept["original"] and stored_document(KINDS[self._kind], kept["original"])
+        self._related.draft |= Draft.from_json(kept["created"])
 
     def _changed(self) -> None:
         self._save_input()
@@ -127,8 +126,12 @@ class FormDialog:
 
     def _save_input(self) -> None:
         """Keeps the input until the form is saved or cancelled, also if the user leaves the page."""
-        created = Draft(dict(self._related.created_for(self._kind, self._values, self._draft)))
-        self._kept.save({"values": self._values, "original": self._original, "created": created.to_json()})
+        original = values_of(self._original) or None
+        self._kept.save({"values": self._values, "original": original, "created": self._created().to_json()})
+
+    def _created(self) -> Draft:
+        """The new documents that the form refers to."""
+        return self._related.created_for(references(self._kind, self._values), self._draft)
 
     async def _create(self, kind: str) -> str | None:
         """Asks for a new document that this one refers to. It is written together with this one."""
@@ -145,31 +148,29 @@ class FormDialog:
         saved = await form.ask()
         if saved is None:
             return None
-        self._related.add(saved.changes)
+        self._related.draft |= saved.changes
         return saved.key
 
-    def _document(self) -> tuple[DocumentId, Json]:
-        """The key and the content of the document. Raises DocumentError."""
+    def _document(self) -> Document:
+        """The content as a document. Raises DocumentError."""
         fields = KINDS[self._kind].model_for(self._values).model_fields
         body = {name: value for name, value in self._values.items() if name in fields}
         if self._kind == "address" and not body.get("name"):
             body["name"] = body.get("endpoint", "")
-        after = parse_document(self._kind, body).model_dump(mode="json")
-        return (self._kind, key_of(self._kind, after)), after
+        return parse_document(self._kind, body)
 
     def _changes(self) -> SavedForm:
-        id, after = self._document()
-        if self._key is None and self._related.body(id) is not None:
+        after = self._document()
+        if self._key is None and self._related.document((self._kind, after.key)) is not None:
             raise DocumentError([Problem("", "name", text(self._t("This name is already in use.")))])
-        created = Draft(dict(self._related.created_for(self._kind, after, self._draft)))
-        return SavedForm(id[1], created.with_change(id, Change(self._original, after)))
+        return SavedForm(after.key, self._created().with_change(Change(self._original, after)))
 
     async def _plan(self) -> Plan | None:
         """The effects of the form together with the draft; None if the node would refuse it."""
         try:
             if self._key is None:
-                await self._related.read_missing(self._ctx, [self._document()[0]])  # is the name in use?
-            draft = Draft({**self._draft.changes, **self._changes().changes.changes})
+                await self._related.read_missing(self._ctx, [(self._kind, self._document().key)])  # is the name in use?
+            draft = self._draft | self._changes().changes
             plan = await self._ctx.call(self._ctx.client.plan, draft.documents())
         except TrunklineError as error:
             if self._shows_errors:
@@ -210,12 +211,11 @@ class FormDialog:
 
     async def _combine(self, saved: SavedForm) -> None:
         """Shows the version of others with the fields that were changed here."""
-        self._state = await read_documents(self._ctx, self._state, saved.changes)
-        id = self._kind, saved.key
-        self._original = find_document(self._state, id)
-        combined = saved.changes.rebased_on(self._state).body(self._state, id)
+        change = Change(self._original, self._document())
+        self._state = await self._ctx.read_documents([(self._kind, saved.key), *saved.changes.used()])
+        self._original = self._state.documents.get((self._kind, saved.key))
         self._values.clear()
-        self._values.update(deepcopy(combined or {}))
+        self._values.update(change.values_on(self._original))
         self._controls.draw()
         self._save_input()
         await self._preview.show()

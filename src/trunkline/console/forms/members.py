@@ -90,7 +90,7 @@ class MemberTable:
 
     def _draw_share(self, index: int, share: dict[str, Json], *, has_focus: bool) -> None:
         t, name = self._t, share[self._kind]
-        detail = detail_of(self._form.related.body((self._kind, name)) or {})
+        detail = detail_of(self._form.related.document((self._kind, name)))
         with ui.element("li").props("draggable=true") as row:
             with ui.element("div").classes("member-name"):
                 if self._kind != "monitor":

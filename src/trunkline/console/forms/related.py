@@ -7,18 +7,16 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from trunkline.client import Json
-from trunkline.console.console_state import ConsoleState, Documents
-from trunkline.console.drafts.draft import REFERENCES, Change, DocumentId, Draft, parse_document
+from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus
+from trunkline.console.drafts.draft import REFERENCES, Change, Draft, members, parse_document
 from trunkline.console.forms.layout import Values
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.state import STATUS_TYPES, ObjectStatus
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.endpoint import normalize_endpoint
 from trunkline.documents.failover_time import address_detection_time, domain_failover, monitor_failover
-from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.errors import DocumentError, NotFound
@@ -40,49 +38,40 @@ class RelatedDocuments:
         """Name → detail of some documents with that text, also of those that are not written yet."""
         found = await ctx.statuses(STATUS_TYPES[kind], MAX_SUGGESTIONS, order="key", contains=text.strip())
         created = {key: detail_of(change.after) for (one, key), change in self.draft.changes.items() if one == kind}
-        return {**created, **{row.name: _row_detail(row) for row in found.rows}}
+        return {**created, **{row.name: detail_of(row) for row in found.rows}}
 
     async def read_missing(self, ctx: PageContext, ids: Iterable[DocumentId]) -> None:
         """Reads those of these documents that are not known yet, with everything that they use. Raises
         TrunklineError."""
-        if missing := {id for id in ids if self.body(id) is None}:
-            found = await ctx.call(ctx.feed.reader.read_documents, ConsoleState(), missing)
-            documents = Documents(self._state.documents)
-            for section, rows in found.documents.items():
-                known = {(one["name"], one.get("type")): one for one in (*documents.get(section, ()), *rows)}
-                documents[section] = [*known.values()]
-            self._state = replace(self._state, documents=documents)
+        if missing := {id for id in ids if self.document(id) is None}:
+            found = await ctx.read_documents(missing)
+            self._state = replace(self._state, documents={**self._state.documents, **found.documents})
 
     async def read_entered(self, ctx: PageContext, kind: str, entered: str) -> None:
         """Reads the document that the user means: an address can also be entered by its endpoint."""
         key = entered
-        if kind == "address" and self.body((kind, entered)) is None:
+        if kind == "address" and self.document((kind, entered)) is None:
             with suppress(NotFound):
-                key = (await ctx.call(ctx.client.get, kind, entered)).body["name"]
+                key = (await ctx.get(Address, entered)).body.name
         await self.read_missing(ctx, [(kind, key)])
 
-    def body(self, id: DocumentId) -> Json | None:
+    def document(self, id: DocumentId) -> Document | None:
         """The document, or None."""
-        return self.draft.body(self._state, id)
+        return self.draft.document(self._state, id)
 
     def names(self, kind: str) -> Mapping[str, str]:
         """Name → detail of the known documents of that kind."""
-        found = self.draft.applied_to(self._state).documents.get(SECTION_OF[kind], ())
-        return {one["name"]: detail_of(one) for one in found}
-
-    def add(self, created: Draft) -> None:
-        """Adds documents that another form created."""
-        self.draft = Draft({**self.draft.changes, **created.changes})
+        documents = self.draft.applied_to(self._state).documents.values()
+        return {one.name: detail_of(one) for one in documents if one.kind == kind}
 
     def defaults(self, kind: str, owner: Values) -> Values:
         """The first content of a new document in `owner`: a pool has the type of the answers, and an address the
         monitors of the last one in the list."""
         if kind == "pool":
             return {"type": {"A": "IPv4", "AAAA": "IPv6", "CNAME": "domain"}[owner.get("type", "A")]}
-        if kind != "address" or not owner.get("addresses"):
-            return {}
-        last = self.body(("address", owner["addresses"][-1]["address"])) or {}
-        return {"monitors": last.get("monitors", ())}
+        addresses = references("pool", owner) if kind == "address" else ()
+        last = self.document(addresses[-1]) if addresses else None
+        return last.model_dump(mode="json", include={"monitors"}) if last else {}
 
     def name_of(self, kind: str, entered: str, owner: Values) -> str:
         """The name of the document that the user means. An unknown IP address becomes a new address in `owner`."""
@@ -96,36 +85,38 @@ class RelatedDocuments:
         if found := next((name for name, one in names.items() if one == endpoint), None):
             return found
         new = parse_document("address", {"name": endpoint, "endpoint": endpoint, **self.defaults("address", owner)})
-        self.add(Draft({("address", endpoint): Change(None, new.model_dump(mode="json"))}))
+        self.draft = self.draft.with_change(Change(None, new))
         return endpoint
 
-    def created_for(self, kind: str, body: Mapping[str, Json], before: Draft) -> Iterator[tuple[DocumentId, Change]]:
-        """The new documents to which a document refers, also indirectly. Those of `before` are left out."""
-        field, member = REFERENCES.get(kind, ("", ""))
-        for one in body.get(field, ()):
-            id = member, one[member]
-            if id in self.draft.changes and id not in before.changes:
-                yield id, self.draft.changes[id]
-                yield from self.created_for(member, self.draft.changes[id].after, before)
+    def created_for(self, ids: Iterable[DocumentId], before: Draft) -> Draft:
+        """The new ones of these documents, and of those that they refer to. Those of `before` are left out."""
+        created = Draft()
+        for id in ids:
+            if (change := self.draft.changes.get(id)) and id not in before.changes:
+                created = created.with_change(change) | self.created_for(members(change.after), before)
+        return created
 
 
-def detail_of(body: Values) -> str:
+def references(kind: str, values: Values) -> list[DocumentId]:
+    """The documents that the content of a form refers to."""
+    field, member = REFERENCES.get(kind, ("", ""))
+    return [(member, one[member]) for one in values.get(field, ())]
+
+
+def detail_of(one: Document | ObjectStatus | None) -> str:
     """The endpoint of an address, the protocol of a monitor, or the remark."""
-    return str(body.get("endpoint") or body.get("protocol") or body.get("remark", ""))
-
-
-def _row_detail(row: ObjectStatus) -> str:
-    if isinstance(row, AddressStatus):
-        return row.endpoint
-    return row.protocol if isinstance(row, MonitorStatus) else ""
+    if isinstance(one, Address | AddressStatus):
+        return one.endpoint
+    if isinstance(one, Monitor | MonitorStatus):
+        return one.protocol
+    return one.remark if isinstance(one, Document) else ""
 
 
 def failover_time(kind: str, values: Values, related: RelatedDocuments) -> Reason | None:
     """The time as a sentence. None for pools, and while the content is incomplete or invalid."""
     try:
         document = parse_document(kind, {"name": "new", **values})
-        config = Config.of(_referenced(kind, values, related))
-        return _time_of(document, config)
+        return _time_of(document, Config.of(_referenced(document, related)))
     except (DocumentError, KeyError):
         return None
 
@@ -139,14 +130,12 @@ def _time_of(document: Document, config: Config) -> Reason | None:
     return domain_failover(document, config) if isinstance(document, AccessDomain) and document.pools else None
 
 
-def _referenced(kind: str, body: Json, related: RelatedDocuments) -> Iterator[Document]:
+def _referenced(document: Document, related: RelatedDocuments) -> Iterator[Document]:
     """The documents that it refers to, also indirectly. Raises KeyError if there is no such document."""
-    field, member = REFERENCES.get(kind, ("", ""))
-    for name in {one[member] for one in body.get(field, ())}:
-        if (found := related.body((member, name))) is None:
-            raise KeyError(name)
-        yield parse_document(member, found)
-        yield from _referenced(member, found, related)
+    for id in {*members(document)}:
+        if (found := related.document(id)) is None:
+            raise KeyError(id)
+        yield from (found, *_referenced(found, related))
 
 
 @dataclass(frozen=True, slots=True)

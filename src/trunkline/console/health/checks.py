@@ -8,8 +8,7 @@ from dataclasses import dataclass
 from nicegui import ui
 
 from trunkline.client import StatusPage
-from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.draft import DocumentId
+from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.data_table import Rows, draw_table

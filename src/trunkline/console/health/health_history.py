@@ -13,8 +13,7 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.console.canvas.graph import ENGLISH
 from trunkline.console.charts.time_chart import REFRESH_INTERVAL, Axis, Curve, Values, time_chart
-from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.draft import DocumentId, find_row
+from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import run_in_background
@@ -63,7 +62,7 @@ def draw_health_history(session: DraftSession, id: DocumentId) -> Update:
 
     def show(state: ConsoleState) -> None:
         nonlocal shown
-        row = find_row(state, id)
+        row = state.rows.get(id)
         status = (row.health, row.enabled, row.because) if isinstance(row, AddressStatus | PoolStatus) else None
         if status != shown:
             shown = status

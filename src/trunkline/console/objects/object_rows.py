@@ -6,10 +6,11 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from trunkline.client import Json
+from trunkline.console.console_state import ObjectStatus
 from trunkline.console.forms.layout import LAYOUTS, Field, Values
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import policy_name
-from trunkline.console.parts.state import UP, ObjectStatus, state_of
+from trunkline.console.parts.state import UP, state_of
 from trunkline.documents.kinds import KINDS
 from trunkline.results.status import AddressStatus, MonitorStatus
 

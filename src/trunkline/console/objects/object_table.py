@@ -8,6 +8,7 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.client import Json, StatusPage
+from trunkline.console.console_state import STATUS_TYPES, ObjectStatus
 from trunkline.console.diagnostics.query_form import set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
 from trunkline.console.forms.dialog import new_label, open_form
@@ -20,7 +21,7 @@ from trunkline.console.parts.formatting import OBJECT_PATHS, display_name, objec
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
 from trunkline.console.parts.pager import StatusPager
 from trunkline.console.parts.relative_time import duration
-from trunkline.console.parts.state import DISABLED, STATUS_TYPES, ObjectStatus, chip, state_of
+from trunkline.console.parts.state import DISABLED, chip, state_of
 from trunkline.console.parts.widgets import Text, search_input
 from trunkline.console.unsaved_input import forget_input
 from trunkline.results.status import NO_REFERRERS, AddressStatus, DomainStatus

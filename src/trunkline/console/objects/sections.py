@@ -7,12 +7,11 @@ from typing import NamedTuple
 
 from nicegui import ui
 
-from trunkline.client import Json, StatusPage
+from trunkline.client import StatusPage
 from trunkline.console.canvas.history_panel import draw_history
-from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.draft import USER_KINDS, DocumentId, Draft, find_document, row_key, sorted_members
+from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus, row_key
+from trunkline.console.drafts.draft import USER_KINDS, Draft, members, values_of
 from trunkline.console.drafts.session import DraftSession, Update
-from trunkline.console.forms.layout import uses_lines, uses_weights
 from trunkline.console.forms.related import RelatedDocuments, failover_time
 from trunkline.console.health.checks import draw_checks, draw_monitor_checks
 from trunkline.console.health.health_history import draw_day, draw_health_history, draw_latencies
@@ -22,8 +21,11 @@ from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import display_name, object_path
 from trunkline.console.parts.markup import MarkupElement, html_tag, span
 from trunkline.console.parts.pager import Pager, StatusPager
-from trunkline.console.parts.state import DISABLED, STATUS_TYPES, UNKNOWN, UP, ObjectStatus, chip, state_of
+from trunkline.console.parts.state import DISABLED, UNKNOWN, UP, chip, state_of
 from trunkline.console.parts.widgets import Text
+from trunkline.documents.document import Document
+from trunkline.documents.pool import Address, Pool
+from trunkline.policies import find_policy
 
 ROWS = 10
 """Links per page."""
@@ -65,53 +67,38 @@ class LinkList:
         return show
 
 
-def _draw_links(links: LinkList, t: Translator, find: Callable[[ConsoleState], Sequence[Link]]) -> Update:
-    """Links that are all known: `find` returns those of a state."""
-    found: Sequence[Link] = ()
+def draw_members(session: DraftSession, id: DocumentId) -> Update:
+    """The addresses of a pool, or the monitors of an address."""
+    t, found = session.ctx.t, list[Link]()
+    if id[0] == "pool":
+        links = LinkList(t, t("Addresses"), t("It has no addresses."), reasons=True)
+    else:
+        links = LinkList(t, t("Monitors"), t("It has no monitors, so it always counts as up."))
 
     def draw() -> None:
         links.show(pager.current_rows(found), len(found))
 
     def show(state: ConsoleState) -> None:
         nonlocal found
-        found = find(state)
+        document = state.documents[id]
+        notes = _notes(t, document)
+        found = [Link(one, state.rows.get(one), notes.get(one[1], "")) for one in dict.fromkeys(members(document))]
         draw()
 
     pager = Pager(t, draw, ROWS)
     return show
 
 
-def draw_members(session: DraftSession, id: DocumentId) -> Update:
-    """The addresses of a pool."""
-    t = session.ctx.t
-
-    def find(state: ConsoleState) -> list[Link]:
-        body = find_document(state, id) or {}
-        rows = {one.name: one for one in state.addresses}
-        members = [(one["address"], one) for one in sorted_members("pool", body)]
-        return [Link(("address", name), rows.get(name), _share(t, body, one)) for name, one in members]
-
-    return _draw_links(LinkList(t, t("Addresses"), t("It has no addresses."), reasons=True), t, find)
-
-
-def _share(t: Translator, pool: Json, reference: Json) -> str:
-    """What the pool's policy uses of the reference: its weight or its lines."""
-    if uses_weights(pool):
-        return f"×{reference.get('weight', 1)}"
-    return ", ".join(map(t.line, reference.get("lines", ()))) if uses_lines(pool) else ""
-
-
-def draw_monitors(session: DraftSession, id: DocumentId) -> Update:
-    """The monitors of an address."""
-    t = session.ctx.t
-
-    def find(state: ConsoleState) -> list[Link]:
-        monitors = (find_document(state, id) or {}).get("monitors", ())
-        rows = {one.name: one for one in state.monitors}
-        ports = {one["monitor"]: f":{one['port']}" if one.get("port") else "" for one in monitors}
-        return [Link(("monitor", name), rows.get(name), port) for name, port in ports.items()]
-
-    return _draw_links(LinkList(t, t("Monitors"), t("It has no monitors, so it always counts as up.")), t, find)
+def _notes(t: Translator, document: Document) -> dict[str, str]:
+    """By name of the member: the port of a monitor, or what the pool's policy uses, the weight or the lines."""
+    match document:
+        case Address():
+            return {one.monitor: f":{one.port}" if one.port else "" for one in document.monitors}
+        case Pool() if find_policy(document.policy).by_weight:
+            return {one.address: f"×{one.weight}" for one in document.addresses}
+        case Pool() if find_policy(document.policy).by_line:
+            return {one.address: ", ".join(map(t.line, one.lines)) for one in document.addresses}
+    return {}
 
 
 def draw_users(session: DraftSession, id: DocumentId) -> None:
@@ -142,10 +129,9 @@ def draw_settings(session: DraftSession, id: DocumentId) -> Update:
 
     def show(state: ConsoleState) -> None:
         nonlocal revision
-        body = find_document(state, id)
-        if state.revision == revision or body is None:
+        if state.revision == revision:
             return
-        revision = state.revision
+        revision, body = state.revision, values_of(state.documents[id])
         found = facts(t, id[0], body)
         listed.show(*(html_tag(tag, {}, text) for one in found for tag, text in zip(("dt", "dd"), one, strict=True)))
         reason = failover_time(id[0], body, RelatedDocuments(state, Draft()))
@@ -173,7 +159,7 @@ SECTIONS: Mapping[str, tuple[Section, ...]] = {
         draw_day,
         draw_latencies,
         draw_health_history,
-        draw_monitors,
+        draw_members,
         draw_settings,
         draw_history,
     ),

@@ -12,9 +12,9 @@ from trunkline.console.canvas.graph import EMPTY, Card, Graph, build_graph
 from trunkline.console.canvas.history_panel import draw_history
 from trunkline.console.canvas.operations import FormButtons, OperationButtons
 from trunkline.console.charts.queries import draw_queries_of
-from trunkline.console.console_state import ConsoleState
+from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import page_url
-from trunkline.console.drafts.draft import DocumentId, find_row, member_names, move_onto
+from trunkline.console.drafts.draft import members, move_onto, with_members
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.health.checks import draw_checks
 from trunkline.console.i18n import Translator
@@ -72,8 +72,8 @@ class Canvas:
         await self._forms.open(self._id)
 
     def _redraw(self) -> None:
-        state, path = self._session.state, self._ctx.path
-        graph = build_graph(state, path["name"], path["type"], self._session.draft, self._ctx.t)
+        state = self._session.state
+        graph = build_graph(self._ctx.t, state, self._id, self._session.draft)
         self._not_found.set_visibility(graph is None)
         if graph is None:
             self._panel.close()
@@ -95,7 +95,7 @@ class Canvas:
         """What the answer of the selected line comes from; empty if no line is selected."""
         if selected is None or selected[0] != "line":
             return frozenset()
-        row = find_row(self._session.state, self._id)
+        row = self._session.state.rows.get(self._id)
         answers = row.answers if isinstance(row, DomainStatus) else ()
         lines = (line for line in answers if line.line == selected[1])
         return next((line_path(line, self._graph) for line in lines), frozenset())
@@ -108,14 +108,9 @@ class Canvas:
 
     def _dropped(self, dragged: DocumentId, onto: DocumentId) -> None:
         """Moves a pool in the access domain, or an address in every pool that has both addresses."""
-        domain = self._session.body(self._id)
-        if domain is None or dragged[0] != onto[0]:
-            return
-        pools = [("pool", one) for one in member_names("access_domain", domain)]
-        for owner in [self._id] if dragged[0] == "pool" else pools:
-            order = member_names(owner[0], self._session.body(owner) or {})
-            if dragged[1] in order and onto[1] in order:
-                self._session.change_members(owner, move_onto(order, dragged[1], onto[1]))
+        for owner in self._session.lists_with(self._id, dragged):
+            if onto in members(owner):
+                self._session.change_document(with_members(owner, move_onto(members(owner), dragged, onto)))
 
 
 CHOSEN = ("selected", "first_available", "stays_active", "in_turn", "by_weight", "share", "first_pool")
@@ -178,7 +173,8 @@ class Panel:
             self._chip, self._because = StateChip(t, card.state), Text("p")
             self._facts, self._failover = Text("p", classes="answer"), Text("p", classes="quiet")
             checks = draw_checks(t, card.id, ui.element("section"))
-            self._updates = [checks, *(draw(card.id) for draw in self._parts)]
+            parts = () if card.id[0] == "line" else self._parts  # custom lines are not edited here
+            self._updates = [checks, *(draw(card.id) for draw in parts)]
         self.show(state, graph)
         heading.run_method("focus")
 

@@ -22,6 +22,7 @@ from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import State, chip
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.alert_services import MAIL, MailServer, channel_url, mail_url, service_of
+from trunkline.documents.contact_group import ContactGroup
 from trunkline.errors import DocumentError, Problem, TrunklineError
 from trunkline.reasons.reason import reason_of
 from trunkline.results.logs import LoggedAlert, LoggedDelivery
@@ -98,8 +99,7 @@ class ContactForm:
 
     def _default_name(self) -> str:
         """The name of the service, with a number if a contact has it already."""
-        state, name = self._ctx.feed.state, self._t(SERVICES[self._service.value].name)
-        taken = {one["name"] for one in state.documents.get("contact_groups", ())} if state else set()
+        name, taken = self._t(SERVICES[self._service.value].name), self._ctx.state.of_kind(ContactGroup)
         numbered = (f"{name} {number}" for number in range(2, len(taken) + 3))
         return name if name not in taken else next(one for one in numbered if one not in taken)
 

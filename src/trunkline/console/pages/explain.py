@@ -8,9 +8,8 @@ from nicegui import ui
 
 from trunkline.console.canvas.drawing import Drawing
 from trunkline.console.canvas.graph import ENGLISH, Card, Edge, Graph
-from trunkline.console.console_state import ConsoleState
+from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import QueryForm, Question, first_question, page_url
-from trunkline.console.drafts.draft import DocumentId
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page
 from trunkline.console.page_context import PageContext

@@ -9,15 +9,18 @@ from typing import Any
 from nicegui import ui
 
 from trunkline.client import Json
+from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Page
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.data_table import Cell, Rows, draw_row, draw_table
 from trunkline.console.parts.fields import read_number
-from trunkline.console.parts.formatting import domain_path, field_label
+from trunkline.console.parts.formatting import display_name, domain_path, field_label, kind_name
 from trunkline.console.parts.refresh import DocumentUpdates
 from trunkline.console.parts.state import UNKNOWN, StateChip, state_of
 from trunkline.console.parts.widgets import Text
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.pool import Address
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.results.documents import Preset
 from trunkline.results.status import AddressStatus
@@ -50,8 +53,6 @@ class _Steps:
 
     ctx: PageContext
     preset: str = ""
-    domain: tuple[str, str] = "", ""
-    """Name and type of the new access domain. The node fills in defaults for empty fields."""
     fields: dict[str, Callable[[], Json]] = field(default_factory=dict)
 
     async def choose_preset(self, presets: Sequence[Preset]) -> None:
@@ -100,18 +101,17 @@ class _Steps:
                 for line in self._problems(error):
                     Text("p", line)
             return
-        (domain,) = found.documents["access_domains"]
-        self.domain = domain["name"], domain["type"]
+        created = ConsoleState(documents=stored_documents(found.documents))
+        (domain,) = created.of_kind(AccessDomain).values()
         with self._preview, _step(t("3. Check what will be created")) as top:
             with ui.element("ul").classes("created-documents"):
-                for section, documents in found.documents.items():
-                    for one in documents:
-                        with ui.element("li"):
-                            Text("span", t(SECTIONS.get(section, section)), "quiet")
-                            Text("span", f"{one['name']} {one.get('type', '') if section == 'access_domains' else ''}")
-                            Text("span", str(one.get("endpoint", "")), "mono")
+                for (kind, key), one in created.documents.items():
+                    with ui.element("li"):
+                        Text("span", kind_name(t, kind), "quiet")
+                        Text("span", display_name(kind, key))
+                        Text("span", one.endpoint if isinstance(one, Address) else "", "mono")
             with ui.element("div").classes("actions"):
-                ui.button(t("Create"), on_click=self._create).props("no-caps unelevated color=primary")
+                ui.button(t("Create"), on_click=lambda: self._create(domain)).props("no-caps unelevated color=primary")
         _come_to(top)
 
     def _problems(self, error: TrunklineError) -> list[str]:
@@ -125,14 +125,14 @@ class _Steps:
             for problem, name in at_fields
         ]
 
-    async def _create(self) -> None:
+    async def _create(self, domain: AccessDomain) -> None:
         parameters = self._parameters()
         why = self.ctx.t("created with Get started in the console")
         await self.ctx.call(self.ctx.client.set_up, self.preset, parameters, why=why)
         self.ctx.feed.refresh_now()
         self._preview.clear()
         with self._preview:
-            await _Enabling(self.ctx, *self.domain).draw()
+            await _Enabling(self.ctx, domain.name, domain.type).draw()
 
 
 class _Enabling:
@@ -283,14 +283,6 @@ FIELDS = {
     "protocol": "Health check protocol",
     "port": "Health check port",
     "path": "Health check path",
-}
-
-SECTIONS = {
-    "zones": "Zone",
-    "monitors": "Monitor",
-    "addresses": "Address",
-    "pools": "Pool",
-    "access_domains": "Access domain",
 }
 
 

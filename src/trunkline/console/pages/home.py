@@ -13,8 +13,7 @@ from nicegui import ui
 from trunkline.client import Json, StatusPage
 from trunkline.client.answer_groups import AnswerGroup
 from trunkline.console.charts.queries import draw_queries_by_line
-from trunkline.console.console_state import CACHED_STATES
-from trunkline.console.drafts.draft import row_key
+from trunkline.console.console_state import CACHED_STATES, row_key
 from trunkline.console.drafts.kept import draft_paths
 from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator

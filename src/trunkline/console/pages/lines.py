@@ -205,11 +205,11 @@ class CustomLines:
 
     def show(self, state: ConsoleState) -> None:
         """Shows the lines of the state."""
-        self._rows.show({one["name"]: one for one in state.documents.get("lines", ())})
+        self._rows.show(state.of_kind(CustomLine))
 
-    def _cells(self, line: Json) -> tuple[str | Cell, ...]:
-        networks, asns = (Cell(shorten_list(line[field]), "mono") for field in ("networks", "asns"))
-        return Cell(line["name"], "mono", "th"), line["title"], networks, asns
+    def _cells(self, line: CustomLine) -> tuple[str | Cell, ...]:
+        networks, asns = (Cell(shorten_list(one), "mono") for one in (line.networks, line.asns))
+        return Cell(line.name, "mono", "th"), line.title, networks, asns
 
     def _draw_actions(self, code: str) -> None:
         if self._may:
@@ -222,12 +222,12 @@ class CustomLines:
         """Opens the form for the line of that code, or for a new one."""
         t = self._t
 
-        def draw(fields: Fields, line: Json) -> Callable[[], Json]:
-            typed = {"title": fields.text("title", t("Display name"), value=line.get("title", ""))}
+        def draw(fields: Fields, line: CustomLine) -> Callable[[], Json]:
+            typed = {"title": fields.text("title", t("Display name"), value=line.title)}
             if not code:
                 hint = t("Pools refer to the line by this code, for example office.")
                 typed["name"] = fields.text("name", t("Code"), hint=hint).props("autofocus")
-            networks, asns = ("\n".join(map(str, line.get(field, ()))) for field in ("networks", "asns"))
+            networks, asns = ("\n".join(map(str, one)) for one in (line.networks, line.asns))
             several = {
                 "networks": fields.lines("networks", t("Networks"), value=networks, hint="192.0.2.0/24, 2001:db8::/32"),
                 "asns": fields.lines("asns", t("AS numbers"), value=asns, hint="64500"),
@@ -236,7 +236,7 @@ class CustomLines:
                 {"name": code, **{field: one.value or "" for field, one in {**typed, **several}.items()}}
             )
 
-        await edit_document(self._ctx, CustomLine.kind, code, t("New line"), draw, t("Review and apply"), "form-dialog")
+        await edit_document(self._ctx, CustomLine, code, t("New line"), draw, t("Review and apply"), "form-dialog")
 
     async def _delete(self, code: str) -> None:
         warning = self._t("Its clients are then on the lines that the line table gives them.")

@@ -8,8 +8,7 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.console.canvas.operations import OperationButtons
-from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.draft import DocumentId, find_document, find_row
+from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator
@@ -57,7 +56,7 @@ class ObjectPage:
 
     def _redraw(self) -> None:
         state = self._session.state
-        exists = find_row(state, self._id) is not None and find_document(state, self._id) is not None
+        exists = self._id in state.rows and self._id in state.documents
         self._missing.set_visibility(not exists)
         self._content.set_visibility(exists)
         if exists and not self._sections:
@@ -86,7 +85,7 @@ class ObjectPage:
 
         def show(state: ConsoleState) -> None:
             nonlocal shown
-            if row := find_row(state, self._id):
+            if row := state.rows.get(self._id):
                 chip.show(state_of(row))
                 because.set_text(reason_text(t, row))
             if isinstance(row, AddressStatus) and row.override != shown:  # the countdown goes on in the browser

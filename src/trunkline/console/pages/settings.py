@@ -23,6 +23,7 @@ from trunkline.console.parts.state import State, chip
 from trunkline.console.parts.widgets import Text, dialog_result, panel, row_button, section_links, titled_dialog
 from trunkline.console.settings.server_options import draw_server_options
 from trunkline.console.settings.tokens import Tokens, role_description
+from trunkline.documents.monitors.monitor import Location
 from trunkline.results.checks import LocationStatus
 
 REPORTING = State("ok", "check_circle", "Reporting")
@@ -135,17 +136,17 @@ async def edit_location(ctx: PageContext, name: str = "") -> None:
     """Opens the form for the location of that name, or for a new one."""
     t = ctx.t
 
-    def draw(fields: Fields, location: Json) -> Callable[[], Json]:
+    def draw(fields: Fields, location: Location) -> Callable[[], Json]:
         hint = t("Agents and monitors refer to the location by this name.")
-        labels = {"name": t("Name"), "city": t("City"), "carrier": t("Carrier"), "remark": t("Remark")}
         typed = {
-            field: fields.text(field, label, value=location.get(field, ""), hint=hint if field == "name" else "")
-            for field, label in labels.items()
+            "name": fields.text("name", t("Name"), value=name, hint=hint).set_enabled(not name),
+            "city": fields.text("city", t("City"), value=location.city),
+            "carrier": fields.text("carrier", t("Carrier"), value=location.carrier),
+            "remark": fields.text("remark", t("Remark"), value=location.remark),
         }
-        typed["name"].set_enabled(not name)
         return lambda: {field: (one.value or "").strip() for field, one in typed.items()}
 
-    await edit_document(ctx, "place", name, t("New location"), draw)
+    await edit_document(ctx, Location, name, t("New location"), draw)
 
 
 async def show_start(ctx: PageContext, name: str) -> None:

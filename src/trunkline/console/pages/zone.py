@@ -21,7 +21,7 @@ from trunkline.console.parts.widgets import Text, upload_button
 from trunkline.console.unsaved_input import forget_input
 from trunkline.console.zone.sections import DynamicRecords, SigningSection, draw_unconfirmed, is_only_updated
 from trunkline.console.zone.table import RecordTable, RowActions
-from trunkline.documents.access_domain import ANSWERS_WITH
+from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.reading.decode import decode_text
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.zones.zone import Zone
@@ -32,19 +32,19 @@ from trunkline.results.documents import Plan
 
 async def build(ctx: PageContext) -> None:
     """Each user has their own draft of a zone. It is stored until it is applied or discarded."""
-    page = _ZonePage(ctx, await ctx.call(ctx.client.get, "zone", ctx.path["name"]))
+    page = _ZonePage(ctx, await ctx.get(Zone, ctx.path["name"]))
     await page.start()
 
 
 class _ZonePage:
-    def __init__(self, ctx: PageContext, found: Fetched[Json]) -> None:
+    def __init__(self, ctx: PageContext, found: Fetched[Zone]) -> None:
         self._ctx, self._t = ctx, ctx.t
-        self._stored = KeptDraft(ctx, zone_path(found.body["name"]), self._take_saved)
+        self._stored = KeptDraft(ctx, zone_path(found.body.name), self._take_saved)
         self._draft, conflicts = ZoneDraft.of(found.body, found.revision).with_saved_changes(self._stored.read())
         self._access_domains = frozenset[tuple[str, str]]()
         self._marks = DocumentUpdates(ctx, self._possible_access_domains, self._show_access_domains)
         self._check, self._checked = RefreshTask(self._read_current), ctx.state.revision
-        self._may_write, self._is_secondary = ctx.has_role("operator"), bool(found.body["primaries"])
+        self._may_write, self._is_secondary = ctx.has_role("operator"), bool(found.body.primaries)
         self._may_edit = self._may_write and not self._is_secondary
         self._draw_head()
         with ui.element("section").classes("panel"):
@@ -58,7 +58,7 @@ class _ZonePage:
                 Text("p", self._t("The records come from the primary servers. Change them there."), "quiet")
             actions = RowActions(self._save_row, self._delete_row, self._undo_row)
             self._table = RecordTable(self._t, actions, self._marks.request, may_write=self._may_edit)
-        self._dynamic = DynamicRecords(ctx, self._draft.body)
+        self._dynamic = DynamicRecords(ctx, self._draft.zone)
         self._signing = SigningSection(
             ctx, self._draft.name, lambda on: self._change_field("dnssec", SIGNED if on else ""), on=self._is_signed
         )
@@ -73,7 +73,7 @@ class _ZonePage:
     def _take_saved(self, saved: Json | None) -> None:
         """Called when another tab of this browser changes the draft."""
         self._table.forget()
-        self._replace_draft(ZoneDraft.of(self._draft.body, self._draft.revision).with_saved_changes(saved)[0])
+        self._replace_draft(ZoneDraft.of(self._draft.zone, self._draft.revision).with_saved_changes(saved)[0])
 
     def _show_conflicts(self, conflicts: Sequence[str]) -> None:
         what = ", ".join(conflicts)
@@ -90,13 +90,13 @@ class _ZonePage:
         return [("access_domain", f"{name}/{type}") for name in self._table.names for type in ANSWERS_WITH]
 
     def _show_access_domains(self, state: ConsoleState) -> None:
-        found = frozenset((row["name"], row["type"]) for row in state.documents.get("access_domains", ()))
+        found = frozenset((one.name, one.type) for one in state.of_kind(AccessDomain).values())
         if found != self._access_domains:
             self._access_domains = found
             self._show()
 
     def _update(self, state: ConsoleState) -> None:
-        if self._draft.body["secondaries"]:
+        if self._draft.zone.secondaries:
             self._unconfirmed.request()
         if state.revision != self._checked:
             self._checked = state.revision
@@ -106,17 +106,17 @@ class _ZonePage:
     async def _read_current(self) -> None:
         """Shows changes of others at once if there is no draft, else a notice."""
         try:
-            found = await self._ctx.call(self._ctx.client.get, "zone", self._draft.name)
+            found = await self._ctx.get(Zone, self._draft.name)
         except NotFound:
             self._notice.set_text(self._t("Someone else has deleted this zone."))
             return
         except TrunklineError:
             self._checked = -1  # try again with the next state
             raise
-        if found.revision < self._draft.revision or found.body == self._draft.body:
+        if found.revision < self._draft.revision or found.body == self._draft.zone:
             return  # an older version does not contain what was written here
-        if is_only_updated(self._draft.body, found.body):  # by a tool, which does not concern the draft
-            self._draft = replace(self._draft, body=found.body, revision=found.revision)
+        if is_only_updated(self._draft.zone, found.body):  # by a tool, which does not concern the draft
+            self._draft = replace(self._draft, zone=found.body, revision=found.revision)
             self._dynamic.show(found.body)
         elif self._draft.changes or self._table.editing:
             self._notice.set_text(
@@ -128,10 +128,10 @@ class _ZonePage:
 
     async def _reload(self, saved_draft: Json | None = None) -> None:
         """Reads the zone again, and applies a saved draft to it."""
-        self._show_version(await self._ctx.call(self._ctx.client.get, "zone", self._draft.name), saved_draft)
+        self._show_version(await self._ctx.get(Zone, self._draft.name), saved_draft)
 
-    def _show_version(self, found: Fetched[Json], saved_draft: Json | None = None) -> None:
-        if bool(found.body["primaries"]) != self._is_secondary:
+    def _show_version(self, found: Fetched[Zone], saved_draft: Json | None = None) -> None:
+        if bool(found.body.primaries) != self._is_secondary:
             ui.navigate.reload()  # other parts of the page can be edited
             return
         draft, conflicts = ZoneDraft.of(found.body, found.revision).with_saved_changes(saved_draft)
@@ -208,7 +208,7 @@ class _ZonePage:
         for field, drawn in self._inputs.items():
             drawn.set_value(draft.fields[field])
         self._signing.switch.set_value(self._is_signed)
-        self._dynamic.show(draft.body)
+        self._dynamic.show(draft.zone)
         self._show()
 
     def _change_field(self, field: str, value: str) -> None:

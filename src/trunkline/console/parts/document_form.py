@@ -3,23 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
+from typing import TypeVar, cast
 
 from nicegui import ui
 
-from trunkline.client import Json
-from trunkline.client.client import Fetched
+from trunkline.client import Fetched, Json
+from trunkline.console.console_state import D
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.confirm import confirm_by_name, confirm_plan
+from trunkline.console.parts.confirm import confirm_by_name, confirm_write
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.widgets import dialog_result, titled_dialog
+from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.reading.read import read_data
 
 T = TypeVar("T")
 
-Inputs = Callable[[Fields, Json], Callable[[], Json]]
-"""Draws the inputs for the content of a document, which is empty for a new one. Returns a function that reads them."""
+Inputs = Callable[[Fields, D], Callable[[], Json]]
+"""Draws the inputs for a document; a new one has only the defaults. Returns a function that reads them."""
 
 
 async def fill_in(
@@ -49,32 +50,25 @@ async def fill_in(
 
 
 async def edit_document(
-    ctx: PageContext, kind: str, name: str, new: str, inputs: Inputs, action: str = "", classes: str = ""
-) -> Json:
-    """Opens the form for the document of that name, or with the title `new` if the name is empty. Returns the content
+    ctx: PageContext, model: type[D], name: str, new: str, inputs: Inputs[D], action: str = "", classes: str = ""
+) -> Document | None:
+    """Opens the form for the document of that name, or with the title `new` if the name is empty. Returns the document
     that was saved, None if the user cancelled."""
-    t, found = ctx.t, await ctx.call(ctx.client.get, kind, name) if name else Fetched({}, 0)
+    t, found = ctx.t, await ctx.get(model, name) if name else Fetched(cast(D, model.model_construct(name="")), 0)
 
-    def draw(fields: Fields) -> Callable[[], Awaitable[Json]]:
+    def draw(fields: Fields) -> Callable[[], Awaitable[Document | None]]:
         read = inputs(fields, found.body)
-
-        async def save() -> Json:
-            body = read()
-            return body if await review_and_save(ctx, kind, body, found.revision) else None
-
-        return save
+        return lambda: review_and_save(ctx, model.kind, read(), found.revision)
 
     return await fill_in(ctx, t("Edit {name}", name=name) if name else new, action or t("Preview"), draw, classes)
 
 
-async def review_and_save(ctx: PageContext, kind: str, body: Json, expected: int) -> bool:
-    """Shows a preview and saves the document. Returns whether it was saved. `expected` is the revision that was
-    edited, 0 for a new document. Raises TrunklineError."""
+async def review_and_save(ctx: PageContext, kind: str, body: Json, expected: int) -> Document | None:
+    """Shows a preview, saves the document and returns it; None if the user went back. `expected` is the revision that
+    was edited, 0 for a new document. Raises TrunklineError."""
     document = read_data({SECTION_OF[kind]: [body]})[0].document
-    why = await confirm_plan(ctx.t, await ctx.call(ctx.client.plan, [document]))
-    if why is not None:
-        await ctx.write(ctx.client.put, document, why=why, expected=expected)
-    return why is not None
+    plan = await ctx.call(ctx.client.plan, [document])
+    return document if await confirm_write(ctx, plan, ctx.client.put, document, expected=expected) else None
 
 
 async def delete_document(ctx: PageContext, kind: str, name: str, consequence: str) -> None:

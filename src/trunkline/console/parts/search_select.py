@@ -6,9 +6,9 @@ from collections.abc import Awaitable, Callable, Sequence
 
 from nicegui import events, ui
 
+from trunkline.console.console_state import STATUS_TYPES
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.state import STATUS_TYPES
 
 OFFERED = 50
 """Names that are offered at a time."""

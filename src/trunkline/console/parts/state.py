@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 
+from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, MarkupElement, icon, join_markup, span
 from trunkline.results.logs import LoggedStatus
-from trunkline.results.status import AddressStatus, DomainStatus, LocationReport, MonitorStatus, PoolStatus, TaskStatus
+from trunkline.results.status import AddressStatus, LocationReport, MonitorStatus, TaskStatus
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,16 +41,6 @@ FAILOVER_RULES = ("default_line", "first_available", "parent_line")
 ALL_DOWN_RULES = ("all_of_default_line", "all_of_first_pool", "last_good", "given_records", "servfail")
 """Rules of fallback answers while everything is down."""
 
-ObjectStatus = AddressStatus | DomainStatus | MonitorStatus | PoolStatus
-"""A status row of the API."""
-
-STATUS_TYPES: Mapping[str, type[ObjectStatus]] = {
-    "access_domain": DomainStatus,
-    "pool": PoolStatus,
-    "address": AddressStatus,
-    "monitor": MonitorStatus,
-}
-"""Kind → type of its status rows."""
 
 _BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
 _BY_RESULT = {"ok": UP, "alert": DOWN}

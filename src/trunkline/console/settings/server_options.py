@@ -17,6 +17,7 @@ from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.console.unsaved_input import forget_input
+from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Part
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotFound, TrunklineError
@@ -96,8 +97,8 @@ class _Form:
             return {None: self._t("Default"), **{one: self._t(OPTIONS.get(one, one)) for one in field.choices}}
         if field.path == "alert_events":
             return {event: self._t(label) for event, label in EVENTS.items()}
-        names = [one["name"] for one in self._ctx.state.documents.get("contact_groups", ())]
-        return {name: name for name in (*names, *(one for one in value if one not in names))}
+        names = self._ctx.state.of_kind(ContactGroup)
+        return {name: name for name in (*names, *value)}
 
     def _hint(self, field: SettingField) -> str:
         hint = self._t(field.hint)

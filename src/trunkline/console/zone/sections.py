@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
-from typing import Any
 
 from nicegui import ui
 
@@ -15,6 +14,7 @@ from trunkline.console.parts.confirm import confirm_action
 from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, copy_button, row_button
+from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.results.security import KeyStatus, ZoneSigningStatus
 from trunkline.results.status import ZoneStatus
@@ -114,8 +114,8 @@ def draw_unconfirmed(ctx: PageContext, zone: str) -> RefreshTask:
 class DynamicRecords:
     """A section of the zone's page. It is hidden if there are neither such records nor keys for updates."""
 
-    def __init__(self, ctx: PageContext, zone: Mapping[str, Any]) -> None:
-        self._ctx, self._t, self._zone = ctx, ctx.t, str(zone["name"])
+    def __init__(self, ctx: PageContext, zone: Zone) -> None:
+        self._ctx, self._t, self._zone = ctx, ctx.t, zone.name
         self._section = ui.element("section").classes("panel")
         with self._section:
             Text("h2", self._t("Records from dynamic updates"))
@@ -124,10 +124,10 @@ class DynamicRecords:
             self._table = DataTable(titles, self._cells, self._t("No records found."), self._draw_actions)
         self.show(zone)
 
-    def show(self, zone: Mapping[str, Any]) -> None:
+    def show(self, zone: Zone) -> None:
         """Shows the records of the node's version of the zone."""
-        found = [RecordInput.of(one, self._zone) for one in zone["dynamic_records"]]
-        keys = ", ".join(dict.fromkeys(one["key"]["name"] for one in zone["updates"]))
+        found = [RecordInput.of(one, self._zone) for one in zone.dynamic_records]
+        keys = ", ".join(dict.fromkeys(one.key.name for one in zone.updates))
         self._keys.set_text(self._t("Tools write them with these keys: {keys}", keys=keys) if keys else "")
         self._table.show({f"{one.name} {one.type}": one for one in found})
         self._section.set_visibility(bool(found or keys))
@@ -151,6 +151,6 @@ class DynamicRecords:
             await self._ctx.try_call(self._ctx.client.delete_dynamic_records, full_name, type_)
 
 
-def is_only_updated(before: Mapping[str, Any], after: Mapping[str, Any]) -> bool:
+def is_only_updated(before: Zone, after: Zone) -> bool:
     """Whether two versions of a zone differ only in these records."""
-    return {**before, "dynamic_records": None} == {**after, "dynamic_records": None}
+    return before.model_copy(update={"dynamic_records": after.dynamic_records}) == after
