@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import marshal
 import re
 from functools import lru_cache
@@ -9,12 +10,14 @@ from typing import Annotated, Any
 
 import typer
 import yaml
+from pydantic_core import to_json
 
 from trunkline.cli.errors import escape_quoted, has_controls, print_error
 from trunkline.cli.files import documents_of
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
 from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.reading.known_domains import domain_in_text
 from trunkline.documents.reading.read import read_data
 from trunkline.runtime.memory import gc_paused
 
@@ -36,7 +39,9 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
     if session.as_json:
         print_json(sections)
         return
-    print(sections_to_yaml(sections), end="")
+    # Most access domains differ only in their names, which is found much faster in their text than in their data.
+    domains = [domain_in_text(to_json(one).decode(), json.loads) or one for one in sections.get("access_domains", ())]
+    print(sections_to_yaml(sections | {"access_domains": domains}), end="")
 
 
 def sections_to_yaml(sections: Json) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import ssl
 import time
 from collections.abc import Iterator, Mapping
@@ -13,6 +12,7 @@ from typing import Any, Self, TypeVar
 from uuid import uuid4
 
 import httpx
+from pydantic_core import from_json
 
 from trunkline.client.decode import decode
 from trunkline.client.problems import read_problems
@@ -175,8 +175,8 @@ _ERRORS = {error.__name__: error for error in TrunklineError.__subclasses__()}
 def body_of(response: httpx.Response) -> Json:
     """The JSON in a response; raises NotTrunkline if it is something else."""
     try:
-        return response.json()
-    except json.JSONDecodeError:
+        return from_json(response.content)
+    except ValueError:
         raise not_json(response) from None
 
 
