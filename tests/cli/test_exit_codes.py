@@ -79,7 +79,7 @@ def test_a_failed_command_has_the_exit_code_of_its_error(
 
 
 def test_a_remote_node_needs_a_token(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("trunkline.client.is_local", lambda _: False)
+    monkeypatch.setattr("trunkline.cli.node_address.is_local", lambda _: False)
     ended = run("show")
     assert ended.exit_code == 6
     assert re.fullmatch(

@@ -20,8 +20,8 @@ COMMANDS: Groups = {
         "simulate": Entry("Show which answers would change if addresses failed", "trunkline.cli.simulate:simulate"),
         "references": Entry("Show which documents depend on a document", "trunkline.cli.references:references"),
         "history": Entry("Show who changed what, when and why", "trunkline.cli.log:history"),
-        "log": Entry("Show changes of answers and health, and alerts", "trunkline.cli.groups:log"),
-        "lines": Entry("Show and change the line table: who is on which line", "trunkline.cli.groups:lines"),
+        "log": Entry("Show changes of answers and health, and alerts", "trunkline.cli.log:commands"),
+        "lines": Entry("Show and change the line table: who is on which line", "trunkline.cli.line_table:commands"),
         "summary": Entry("Show the numbers of documents and health checks", "trunkline.cli.references:summary"),
     },
     "Change": {
@@ -40,11 +40,13 @@ COMMANDS: Groups = {
         "drill": Entry("Test a failover: take a server out for a while", "trunkline.cli.drill:drill"),
         "override": Entry("Force an address up or down", "trunkline.cli.change:override"),
         "brake": Entry("Show or release changes of answers that are held", "trunkline.cli.operations:brake"),
-        "nodes": Entry("Show and remove nodes that share documents", "trunkline.cli.groups:nodes"),
+        "nodes": Entry("Show and remove nodes that share documents", "trunkline.cli.nodes:commands"),
         "promote": Entry("Make a replica the primary", "trunkline.cli.nodes:promote"),
-        "token": Entry("Create, list and revoke tokens", "trunkline.cli.groups:token"),
-        "alerts": Entry("Send a test alert", "trunkline.cli.groups:alerts"),
-        "zone": Entry("Check or transfer a zone, or delete records from dynamic updates", "trunkline.cli.groups:zone"),
+        "token": Entry("Create, list and revoke tokens", "trunkline.cli.token:commands"),
+        "alerts": Entry("Send a test alert", "trunkline.cli.operations:alerts"),
+        "zone": Entry(
+            "Check or transfer a zone, or delete records from dynamic updates", "trunkline.cli.zone:commands"
+        ),
         "dnssec": Entry("Show the DS record of a signed zone, or replace its key", "trunkline.cli.zone:dnssec"),
         "cookies": Entry("Show the state of DNS cookies, or replace their secret", "trunkline.cli.operations:cookies"),
         "healthcheck": Entry(

@@ -69,7 +69,7 @@ def plan(
     with problems_located(parsed), waiting_for_node(len(parsed)):
         found = session.client.plan(documents_to_apply(session.client, parsed), prune=prune)
     found = session.client.replace(found, warnings=(*reading_warnings(parsed), *found.warnings))
-    session.print(found, partial(render_plan, locate=partial(located, parsed=parsed), list_all=list_all))
+    session.print(found, render_plan(found, partial(located, parsed=parsed), list_all=list_all))
     if detailed and (found.documents or found.answers):
         raise typer.Exit(10)
 

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from enum import StrEnum
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
-from trunkline.cli.changes import effect_of, print_change, render_plan
+from trunkline.cli.changes import effect_of, print_change, print_plan
 from trunkline.cli.drain import Addresses, Duration, OverrideReason, Pools, chosen_addresses, put_overrides
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
@@ -23,7 +22,7 @@ from trunkline.cli.kinds import (
 )
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
-from trunkline.cli.output import document_title, state_text
+from trunkline.cli.output import Output, document_title, state_text
 from trunkline.cli.session import Session
 from trunkline.documents.pool import Override
 from trunkline.errors import NotFound
@@ -34,7 +33,6 @@ KindAndName = Annotated[
     typer.Argument(
         metavar="[KIND] NAME",
         help="An access domain, pool or address. The kind is needed only if several of them have this name.",
-        show_default=False,
         autocompletion=switched,
     ),
 ]
@@ -77,10 +75,7 @@ def override(
     session: Session,
     addresses: Addresses = None,
     *,
-    action: Annotated[
-        Action,
-        typer.Argument(metavar="up|down|clear", help="Force the state, or let health decide.", show_default=False),
-    ],
+    action: Annotated[Action, typer.Argument(metavar="up|down|clear", help="Force the state, or let health decide.")],
     reason: OverrideReason = "",
     pools: Pools = None,
     duration: Duration = None,
@@ -114,7 +109,7 @@ def _clear(client: NodeClient, names: Sequence[str], reason: str) -> ApplyResult
 def delete(
     session: Session,
     kind: Kind,
-    key: Annotated[str, typer.Argument(help="Its name.", show_default=False, autocompletion=name_after_kind)],
+    key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
     reason: Reason = "",
     wait: AllNodes = False,
 ) -> None:
@@ -131,7 +126,7 @@ def _set_enabled(session: Session, document: list[str], enabled: bool, reason: s
     kind, key = _find(session, document)
     result = session.client.patch(kind, key, {"enabled": enabled}, why=reason)
 
-    def render(result: ApplyResult) -> Iterator[RenderableType]:
+    def render(result: ApplyResult) -> Output:
         state = state_text("enabled" if enabled else "disabled")
         already, effect = ("", f": {effect_of(result)}") if result.documents else (" already", "")
         title = document_title(kind, key)
@@ -156,15 +151,10 @@ def _find(session: Session, document: list[str]) -> tuple[str, str]:
 def rename(
     session: Session,
     kind: Annotated[
-        str,
-        typer.Argument(
-            help="pool, address, monitor, location, line or contact_group.",
-            show_default=False,
-            autocompletion=kinds_only,
-        ),
+        str, typer.Argument(help="pool, address, monitor, location, line or contact_group.", autocompletion=kinds_only)
     ],
-    name: Annotated[str, typer.Argument(help="Its present name.", show_default=False, autocompletion=name_after_kind)],
-    new: Annotated[str, typer.Argument(metavar="NEW_NAME", help="Its new name.", show_default=False)],
+    name: Annotated[str, typer.Argument(help="Its present name.", autocompletion=name_after_kind)],
+    new: Annotated[str, typer.Argument(metavar="NEW_NAME", help="Its new name.")],
     dry_run: DryRun = False,
     if_revision: IfRevision = None,
     reason: Reason = "",
@@ -176,15 +166,14 @@ def rename(
     """
     kind = read_kind(kind)
     if dry_run:
-        session.print(session.client.plan_rename(kind, name, new), render_plan)
+        print_plan(session, session.client.plan_rename(kind, name, new))
     else:
-        result = session.client.rename(kind, name, new, why=reason, store=if_revision)
-        print_change(session, result, wait)
+        print_change(session, session.client.rename(kind, name, new, why=reason, store=if_revision), wait)
 
 
 def rollback(
     session: Session,
-    revision: Annotated[int, typer.Argument(min=0, help="A revision in `trunkline history`.", show_default=False)],
+    revision: Annotated[int, typer.Argument(min=0, help="A revision in `trunkline history`.")],
     dry_run: DryRun = False,
     if_revision: IfRevision = None,
     reason: Reason = "",
@@ -195,7 +184,6 @@ def rollback(
     For example: trunkline rollback 41 --dry-run
     """
     if dry_run:
-        session.print(session.client.plan_rollback(revision), render_plan)
+        print_plan(session, session.client.plan_rollback(revision))
     else:
-        result = session.client.rollback(revision, why=reason, expected=if_revision)
-        print_change(session, result, wait)
+        print_change(session, session.client.rollback(revision, why=reason, expected=if_revision), wait)

@@ -6,11 +6,10 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.errors import print_error
-from trunkline.cli.output import MAX_ROWS, STYLES, count, document_title, more, table
+from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title, more, table
 from trunkline.cli.session import Session
 from trunkline.client.answer_groups import AnswerGroup, R, answer_text, group_answers
 from trunkline.documents.differences import difference_lines
@@ -36,20 +35,17 @@ Locate = Callable[[Sequence[Problem]], Iterable[Problem]]
 
 
 def print_change(
-    session: Session,
-    result: ApplyResult,
-    wait: bool,
-    render: Callable[[ApplyResult], Iterable[RenderableType]] | None = None,
+    session: Session, result: ApplyResult, wait: bool, render: Callable[[ApplyResult], Output] | None = None
 ) -> None:
     """Prints what a write did, and waits for all nodes if the user wants that."""
     if wait:
         is_override = {one.kind for one in result.documents} == {"override"}
         answer = _wait_for_nodes(session, result.revision, is_override=is_override)
         result = session.client.replace(result, published=result.published or answer)
-    session.print(result, render or render_applied)
+    session.print(result, (render or render_applied)(result))
 
 
-def render_applied(result: ApplyResult, locate: Locate = list) -> Iterator[RenderableType]:
+def render_applied(result: ApplyResult, locate: Locate = list) -> Output:
     """What a write changed, and its warnings."""
     yield from _document_changes(result.documents)
     yield from _warnings(result.warnings, locate)
@@ -64,7 +60,12 @@ def effect_of(result: ApplyResult) -> str:
     return "in effect" if result.published else "saved, not in effect on this node yet"
 
 
-def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) -> Iterator[RenderableType]:
+def print_plan(session: Session, plan: Plan) -> None:
+    """Prints the result of a dry run."""
+    session.print(plan, render_plan(plan))
+
+
+def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) -> Output:
     """What a write would change, documents and answers, and its warnings. `list_all`: see `changed_answers`."""
     yield from _document_changes(plan.documents)
     yield from _warnings(plan.warnings, locate)
@@ -83,7 +84,7 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
     yield Text(summary)
 
 
-def changed_answers(answers: Sequence[AnswerChange], *, list_all: bool) -> Iterator[RenderableType]:
+def changed_answers(answers: Sequence[AnswerChange], *, list_all: bool) -> Output:
     """The answers that a plan or a simulation changes: one row for all access domains that change in the same way, or
     one for each."""
     if not answers:

@@ -4,19 +4,18 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from shlex import quote
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.errors import print_error
 from trunkline.cli.kinds import full_key, names_of
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
-from trunkline.cli.output import format_time
+from trunkline.cli.output import Output, format_time
 from trunkline.cli.session import Session
 from trunkline.client import Client
 from trunkline.documents.pool import Override
@@ -25,22 +24,16 @@ from trunkline.errors import Conflict, NotFound
 from trunkline.results.documents import ApplyResult
 from trunkline.results.status import AddressStatus, OverrideStatus
 
-Address = Annotated[
-    str, typer.Argument(help="Name of the address.", show_default=False, autocompletion=names_of("address"))
-]
+Address = Annotated[str, typer.Argument(help="Name of the address.", autocompletion=names_of("address"))]
 Addresses = Annotated[
     list[str] | None,
-    typer.Argument(
-        metavar="ADDRESS…", help="Names of the addresses.", show_default=False, autocompletion=names_of("address")
-    ),
+    typer.Argument(metavar="ADDRESS…", help="Names of the addresses.", autocompletion=names_of("address")),
 ]
 Pools = Annotated[
     list[str] | None,
     typer.Option("--pool", help="All addresses of this pool; can be repeated.", autocompletion=names_of("pool")),
 ]
-OverrideReason = Annotated[
-    str, typer.Option("--reason", help="Why; shown wherever the address is shown.", show_default=False)
-]
+OverrideReason = Annotated[str, typer.Option("--reason", help="Why; shown wherever the address is shown.")]
 Duration = Annotated[str | None, typer.Option("--for", help=f"End after {DURATION_EXAMPLES}; default: never.")]
 
 COUNTDOWN_INTERVAL = 10.0
@@ -84,7 +77,7 @@ def drain(
         drains = _drains(session.client, names)
     bodies = [{"address": name, **session.client.json_of(one)} for name, one in drains.items()]
     is_one = bool(addresses) and len(names) == 1 and not pools
-    session.print(bodies[0] if is_one else bodies, lambda _: _render(drains, time.time() + ahead))
+    session.print(bodies[0] if is_one else bodies, _render(drains, time.time() + ahead))
 
 
 def _override_document(address: str, state: str, reason: str, duration: str | None, now: float) -> Override:
@@ -93,9 +86,7 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
         raise typer.BadParameter(f"a reason is required: trunkline override {address} {state} --reason '…'")
     expires = None if duration is None else now + read_duration(duration)
     fields = {"name": address, "state": state, "reason": reason, "expires": expires}
-    document = read_document(Override, fields, lambda path: f"{Override.kind} {address}")
-    assert isinstance(document, Override)
-    return document
+    return read_document(Override, fields, lambda path: f"{Override.kind} {address}")
 
 
 def _drains(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:
@@ -123,7 +114,7 @@ def _title(names: Sequence[str]) -> str:
     return names[0] if len(names) == 1 else f"{len(names)} addresses"
 
 
-def _render(drains: Mapping[str, OverrideStatus], now: float) -> Iterator[RenderableType]:
+def _render(drains: Mapping[str, OverrideStatus], now: float) -> Output:
     for name, one in drains.items():
         if one.drained_at is None:
             domains = ", ".join(one.still_answered)

@@ -16,15 +16,13 @@ from trunkline.cli.drain import Address, put_overrides
 from trunkline.cli.errors import TEST_FAILED, print_error
 from trunkline.cli.kinds import full_key
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
-from trunkline.cli.output import MAX_ROWS, count, format_time, grid, table
+from trunkline.cli.output import MAX_ROWS, Output, count, format_time, grid, table
 from trunkline.cli.session import Session
+from trunkline.cli.watch import LONGEST_WAIT
 from trunkline.client import Client
 from trunkline.documents.pool import Override
 from trunkline.errors import Conflict, NotFound, Unreachable
 from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
-
-LONGEST_WAIT = 50.0
-"""Seconds that one request waits for a change."""
 
 RECOVERY_TIMEOUT = 30.0
 """Seconds until a server that is not available again is reported."""
@@ -124,7 +122,7 @@ def drill(
         raise Unreachable(
             f"{error}; {server} returns by itself at the latest at {format_time(started + seconds)}"
         ) from None
-    session.print(report, _render)
+    session.print(report, _render(report))
     if report.outcome != "completed":
         raise typer.Exit(INTERRUPTED if report.outcome == "interrupted" else TEST_FAILED)
 
@@ -232,7 +230,7 @@ def refusal(server: str, now: Situation, minimum: int) -> str | None:
     short = [key for key, others in now.addresses.items() if len((others & now.available) - {server}) < minimum]
     if short:
         rest = "no available address" if minimum == 1 else f"fewer than {minimum} available addresses"
-        return f"without {server} there would be {rest} for {_names(sorted(short))}"
+        return f"without {server} there would be {rest} for {_names(sorted(short), MAX_NAMES)}"
     return None
 
 
@@ -249,12 +247,11 @@ def changed_answers(before: Answers, now: Answers) -> tuple[Moved, ...]:
     return tuple(one for one in moved if one.before != one.after)
 
 
-def _names(keys: list[str]) -> str:
-    more = f" and {len(keys) - MAX_NAMES:,} more" if len(keys) > MAX_NAMES else ""
-    return ", ".join(keys[:MAX_NAMES]) + more
+def _names(keys: list[str], most: int) -> str:
+    return ", ".join(keys[:most]) + (f" and {len(keys) - most:,} more" if len(keys) > most else "")
 
 
-def _render(report: Report) -> Iterator[RenderableType]:
+def _render(report: Report) -> Output:
     """Who moved, how fast, and the recovery."""
     if report.moved:
         yield _table(report.moved)
@@ -279,11 +276,8 @@ def _render(report: Report) -> Iterator[RenderableType]:
 
 
 def _table(moved: Sequence[Moved]) -> RenderableType:
-    result = table("line", "before", "after", "access domains")
-    for (line, before, after), names in [*_grouped(moved).items()][:MAX_ROWS]:
-        shown = ", ".join(names[:3]) + (f" and {len(names) - 3:,} more" if len(names) > 3 else "")
-        result.add_row(line, before, after, shown)
-    return result
+    rows = [(*change, _names(names, 3)) for change, names in _grouped(moved).items()]
+    return table("line", "before", "after", "access domains", rows=rows[:MAX_ROWS])
 
 
 def _grouped(moved: Sequence[Moved]) -> Mapping[tuple[str, str, str], list[str]]:

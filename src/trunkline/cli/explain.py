@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 from rich.tree import Tree
 
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import TIME_EXAMPLES, read_optional_time
 from trunkline.cli.output import (
+    Output,
     display_key,
     ditto,
     format_seconds,
@@ -26,7 +26,7 @@ from trunkline.cli.output import (
 from trunkline.cli.session import Session
 from trunkline.results.diagnostics import Considered, Explanation, ProbeRow
 
-Name = Annotated[str, typer.Argument(help="Domain name.", show_default=False, autocompletion=names_of("access_domain"))]
+Name = Annotated[str, typer.Argument(help="Domain name.", autocompletion=names_of("access_domain"))]
 Type = Annotated[str, typer.Option("--type", help="Record type.")]
 
 
@@ -34,18 +34,13 @@ def probe(
     session: Session,
     name: Name,
     type: Type = "A",
-    lines: Annotated[
-        list[str] | None, typer.Option("--line", help="Only this line; can be repeated.", show_default=False)
-    ] = None,
+    lines: Annotated[list[str] | None, typer.Option("--line", help="Only this line; can be repeated.")] = None,
 ) -> None:
     """Query the node as a client on each line, and show the answers.
 
     For example: trunkline probe www.example.com --line telecom --line mobile
     """
-    session.print(session.client.probe(name, type, lines or ()), _render_probe)
-
-
-def _render_probe(answers: Sequence[ProbeRow]) -> Iterator[RenderableType]:
+    answers = session.client.probe(name, type, lines or ())
     rows = table("line", "client", "answer", "ttl", "scope", "reason")
     above = ""
     for one in answers:
@@ -53,13 +48,13 @@ def _render_probe(answers: Sequence[ProbeRow]) -> Iterator[RenderableType]:
         reason = ditto(one.because, above)
         rows.add_row(one.line, one.asker, _answer(one), format_seconds(one.ttl), scope, reason)
         above = one.because
-    yield rows
+    session.print(answers, [rows])
 
 
 def explain(
     session: Session,
     name: Name,
-    client: Annotated[str, typer.Option("--from", help="IP address of the client.", show_default=False)],
+    client: Annotated[str, typer.Option("--from", help="IP address of the client.")],
     type: Type = "A",
     at: Annotated[str | None, typer.Option("--at", help=f"At a time in the past: {TIME_EXAMPLES}.")] = None,
 ) -> None:
@@ -67,11 +62,11 @@ def explain(
 
     For example: trunkline explain www.example.com --from 202.96.128.86 --at '5m ago'
     """
-    time_at = read_optional_time(at, time.time())
-    session.print(session.client.explain(name, client, type, at=time_at), _render_explanation)
+    result = session.client.explain(name, client, type, at=read_optional_time(at, time.time()))
+    session.print(result, _render_explanation(result))
 
 
-def _render_explanation(result: Explanation) -> Iterator[RenderableType]:
+def _render_explanation(result: Explanation) -> Output:
     past = "" if result.at is None else f", as it was at {format_time(result.at)}"
     yield Text(f"{display_key(result.name)} {result.type}, queried from {result.asker}{past}", "bold")
     yield Text("")

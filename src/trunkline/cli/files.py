@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 
 import typer
@@ -45,8 +46,11 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
     parsed = [*_read_yaml([path for path in files if path not in set(zone_files)], problems)]
     for path in zone_files:
         if decoded := _decode_file(path, problems, keep_bytes=True):
-            found = tuple(_read_zone(path, origin or path.stem, decoded.text, problems))
-            parsed += _with_warnings(found, guess_warning(decoded, name_of(path)))
+            try:
+                zone = read_zone(path, origin or path.stem, decoded.text)
+                parsed += _with_warnings((zone,), guess_warning(decoded, name_of(path)))
+            except Exception as error:
+                problems += problems_of(error, name_of(path))
     if zone_files:
         parsed = [*with_settings(parsed)]
         problems += _duplicates(parsed)
@@ -122,13 +126,6 @@ def _zone_files(files: Sequence[Path], given: set[Path], origin: str | None) -> 
     return zone_files
 
 
-def _read_zone(path: Path, origin: str, text: str, problems: list[Problem]) -> Iterator[ParsedDocument]:
-    try:
-        yield read_zone(path, origin, text, name_of(path))
-    except Exception as error:
-        problems += problems_of(error, name_of(path))
-
-
 def _read_yaml(files: Iterable[Path], problems: list[Problem]) -> tuple[ParsedDocument, ...]:
     decoded = [(name_of(path), one) for path in files if (one := _decode_file(path, problems)) is not None]
     # JSON is YAML except for tabs between its tokens; its strings cannot contain tabs (RFC 8259, section 7).
@@ -139,11 +136,11 @@ def _read_yaml(files: Iterable[Path], problems: list[Problem]) -> tuple[ParsedDo
         problems.append(Problem(name, "", text("looks like a zone file, not like YAML", remedy)))
     texts = [(name, text) for name, text in texts if name not in zone_files]
     warnings = [warning for name, one in decoded for warning in guess_warning(one, name)]
-    from trunkline.cli.progress import reading_files  # slow to import
+    from trunkline.cli.progress import LARGE, progress_bar  # slow to import
 
     try:
-        with reading_files(sum(len(text) for _, text in texts)) as progress:
-            return _with_warnings(read_texts(texts, progress), warnings)
+        with progress_bar(is_needed=sum(len(text) for _, text in texts) >= LARGE) as progress:
+            return _with_warnings(read_texts(texts, partial(progress, "reading files")), warnings)
     except DocumentError as error:
         problems += error.problems
         return ()

@@ -11,9 +11,9 @@ from pathlib import Path
 
 import typer
 
-from trunkline.cli.node_address import find_node, given_token, token_for
+from trunkline.cli.node_address import DEFAULT_STATE, DEFAULT_URL, find_node, given_token, token_for
 from trunkline.client import Client
-from trunkline.client.http import body_of
+from trunkline.client.http import PAGE
 from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.kinds import SECTION_OF, SECTIONS
@@ -115,8 +115,7 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
 
 
 def _first_keys(client: Client, kind: str) -> Iterator[str]:
-    for body in body_of(next(client.pages(f"/v1/{SECTION_OF[kind]}", {}))):
-        yield key_of(kind, body)
+    return (key_of(kind, body) for body in client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}))
 
 
 def _existing(client: Client, kind: str, key: str) -> Iterator[str]:
@@ -154,8 +153,7 @@ def names_of(*kinds: str) -> Complete:
 
 def kind_or_name(context: typer.Context, incomplete: str) -> list[str]:
     """Completes [KIND] NAME: names of all kinds only after their first letter, because there may be many."""
-    kinds = [kind for kind in SECTION_OF if kind.startswith(incomplete)]
-    return [*kinds, *(names_of(*WITH_NAMES_OF_THEIR_OWN)(context, incomplete) if incomplete else ())]
+    return [*kinds_only(incomplete), *(names_of(*WITH_NAMES_OF_THEIR_OWN)(context, incomplete) if incomplete else ())]
 
 
 def kinds_only(incomplete: str) -> list[str]:
@@ -179,16 +177,15 @@ def switched(context: typer.Context, incomplete: str) -> list[str]:
 
 
 def _names(context: typer.Context, kinds: tuple[str, ...], incomplete: str) -> Iterator[str]:
-    state = Path(context.params.get("state") or ".trunkline")
-    node = find_node(context, context.params.get("url") or "http://127.0.0.1:8300", state)
+    state = Path(context.params.get("state") or DEFAULT_STATE)
+    node = find_node(context, context.params.get("url") or DEFAULT_URL, state)
     given = given_token(context, context.params.get("token"), context.params.get("token_file"))
     token = token_for(node, given, state)
     with Client(node.url, token, timeout=TIMEOUT, direct=node.is_from_folder) as client:
         for kind in kinds:
             query = {"after": _just_before(incomplete), "limit": MAX_NAMES}
-            for body in client.json("GET", f"/v1/{SECTION_OF[kind]}", query):
-                if body["name"].startswith(incomplete):
-                    yield body["name"]
+            names = (body["name"] for body in client.json("GET", f"/v1/{SECTION_OF[kind]}", query))
+            yield from (name for name in names if name.startswith(incomplete))
 
 
 def _just_before(text: str) -> str:

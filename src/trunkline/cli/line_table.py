@@ -9,14 +9,15 @@ from pathlib import Path
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 from rich.tree import Tree
 
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.cli.limited_file import read_limited
-from trunkline.cli.output import MAX_ROWS, count, format_time, grid, more, table
-from trunkline.cli.session import Command, Session
+from trunkline.cli.line_table_jobs import JOBS
+from trunkline.cli.output import MAX_ROWS, Output, count, format_time, grid, more, table
+from trunkline.cli.session import Session, create_group
+from trunkline.documents.line import CustomLine
 from trunkline.documents.line_names import code_of_line
 from trunkline.documents.reading.decode import decode_text, undecoded_problem
 from trunkline.errors import DocumentError, NotFound, Problem
@@ -35,18 +36,14 @@ TOP = "default"
 CUSTOM = "custom"
 """The category of lines that are documents."""
 
-MATCHES = {"networks": "networks", "asns": "AS numbers"}
-"""The fields by which such a line matches, with their titles."""
 
-
-def show_address(
-    session: Session, address: Annotated[str, typer.Argument(help="IP address of a client.", show_default=False)]
-) -> None:
+def show_address(session: Session, address: Annotated[str, typer.Argument(help="IP address of a client.")]) -> None:
     """Show the lines of an address, and the layers of the line table that they come from, the highest first.
 
     For example: trunkline lines show 202.96.128.86
     """
-    session.print(session.client.lines_of(address), _render_address)
+    result = session.client.lines_of(address)
+    session.print(result, _render_address(result))
 
 
 def coverage(
@@ -57,7 +54,8 @@ def coverage(
 
     For example: trunkline lines coverage telecom
     """
-    session.print(session.client.coverage(line), lambda result: _render_coverage(result, line))
+    result = session.client.coverage(line)
+    session.print(result, _render_coverage(result, line))
 
 
 def check_resolvers(
@@ -75,7 +73,7 @@ def check_resolvers(
         results = session.client.test_resolvers(_read(file) if file else None)
     except DocumentError as error:
         raise DocumentError([replace(one, place=_in_file(one.place, file)) for one in error.problems]) from None
-    session.print(results, _render_test)
+    session.print(results, _render_test(results))
     if not all(one.right for one in results):
         raise typer.Exit(TEST_FAILED)
 
@@ -85,7 +83,8 @@ def layers(session: Session) -> None:
 
     For example: trunkline lines layers
     """
-    session.print(session.client.line_table(), _render_layers)
+    result = session.client.line_table()
+    session.print(result, _render_layers(result))
 
 
 def _in_file(place: str, file: Path | None) -> str:
@@ -104,23 +103,15 @@ def _read(file: Path) -> str:
     return text
 
 
-def _render_address(result: ClientLines) -> Iterator[RenderableType]:
-    yield grid(
-        [
-            ("address", Text(result.address, "bold")),
-            ("lines", " › ".join(result.lines)),
-            ("same lines", f"{result.first} to {result.last}"),
-        ]
-    )
+def _render_address(result: ClientLines) -> Output:
+    lines, same = " › ".join(result.lines), f"{result.first} to {result.last}"
+    yield grid([("address", Text(result.address, "bold")), ("lines", lines), ("same lines", same)])
     yield Text("")
     if not result.layers:
         yield Text("no layer has data about this address", "dim")
         return
-    rows = table("layer", "values", "source text", "from", "to")
-    for layer in result.layers:
-        values = _layer_values(layer, result.known)
-        rows.add_row(layer.layer, values, layer.words, layer.first, layer.last)
-    yield rows
+    rows = ((one.layer, _layer_values(one, result.known), one.words, one.first, one.last) for one in result.layers)
+    yield table("layer", "values", "source text", "from", "to", rows=rows)
 
 
 def _layer_values(layer: LayerValue, known: Mapping[str, str]) -> Text:
@@ -135,7 +126,7 @@ def _layer_values(layer: LayerValue, known: Mapping[str, str]) -> Text:
     return text
 
 
-def _render_coverage(result: TableCoverage, line: str | None) -> Iterator[RenderableType]:
+def _render_coverage(result: TableCoverage, line: str | None) -> Output:
     lines = result.lines if line else [one for one in result.lines if one.parent == TOP]
     rows = table("line", "IPv4 addresses", "IPv6 /48s", "IPv4 prefixes", "IPv6 prefixes")
     for one in lines[:MAX_ROWS]:
@@ -148,18 +139,16 @@ def _render_coverage(result: TableCoverage, line: str | None) -> Iterator[Render
     yield Text(f"unknown: {v4:.2f} % of the public IPv4 addresses, {v6:.2f} % of IPv6, most of it unallocated")
 
 
-def _render_test(results: Sequence[TestedResolver]) -> Iterator[RenderableType]:
+def _render_test(results: Sequence[TestedResolver]) -> Output:
     wrong = [one for one in results if not one.right]
     if wrong:
-        rows = table("address", "name", "expected line", "reason")
-        for one in wrong:
-            rows.add_row(one.address, one.name, one.line or "none of a carrier", one.because)
-        yield rows
+        rows = ((one.address, one.name, one.line or "none of a carrier", one.because) for one in wrong)
+        yield table("address", "name", "expected line", "reason", rows=rows)
     style = "red" if wrong else "green"
     yield Text(f"{count(len(results), 'resolver')}: {len(results) - len(wrong):,} right, {len(wrong):,} wrong", style)
 
 
-def _render_layers(result: TableStatus) -> Iterator[RenderableType]:
+def _render_layers(result: TableStatus) -> Output:
     rows = table("layer", "fields", "source", "date", "age", "IPv4 ranges", "IPv6 ranges")
     for layer in result.layers:
         source = layer.file or ("documents" if layer.format == "documents" else "built in")
@@ -186,17 +175,14 @@ def tree(
     """
     rows = session.client.catalogue()
     if code is None:
-        session.print(rows, lambda rows: [_tree(rows, next(row for row in rows if row.parent is None))])
+        session.print(rows, [_tree(rows, next(row for row in rows if row.parent is None))])
         return
     by_code = {row.code: row for row in rows}
     line = by_code[_find_code(rows, code)]
-    body: Mapping[str, Sequence[str | int]] = {}
-    if line.category == CUSTOM:
-        document = session.client.get("line", line.code).body
-        body = {field: document[field] for field in MATCHES}
+    own = CustomLine.model_construct(**session.client.get("line", line.code).body) if line.category == CUSTOM else None
     wider = [*_wider(by_code, line)]
-    related = [session.client.json_of(line) | body, *wider, *_narrower(rows, line)]
-    session.print(related, lambda _: [_render_line(line, wider, body), "", _tree(rows, line)])
+    first = session.client.json_of(line) | ({"networks": own.networks, "asns": own.asns} if own else {})
+    session.print([first, *wider, *_narrower(rows, line)], [grid(_facts(line, wider, own)), "", _tree(rows, line)])
 
 
 def _find_code(rows: Sequence[CatalogueLine], text: str) -> str:
@@ -211,18 +197,15 @@ def _find_code(rows: Sequence[CatalogueLine], text: str) -> str:
     raise NotFound(f"there is no line {code}; {suggestion}`trunkline lines tree` lists all lines")
 
 
-def _render_line(
-    line: CatalogueLine, wider: Iterable[CatalogueLine], body: Mapping[str, Sequence[str | int]]
-) -> RenderableType:
-    return grid(
-        [
-            ("line", line.code),
-            ("name", " ".join(_names(line)) or line.code),
-            ("category", line.category),
-            ("below", " › ".join(one.code for one in wider) or "none"),
-            *((MATCHES[field], ", ".join(map(str, values))) for field, values in body.items() if values),
-        ]
-    )
+def _facts(line: CatalogueLine, wider: Iterable[CatalogueLine], own: CustomLine | None) -> Iterator[tuple[str, str]]:
+    yield "line", line.code
+    yield "name", " ".join(_names(line)) or line.code
+    yield "category", line.category
+    yield "below", " › ".join(one.code for one in wider) or "none"
+    if own and own.networks:
+        yield "networks", ", ".join(own.networks)
+    if own and own.asns:
+        yield "AS numbers", ", ".join(map(str, own.asns))
 
 
 def _wider(by_code: Mapping[str, CatalogueLine], line: CatalogueLine) -> Iterator[CatalogueLine]:
@@ -264,10 +247,8 @@ def _names(line: CatalogueLine) -> list[str]:
     return [name for name in dict.fromkeys([line.name, line.zh]) if name != line.code]
 
 
-LINE_TABLE_COMMANDS: Mapping[str, Command] = {
-    "tree": tree,
-    "show": show_address,
-    "coverage": coverage,
-    "test": check_resolvers,
-    "layers": layers,
-}
+commands = create_group(
+    "Show lines, which are sets of client networks, such as a carrier's; change the line table.",
+    {"tree": tree, "show": show_address, "coverage": coverage, "test": check_resolvers, "layers": layers, **JOBS},
+    {"compose": "rebuild", "agreement": "compare"},
+)

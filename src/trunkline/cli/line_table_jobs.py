@@ -13,12 +13,11 @@ from typing import Annotated
 
 import httpx
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.cli.options import Reason
-from trunkline.cli.output import MAX_ROWS, count, more, table
+from trunkline.cli.output import MAX_ROWS, Output, count, more, table
 from trunkline.cli.progress import progress_bar
 from trunkline.cli.session import Command, Session
 from trunkline.client import Json, line_table
@@ -57,8 +56,7 @@ FIELDS = {
 
 File = Annotated[Path, typer.Argument(exists=True, dir_okay=False, readable=True, help="The file.")]
 Format = Annotated[
-    str,
-    typer.Option("--format", "--as", help="cidr, csv, iptoasn, mmdb or xdb; default: detected from the content."),
+    str, typer.Option("--format", "--as", help="cidr, csv, iptoasn, mmdb or xdb; default: detected from the content.")
 ]
 Line = Annotated[str, typer.Option(help="Line of the networks in a file that only lists networks.")]
 DryRun = Annotated[bool, typer.Option("--dry-run", "--plan", help="Only show what would change.")]
@@ -95,10 +93,7 @@ def update(
     ] = None,
     from_url: Annotated[
         str,
-        typer.Option(
-            help="Download from here; default for --what asn: iptoasn.com, for --what province: db-ip.com.",
-            show_default=False,
-        ),
+        typer.Option(help="Download from here; default for --what asn: iptoasn.com, for --what province: db-ip.com."),
     ] = "",
     dry_run: DryRun = False,
     force: Force = False,
@@ -147,7 +142,7 @@ def rollback(session: Session, reason: Reason = "") -> None:
     For example: trunkline lines rollback --reason 'wrong provinces'
     """
     used = session.client.read(Used, "POST", "/v1/line_table/rollback", {"why": reason})
-    session.print(used, lambda result: [Text(f"the previous line table is in use again: {result.version}")])
+    session.print(used, [Text(f"the previous line table is in use again: {used.version}")])
 
 
 def diff(
@@ -169,7 +164,7 @@ def compare(session: Session, file: File, format_: Format = "", line: Line = "")
     """
     with progress_bar() as progress:
         result = line_table.compare_file(session.client, file, {"format": format_, "line": line}, progress)
-    session.print(result, _render_comparison)
+    session.print(result, _render_comparison(result))
 
 
 def _unpacked(file: Path, folder: Path) -> Path:
@@ -200,7 +195,7 @@ def _run(session: Session, method: str, path: str, query: dict[str, Json]) -> No
 
 
 def _print_job(session: Session, result: JobStatus) -> None:
-    session.print(result, _render_job)
+    session.print(result, _render_job(result))
     if result.state == "refused" or (result.plan and result.faults):
         raise typer.Exit(TEST_FAILED)
 
@@ -228,7 +223,7 @@ MAX_DIFFERENCES = 5
 """Differences between a file and the table that are printed for each field and address family."""
 
 
-def _render_job(result: JobStatus) -> Iterator[RenderableType]:
+def _render_job(result: JobStatus) -> Output:
     """Problems and notices, then the changes, then whether they are in effect."""
     for problem in result.faults:
         yield Text(f"safety check: {problem}", "red")
@@ -250,7 +245,7 @@ def _file(result: JobStatus) -> Text:
     return Text(f"{result.file}: {count(result.rows, 'row')}, format {result.format}")
 
 
-def _changes(changes: TableImpact | None) -> Iterator[RenderableType]:
+def _changes(changes: TableImpact | None) -> Output:
     """Networks that change lines, and access domains with other answers."""
     if not (changes and changes.lines):
         yield Text("no network changes its line")
@@ -266,7 +261,7 @@ def _changes(changes: TableImpact | None) -> Iterator[RenderableType]:
         yield Text("no answer of an access domain changes")
 
 
-def _render_comparison(result: JobStatus) -> Iterator[RenderableType]:
+def _render_comparison(result: JobStatus) -> Output:
     """The share of equal values in each field, then the largest differences."""
     yield _file(result)
     rows = table("field", "family", "equal", "different", "only in the file", "equal, where both have a value")
@@ -292,7 +287,7 @@ def _largest(differences: Sequence[Difference]) -> Iterator[Difference]:
         yield from [one for one in differences if (one.field, one.family) == kind][:MAX_DIFFERENCES]
 
 
-LINE_TABLE_JOBS: Mapping[str, Command] = {
+JOBS: Mapping[str, Command] = {
     "import": import_file,
     "update": update,
     "remove": remove,

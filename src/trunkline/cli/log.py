@@ -6,15 +6,14 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Annotated, TypeVar
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.changes import SIGNS, ListAll, groups_of, names_text
 from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
 from trunkline.cli.operations import sent_text
 from trunkline.cli.options import Since, Until, read_period
-from trunkline.cli.output import STYLES, document_title, format_time, health_text, more, state_text, table
-from trunkline.cli.session import Command, Session
+from trunkline.cli.output import STYLES, Output, document_title, format_time, health_text, more, state_text, table
+from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Client
 from trunkline.client.answer_groups import AnswerGroup, group_answers
 from trunkline.documents.access_domain import ANSWERS_WITH
@@ -60,7 +59,7 @@ def history(
         key = key_in_history(session.client, kind, key)
     changes = None if session.as_json else MAX_CHANGES
     writes = session.client.history(kind, key, limit=limit, before=before, changes=changes, **filters)
-    session.print(writes, lambda writes: _render_writes(writes, with_values=key is not None))
+    session.print(writes, _render_writes(writes, with_values=key is not None))
 
 
 def key_in_history(client: Client, kind: str, key: str) -> str:
@@ -75,7 +74,7 @@ def key_in_history(client: Client, kind: str, key: str) -> str:
     raise NotFound(f"there is no {document_title(kind, key)}, and never was")
 
 
-def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> Iterator[RenderableType]:
+def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> Output:
     rows = table("revision", "time", "by", "changes", "reason")
     for write in writes:
         texts = [*(_change(change, with_values=with_values) for change in write.changes), *more(write.left_out)]
@@ -124,23 +123,24 @@ def answers(
     filters = {"contains": contains, "key": key, **read_period(since, until)}
     if list_all or session.as_json:
         entries = client.log(LoggedSwitch, limit=limit, **filters)
-        session.print(entries, lambda entries: _render_answers(groups_of(entries, list_all=True)))
+        session.print(entries, _render_answers(groups_of(entries, list_all=True)))
     else:
-        session.print(group_answers(_entries(client, filters), limit).groups, _render_answers)
+        groups = group_answers(_entries(client, filters), limit).groups
+        session.print(groups, _render_answers(groups))
 
 
 def _entries(client: Client, filters: Mapping[str, str | float | None]) -> Iterator[LoggedSwitch]:
     """The entries of the log, newest first. Reads the next page only when it is needed."""
-    before, count = None, 0
-    while count < MOST:
+    before = None
+    for _ in range(MOST // PAGE):
         page = client.log(LoggedSwitch, limit=PAGE, before=before, **filters)
         yield from page
         if len(page) < PAGE:
             return
-        before, count = page[-1].number, count + len(page)
+        before = page[-1].number
 
 
-def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]]) -> Iterator[RenderableType]:
+def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]]) -> Output:
     rows = table("time", "access domain", "line", "before", "after", "reason")
     for group in groups:
         one = group.row
@@ -151,9 +151,7 @@ def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]]) -> Iterator[Ren
     yield rows
 
 
-def log_command(
-    name: str, shape: type[Entry], about: str, render: Callable[[Sequence[Entry]], Iterator[RenderableType]]
-) -> Command:
+def log_command(name: str, shape: type[Entry], about: str, render: Callable[[Sequence[Entry]], Output]) -> Command:
     """The command `trunkline log NAME`, for the log with entries of that type."""
 
     def command(
@@ -164,21 +162,19 @@ def log_command(
         key: Key = None,
         limit: Limit = 40,
     ) -> None:
-        filters = {"contains": contains, "key": key, **read_period(since, until)}
-        session.print(session.client.log(shape, limit=limit, **filters), render)
+        entries = session.client.log(shape, limit=limit, contains=contains, key=key, **read_period(since, until))
+        session.print(entries, render(entries))
 
     command.__doc__ = f"{about}, newest first.\n\nFor example: trunkline log {name} --since 2h --contains telecom"
     return command
 
 
-def _alerts(entries: Iterable[LoggedAlert]) -> Iterator[RenderableType]:
-    rows = table("number", "time", "event", "title", "contact groups")
-    for one in entries:
-        rows.add_row(str(one.number), format_time(one.at), one.event, one.title, ", ".join(one.groups))
-    yield rows
+def _alerts(entries: Iterable[LoggedAlert]) -> Output:
+    rows = ((str(one.number), format_time(one.at), one.event, one.title, ", ".join(one.groups)) for one in entries)
+    yield table("number", "time", "event", "title", "contact groups", rows=rows)
 
 
-def _notifications(entries: Iterable[LoggedDelivery]) -> Iterator[RenderableType]:
+def _notifications(entries: Iterable[LoggedDelivery]) -> Output:
     rows = table("alert", "time", "group", "channel", "sent", "attempts", "detail")
     for one in entries:
         start = (str(one.alert), format_time(one.at), one.group, one.channel)
@@ -186,7 +182,7 @@ def _notifications(entries: Iterable[LoggedDelivery]) -> Iterator[RenderableType
     yield rows
 
 
-def _health(entries: Iterable[LoggedStatus]) -> Iterator[RenderableType]:
+def _health(entries: Iterable[LoggedStatus]) -> Output:
     rows = table("time", "document", "state", "health", "reason")
     for one in entries:
         state = "disabled" if not one.enabled else "available" if one.available else "unavailable"
@@ -195,14 +191,12 @@ def _health(entries: Iterable[LoggedStatus]) -> Iterator[RenderableType]:
     yield rows
 
 
-def _tables(entries: Iterable[LoggedTable]) -> Iterator[RenderableType]:
-    rows = table("time", "by", "change", "new version", "reason")
-    for one in entries:
-        rows.add_row(format_time(one.at), one.by, one.key, one.version, one.why)
-    yield rows
+def _tables(entries: Iterable[LoggedTable]) -> Output:
+    rows = ((format_time(one.at), one.by, one.key, one.version, one.why) for one in entries)
+    yield table("time", "by", "change", "new version", "reason", rows=rows)
 
 
-LOG_COMMANDS: dict[str, Command] = {
+_LOGS = {
     "answers": answers,
     "health": log_command("health", LoggedStatus, "Show changes of the health of addresses and pools", _health),
     "alerts": log_command("alerts", LoggedAlert, "Show alerts, and the contact groups that were to get them", _alerts),
@@ -211,3 +205,9 @@ LOG_COMMANDS: dict[str, Command] = {
     ),
     "tables": log_command("tables", LoggedTable, "Show changes of the line table", _tables),
 }
+
+commands = create_group(
+    "Show logged events, newest first.",
+    _LOGS,
+    {"switches": "answers", "standings": "health", "deliveries": "notifications"},
+)

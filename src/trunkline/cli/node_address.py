@@ -19,7 +19,11 @@ from urllib.parse import urlsplit
 import typer
 
 from trunkline.errors import Unauthorized, Unreachable
-from trunkline.runtime.destinations import shown_url
+from trunkline.runtime.destinations import is_local, shown_url
+
+DEFAULT_URL, DEFAULT_STATE = "http://127.0.0.1:8300", Path(".trunkline")
+
+URL_FILE = "url"
 
 GIVEN_BY = {
     "COMMANDLINE": "the URL is from --url: correct it, or leave it out",
@@ -84,13 +88,14 @@ def token_for(node: NodeAddress, token: str | None, state: Path) -> str | None:
     The folder's token is sent only to the node of that folder, or to one on this machine that the user named. Raises
     Unreachable if there is no such node.
     """
-    from trunkline.client import is_local  # `serve` does not need the client, and starts sooner without it
-
     if token or (node.is_given and not is_local(node.url)):
         return token
     saved = _saved_token(state)
     if saved and not (node.is_given or node.is_from_folder):
-        raise Unreachable(_no_node(node, state))
+        raise Unreachable(
+            f"no node runs with the state folder {state}: start it with `trunkline serve --state {state}`, "
+            f"or give its URL, such as --url {shown_url(node.url)}"
+        )
     return saved
 
 
@@ -112,8 +117,6 @@ def wait_for_node(
 
 def read_other_nodes(urls: Sequence[str], token: str | None) -> tuple[str, ...]:
     """The URLs of further nodes. The token of the state folder is only for nodes on this machine."""
-    from trunkline.client import is_local
-
     found = tuple(read_url(one, "--other-node") for one in urls)
     if not token and not all(map(is_local, found)):
         raise typer.BadParameter(
@@ -124,19 +127,10 @@ def read_other_nodes(urls: Sequence[str], token: str | None) -> tuple[str, ...]:
 
 def missing_token(node: NodeAddress, state: Path) -> str:
     """The message that no token was found: where it was expected, and how to give one."""
-    from trunkline.client import is_local
-
     if node.is_from_folder or is_local(node.url):
         remedy = "give --state or --token, or set TRUNKLINE_STATE or TRUNKLINE_TOKEN"
         return f"no token in {state / 'token'}: {remedy} (a node writes it there when it first starts)"
     return f"no token for {shown_url(node.url)}: give --token or --token-file, or set TRUNKLINE_TOKEN"
-
-
-def _no_node(node: NodeAddress, state: Path) -> str:
-    return (
-        f"no node runs with the state folder {state}: start it with `trunkline serve --state {state}`, "
-        f"or give its URL, such as --url {shown_url(node.url)}"
-    )
 
 
 def _saved_token(state: Path) -> str | None:
@@ -186,9 +180,6 @@ def given_token(context: typer.Context, token: str | None, from_file: str | None
     if from_file and token and source and source.name == "COMMANDLINE":
         raise typer.BadParameter("--token and --token-file exclude each other: give one of them")
     return from_file or token
-
-
-URL_FILE = "url"
 
 
 def running_node_url(state: Path) -> str | None:

@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.changes import reasons_of
-from trunkline.cli.output import format_time, table
-from trunkline.cli.session import Session
+from trunkline.cli.output import Output, format_time, table
+from trunkline.cli.session import Session, create_group
 from trunkline.results.nodes import Member, Promoted, RolloutState
 
 NAMES = ("node", "nodes")
@@ -23,22 +22,20 @@ def show_nodes(session: Session) -> None:
 
     For example: trunkline nodes list
     """
-    session.print(session.client.nodes(), _render)
+    nodes = session.client.nodes()
+    session.print(nodes, _render(nodes))
 
 
-def remove_node(
-    session: Session, name: Annotated[str, typer.Argument(help="Name of the node.", show_default=False)]
-) -> None:
+def remove_node(session: Session, name: Annotated[str, typer.Argument(help="Name of the node.")]) -> None:
     """Remove a node that you have stopped, so that its location no longer counts for health checks.
 
     For example: trunkline nodes remove ns3
     """
     from trunkline.cli.progress import progress_bar  # slow to import
 
-    with progress_bar() as progress:
-        progress(f"checking that {name} has stopped", 0, 0)
+    with progress_bar(f"checking that {name} has stopped"):
         result = session.client.remove_node(name)
-    session.print(result, lambda result: [Text(f"node {result.name} is removed")])
+    session.print(result, [Text(f"node {result.name} is removed")])
 
 
 def promote(
@@ -55,10 +52,11 @@ def promote(
 
     For example: trunkline promote ns2
     """
-    session.print(session.client.promote_node(name, force=force), _render_promoted)
+    done = session.client.promote_node(name, force=force)
+    session.print(done, _render_promoted(done))
 
 
-def _render_promoted(done: Promoted) -> Iterator[RenderableType]:
+def _render_promoted(done: Promoted) -> Output:
     yield Text(f"{done.name} is the primary, from revision {done.revision} on")
     if done.replaced:
         text = (
@@ -70,7 +68,7 @@ def _render_promoted(done: Promoted) -> Iterator[RenderableType]:
         yield Text(f"{', '.join(done.silent)} could not be reached either: the same counts for them.", "yellow")
 
 
-def _render(nodes: Sequence[Member]) -> Iterator[RenderableType]:
+def _render(nodes: Sequence[Member]) -> Output:
     rows = table("node", "role", "state", "revision", "answers", "version", "last contact")
     newest = max(one.published for one in nodes)
     digests = {one.digest for one in nodes if one.published == newest and one.digest}
@@ -92,3 +90,6 @@ def _state(node: Member, newest: int, *, same_answers: bool) -> Text:
     if node.published < newest:
         return Text(f"{newest - node.published} revisions behind", "yellow")
     return Text("up", "green") if same_answers else Text("answers differ", "red")
+
+
+commands = create_group("Show and remove nodes that share documents.", {"list": show_nodes, "remove": remove_node})

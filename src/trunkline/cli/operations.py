@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
-from trunkline.cli.output import format_seconds, format_time, grid, table
-from trunkline.cli.session import Session
+from trunkline.cli.output import Output, format_seconds, format_time, grid, table
+from trunkline.cli.session import Session, create_group
 from trunkline.results.documents import Released, Rolled
-from trunkline.results.logs import DeliveryResult
 from trunkline.results.security import CookieStatus
 from trunkline.results.status import BrakeStatus
 
@@ -30,12 +27,13 @@ def brake(
     For example: trunkline brake release --reason 'the whole data centre is down'
     """
     if is_requested("brake", ("release",), action, reason):
-        run_action(session, "released", session.client.release_brake, reason)
+        _print_action(session, "released", session.client.release_brake(why=reason))
     else:
-        session.print(session.client.brake(), _render_brake)
+        status = session.client.brake()
+        session.print(status, _render_brake(status))
 
 
-def _render_brake(status: BrakeStatus) -> Iterator[RenderableType]:
+def _render_brake(status: BrakeStatus) -> Output:
     per_cent, window = status.per_cent, format_seconds(status.window)
     limit = "there is no limit" if per_cent is None else f"{per_cent} % of all answers may change within {window}"
     if not status.held:
@@ -62,12 +60,13 @@ def cookies(
     For example: trunkline cookies roll --reason 'a backup was lost'
     """
     if is_requested("cookies", ("rotate", "roll"), action, reason):
-        run_action(session, "rotated", session.client.roll_cookies, reason)
+        _print_action(session, "rotated", session.client.roll_cookies(why=reason))
     else:
-        session.print(session.client.cookies(), _render_cookies)
+        status = session.client.cookies()
+        session.print(status, _render_cookies(status))
 
 
-def _render_cookies(status: CookieStatus) -> Iterator[RenderableType]:
+def _render_cookies(status: CookieStatus) -> Output:
     if not status.on:
         yield Text("clients get no cookies: the settings have dns: {cookies: false}")
     elif status.since is None:
@@ -81,14 +80,15 @@ def healthcheck(session: Session) -> None:
 
     For example: trunkline healthcheck --url http://127.0.0.1:8300
     """
-    session.print(session.client.answering(), lambda result: [Text(f"answers {result.query}")])
+    result = session.client.answering()
+    session.print(result, [Text(f"answers {result.query}")])
 
 
 def send_test(
     session: Session,
     group: Annotated[
         str,
-        typer.Argument(help="Name of a contact group.", show_default=False, autocompletion=names_of("contact_group")),
+        typer.Argument(help="Name of a contact group.", autocompletion=names_of("contact_group")),
     ],
 ) -> None:
     """Send a test message to each channel of a contact group; exit code 11 if one fails.
@@ -96,16 +96,10 @@ def send_test(
     For example: trunkline alerts test on-call
     """
     results = session.client.test_contact_group(group)
-    session.print(results, _render_deliveries)
+    rows = ((one.channel, sent_text(one.ok), one.detail) for one in results)
+    session.print(results, [table("channel", "sent", "detail", rows=rows)])
     if not all(one.ok for one in results):
         raise typer.Exit(TEST_FAILED)
-
-
-def _render_deliveries(results: Sequence[DeliveryResult]) -> Iterator[RenderableType]:
-    rows = table("channel", "sent", "detail")
-    for one in results:
-        rows.add_row(one.channel, sent_text(one.ok), one.detail)
-    yield rows
 
 
 def sent_text(sent: bool) -> Text:
@@ -125,6 +119,8 @@ def is_requested(command: str, names: tuple[str, ...], action: str | None, reaso
     return action is not None
 
 
-def run_action(session: Session, done: str, write: Callable[..., Released | Rolled], reason: str) -> None:
-    """Makes the change, and prints since which revision it is in effect."""
-    session.print(write(why=reason), lambda result: [Text(f"{done}; revision {result.revision}: in effect")])
+def _print_action(session: Session, done: str, result: Released | Rolled) -> None:
+    session.print(result, [Text(f"{done}; revision {result.revision}: in effect")])
+
+
+alerts = create_group("Test alerts.", {"test": send_test})

@@ -28,7 +28,6 @@ Paths = Annotated[
     list[Path],
     typer.Argument(
         help="Files (*.yaml, *.yml, *.json, *.zone), folders with such files, or - for YAML from standard input.",
-        show_default=False,
         metavar="PATH…",
     ),
 ]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -12,6 +12,9 @@ from rich.table import Table
 from rich.text import Text
 
 from trunkline.cli.errors import escape
+
+Output = Iterator[RenderableType]
+"""What a command prints, part by part."""
 
 STYLES = {
     "ok": "green",
@@ -78,11 +81,13 @@ def reason_beside(health: str, reason: str) -> str:
     return "" if reason == HEALTH.get(health) else reason
 
 
-def table(*columns: str) -> Table:
-    """An empty table with these headers; long texts are wrapped within their column."""
+def table(*columns: str, rows: Iterable[Iterable[RenderableType]] = ()) -> Table:
+    """A table with these headers; long texts are wrapped within their column."""
     result = Table(box=None, header_style="bold", padding=(0, 2, 0, 0), pad_edge=False)
     for column in columns:
         result.add_column(column.upper(), overflow="fold")
+    for row in rows:
+        result.add_row(*row)
     return result
 
 

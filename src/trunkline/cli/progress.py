@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
 from typing import TYPE_CHECKING
 
 from rich.console import Console
@@ -21,34 +21,18 @@ MANY = 5000
 
 
 @contextmanager
-def progress_bar() -> Iterator[line_table.Progress]:
-    """A function that updates the bar. Nothing is printed if the output goes to a file or a pipe."""
+def progress_bar(step: str = "waiting", *, is_needed: bool = True) -> Iterator[line_table.Progress]:
+    """A function that updates the bar, which begins with `step`. It is hidden if output goes to a file or a pipe."""
     terminal = Console(stderr=True)
-    if not (terminal.is_terminal and sys.stdout.isatty()):
+    if not (is_needed and terminal.is_terminal and sys.stdout.isatty()):
         yield lambda step, done, total: None
         return
     columns = TextColumn("{task.description}"), BarColumn(), TaskProgressColumn()
     with Progress(*columns, console=terminal, transient=True) as bar:
-        task = bar.add_task("waiting", total=None)
+        task = bar.add_task(step, total=None)
         yield lambda step, done, total: bar.update(task, description=step, completed=done, total=total or None)
 
 
-@contextmanager
-def reading_files(size: int) -> Iterator[Callable[[int, int], None]]:
-    """Shows how many files were read, if they have many characters."""
-    if size < LARGE:
-        yield lambda done, total: None
-        return
-    with progress_bar() as progress:
-        yield lambda done, total: progress("reading files", done, total)
-
-
-@contextmanager
-def waiting_for_node(documents: int) -> Iterator[None]:
+def waiting_for_node(documents: int) -> AbstractContextManager[object]:
     """Shows that the node works on these documents, if they are many."""
-    if documents < MANY:
-        yield
-        return
-    with progress_bar() as progress:
-        progress(f"the node works on {documents:,} documents", 0, 0)
-        yield
+    return progress_bar(f"the node works on {documents:,} documents", is_needed=documents >= MANY)

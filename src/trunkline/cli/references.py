@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
 from trunkline.cli.output import count, document_title, grid, singular, table
 from trunkline.cli.session import Session
-from trunkline.results.documents import References
-from trunkline.results.status import Summary
 
 
 def references(
@@ -24,7 +21,7 @@ def references(
             help="zone, monitor, address, pool, line, location or contact_group.", autocompletion=kinds_only
         ),
     ],
-    key: Annotated[str, typer.Argument(help="Its name.", show_default=False, autocompletion=name_after_kind)],
+    key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
 ) -> None:
     """Show which documents refer to this one, directly or through others, and so depend on it.
 
@@ -32,17 +29,11 @@ def references(
     """
     kind = read_kind(kind)
     result = session.client.references(kind, full_key(session.client, kind, key))
-    session.print(result, _render_references)
-
-
-def _render_references(result: References) -> Iterator[RenderableType]:
     if not result.referrers:
-        yield Text(f"nothing refers to {document_title(result.kind, result.key)}")
+        session.print(result, [Text(f"nothing refers to {document_title(result.kind, result.key)}")])
         return
-    rows = table("kind", "name", "through")
-    for one in result.referrers:
-        rows.add_row(one.kind.replace("_", " "), one.key, one.through or Text("directly", "dim"))
-    yield rows
+    rows = ((one.kind.replace("_", " "), one.key, one.through or Text("directly", "dim")) for one in result.referrers)
+    session.print(result, [table("kind", "name", "through", rows=rows)])
 
 
 def summary(session: Session) -> None:
@@ -50,17 +41,14 @@ def summary(session: Session) -> None:
 
     For example: trunkline summary --json
     """
-    session.print(session.client.summary(), _render_summary)
-
-
-def _render_summary(result: Summary) -> Iterator[RenderableType]:
-    rows: list[tuple[str, str | Text]] = [
+    result = session.client.summary()
+    rows = [
         ("documents", document_counts(result.documents) or "none"),
         ("health tasks", f"{result.health_tasks:,} (one monitor of one address each)"),
         ("probe tasks", f"{result.probe_tasks:,} (one health task at one location each)"),
         ("revision", str(result.revision)),
     ]
-    yield grid(rows)
+    session.print(result, [grid(rows)])
 
 
 def document_counts(documents: Mapping[str, int]) -> str:

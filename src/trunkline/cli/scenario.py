@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from enum import StrEnum
 from typing import Annotated, Any
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.changes import render_applied
-from trunkline.cli.command_list import group_of
 from trunkline.cli.export import sections_to_yaml
 from trunkline.cli.options import Reason
-from trunkline.cli.session import Command, Session, add_command
+from trunkline.cli.output import Output
+from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Json
 from trunkline.results.documents import ScenarioSetUp
 from trunkline.scenarios.presets import SCENARIOS
@@ -45,24 +44,15 @@ def _command(model: type[Scenario]) -> Command:
             steps = (f"# {step}" for step in result.next_steps)
             print(*steps, sections_to_yaml(result.documents), sep="\n", end="")
         else:
-            session.print(result, _render)
+            session.print(result, _render(result))
 
     example = f"For example: trunkline scenario {model.command()} --dry-run"
     command.__doc__ = f"{model.summary[0].upper()}{model.summary[1:]}.\n\n{inspect.getdoc(model)}\n\n{example}"
-    parameters = _parameters(schemas)
+    parameters = [_parameter("session", Session), *(_option(name, schema) for name, schema in schemas.items())]
+    parameters += [_parameter("dry_run", DryRun, False), _parameter("reason", Reason, "")]
     command.__signature__ = inspect.Signature(parameters)  # type: ignore[attr-defined]
     command.__annotations__ = {one.name: one.annotation for one in parameters}  # Typer uses one or the other
     return command
-
-
-def _parameters(schemas: Mapping[str, Any]) -> list[inspect.Parameter]:
-    own = [_option(name, schema) for name, schema in schemas.items()]
-    return [
-        _parameter("session", Session),
-        *own,
-        _parameter("dry_run", DryRun, False),
-        _parameter("reason", Reason, ""),
-    ]
 
 
 def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
@@ -125,20 +115,11 @@ def _member(text: str, schema: Mapping[str, Any]) -> str | int:
         raise typer.BadParameter(f"{text!r} is not a whole number") from None
 
 
-def _render(result: ScenarioSetUp) -> Iterator[RenderableType]:
+def _render(result: ScenarioSetUp) -> Output:
     if result.applied:
         yield from render_applied(result.applied)
     for step in result.next_steps:
         yield Text.assemble(("next: ", "dim"), step)
-
-
-def _create_group() -> typer.Typer:
-    """A command for each scenario, by its name."""
-    group = group_of(ABOUT)
-    group.callback(invoke_without_command=True, no_args_is_help=False)(print_help)
-    for model in SCENARIOS.values():
-        add_command(group, _command(model), model.command())
-    return group
 
 
 def print_help(context: typer.Context) -> None:
@@ -147,4 +128,5 @@ def print_help(context: typer.Context) -> None:
         print(context.get_help())
 
 
-scenario = _create_group()
+scenario = create_group(ABOUT, {model.command(): _command(model) for model in SCENARIOS.values()})
+scenario.callback(invoke_without_command=True, no_args_is_help=False)(print_help)

@@ -4,19 +4,28 @@ from __future__ import annotations
 
 import inspect
 import json
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from functools import wraps
+from functools import partial, wraps
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from trunkline.cli.command_list import PlainCommand
+from trunkline.cli.command_list import PlainCommand, group_of
 from trunkline.cli.errors import escape, escape_quoted, exit_codes, print_error
-from trunkline.cli.node_address import NodeAddress, find_node, given_token, missing_token, read_token_file, token_for
+from trunkline.cli.node_address import (
+    DEFAULT_STATE,
+    DEFAULT_URL,
+    find_node,
+    given_token,
+    missing_token,
+    read_token_file,
+    token_for,
+)
 from trunkline.errors import NotFound, Unauthorized
+from trunkline.runtime.destinations import plain_http_warning
 
 if TYPE_CHECKING:
     from rich.console import Console, RenderableType
@@ -32,56 +41,35 @@ WIDTH_OF_FILES = 160
 
 SHARED_OPTIONS = "Options of every command"
 
-AsJson = Annotated[bool, typer.Option("--json", help="Print JSON.", rich_help_panel=SHARED_OPTIONS)]
+_shared = partial(typer.Option, rich_help_panel=SHARED_OPTIONS)
+
+AsJson = Annotated[bool, _shared("--json", help="Print JSON.")]
 Url = Annotated[
     str,
-    typer.Option(
-        "--url",
-        envvar="TRUNKLINE_URL",
-        help="URL of the node; default: the node that runs with the state folder.",
-        rich_help_panel=SHARED_OPTIONS,
+    _shared(
+        "--url", envvar="TRUNKLINE_URL", help="URL of the node; default: the node that runs with the state folder."
     ),
 ]
 Token = Annotated[
     str | None,
-    typer.Option(
+    _shared(
         "--token",
         envvar="TRUNKLINE_TOKEN",
         help="Token for the node; default for a node on this machine: the file `token` in the state folder.",
-        show_envvar=True,
-        rich_help_panel=SHARED_OPTIONS,
     ),
 ]
 # The parser reads the file, so the value of this option is the token.
 TokenFile = Annotated[
     str | None,
-    typer.Option(
-        "--token-file",
-        metavar="FILE",
-        parser=read_token_file,
-        help="A file that contains only the token.",
-        rich_help_panel=SHARED_OPTIONS,
-    ),
+    _shared("--token-file", metavar="FILE", parser=read_token_file, help="A file that contains only the token."),
 ]
-
-State = Annotated[
-    Path,
-    typer.Option(
-        "--state",
-        envvar="TRUNKLINE_STATE",
-        help="State folder of a node on this machine.",
-        rich_help_panel=SHARED_OPTIONS,
-    ),
-]
-
+State = Annotated[Path, _shared("--state", envvar="TRUNKLINE_STATE", help="State folder of a node on this machine.")]
 Insecure = Annotated[
     bool,
-    typer.Option(
+    _shared(
         "--insecure",
         envvar="TRUNKLINE_INSECURE",
         help="Send tokens to other machines over plain HTTP without a warning.",
-        show_envvar=True,
-        rich_help_panel=SHARED_OPTIONS,
     ),
 ]
 
@@ -100,8 +88,8 @@ class Session:
         if not self.has_token:
             raise Unauthorized("no token")
 
-    def print(self, result: object, render: Callable[[Any], Iterable[RenderableType]]) -> None:
-        """Prints a result: as JSON if the user wants that, otherwise as `render` formats it.
+    def print(self, result: object, parts: Iterable[RenderableType]) -> None:
+        """Prints a result: as JSON if the user wants that, otherwise these parts.
 
         Plain texts may be long, and the terminal wraps them much faster."""
         if self.as_json:
@@ -109,7 +97,7 @@ class Session:
             return
         from trunkline.cli.output import Escaped  # `serve` starts sooner without it
 
-        for part in render(result):
+        for part in parts:
             if isinstance(part, str):
                 print(escape(part), file=self.terminal.file)
             else:
@@ -134,57 +122,50 @@ def terminal() -> Console:
     return console if console.is_terminal else Console(markup=False, highlight=False, emoji=False, width=WIDTH_OF_FILES)
 
 
-def add_command(app: typer.Typer, command: Command, name: str | None = None, *, hidden: bool = False) -> None:
+def create_group(
+    about: str, commands: Mapping[str, Command], old_names: Mapping[str, str] | None = None
+) -> typer.Typer:
+    """A group of commands. `old_names` are those of earlier versions, which still work and are not listed, with their
+    present names."""
+    group = group_of(about)
+    for name, command in commands.items():
+        add_command(group, command, name)
+    for old, name in (old_names or {}).items():
+        add_command(group, commands[name], old, hidden=True)
+    return group
+
+
+def add_command(app: typer.Typer, command: Command, name: str, *, hidden: bool = False) -> None:
     """Adds `command(session, …)` to an app, with the options of every command; errors become exit codes."""
+    _, *own = inspect.signature(command, eval_str=True).parameters.values()
+    shared = inspect.signature(_open_session, eval_str=True).parameters
 
     @wraps(command)
-    def run(
-        *,
-        context: typer.Context,
-        url: str,
-        token: str | None,
-        token_file: str | None,
-        insecure: bool,
-        state: Path,
-        as_json: bool,
-        **own: Any,
-    ) -> None:
-        token, node = given_token(context, token, token_file), find_node(context, url, state)
-        with exit_codes(), _open_session(node, token, state, as_json=as_json, insecure=insecure) as session:
-            command(session, **own)
+    def run(**given: Any) -> None:
+        with exit_codes(), _open_session(**{name: given.pop(name) for name in shared}) as session:
+            command(session, **given)
 
-    run.__signature__ = _signature(command)  # type: ignore[attr-defined]
+    parameters = [one.replace(kind=inspect.Parameter.KEYWORD_ONLY) for one in (*own, *shared.values())]
+    run.__signature__ = inspect.Signature(parameters)  # type: ignore[attr-defined]
     app.command(name, cls=PlainCommand, hidden=hidden)(run)
-
-
-def _signature(command: Command) -> inspect.Signature:
-    """The signature that Typer reads: the command's own parameters without the session, and the shared options."""
-    _, *own = inspect.signature(command, eval_str=True).parameters.values()
-    shared = [
-        inspect.Parameter("context", inspect.Parameter.KEYWORD_ONLY, annotation=typer.Context),
-        _option("as_json", AsJson, False),
-        _option("url", Url, "http://127.0.0.1:8300"),
-        _option("token", Token, None),
-        _option("token_file", TokenFile, None),
-        _option("insecure", Insecure, False),
-        _option("state", State, Path(".trunkline")),
-    ]
-    return inspect.Signature([*(one.replace(kind=inspect.Parameter.KEYWORD_ONLY) for one in own), *shared])
-
-
-def _option(name: str, annotation: Any, default: Any) -> inspect.Parameter:
-    return inspect.Parameter(name, inspect.Parameter.KEYWORD_ONLY, annotation=annotation, default=default)
 
 
 @contextmanager
 def _open_session(
-    node: NodeAddress, token: str | None, state: Path, *, as_json: bool, insecure: bool
+    context: typer.Context,
+    as_json: AsJson = False,
+    url: Url = DEFAULT_URL,
+    token: Token = None,
+    token_file: TokenFile = None,
+    insecure: Insecure = False,
+    state: State = DEFAULT_STATE,
 ) -> Iterator[Session]:
+    """Its parameters are the options of every command."""
     # Imported here, so that `--help` does not load them.
     from trunkline.cli.kinds import with_suggestion
     from trunkline.cli.node_client import NodeClient, with_origin
-    from trunkline.client import plain_http_warning
 
+    token, node = given_token(context, token, token_file), find_node(context, url, state)
     token = token_for(node, token, state)
     if token and not insecure:
         print_error(plain_http_warning([node.url]))

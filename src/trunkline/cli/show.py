@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from functools import partial
-from typing import Annotated, Any
+from collections.abc import Mapping, Sequence
+from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.export import body_to_yaml
@@ -23,24 +21,26 @@ from trunkline.cli.kinds import (
 )
 from trunkline.cli.nodes import NAMES as NODES
 from trunkline.cli.nodes import show_nodes
-from trunkline.cli.output import MAX_ROWS, grid, state_text
+from trunkline.cli.output import MAX_ROWS, Output, grid, state_text
 from trunkline.cli.references import document_counts
 from trunkline.cli.session import Session
 from trunkline.cli.tables import TABLES, health_filter, results_by_location
 from trunkline.cli.watch import Watch, watch
-from trunkline.client import STATUS_TYPES, Client, Fetched, StatusPage
+from trunkline.client import STATUS_TYPES, Client, Fetched, Json, StatusPage
 from trunkline.documents.failover_time import monitor_failover
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import NotFound, NotReady
 from trunkline.reasons.reason import Reason
-from trunkline.results.status import AddressStatus, DomainStatus, NodeStatus, ZoneStatus
+from trunkline.results.status import AddressStatus, DomainStatus, NodeStatus, PoolStatus, ZoneStatus
 
 MAX_TABLE_ROWS = 1000
 """Rows of a table of one kind; formatting more takes seconds."""
 
 Filters = Mapping[str, str | bool]
 """Filters of the API, by name."""
+
+Status = AddressStatus | PoolStatus | DomainStatus | ZoneStatus
 
 WITH_HEALTH = ("access_domain", "pool", "address")
 """The kinds that have health."""
@@ -84,11 +84,7 @@ def show(
     filters = {name: value for name, value in options.items() if value is not None}
     if filters and (kind is None or key is not None):
         raise typer.BadParameter(f"{', '.join(filters)} can only filter a list: trunkline show KIND")
-    shown = partial(_show, session, kind, key, filters)
-    if watched:
-        watch(session, shown)
-    else:
-        shown()
+    watch(session, lambda: _show(session, kind, key, filters), is_repeated=watched)
 
 
 def _show(session: Session, kind: str | None, key: str | None, filters: Filters) -> None:
@@ -123,10 +119,10 @@ def _show_kind(session: Session, kind: str, filters: Filters) -> None:
     else:
         rows = session.client.list(kind, **filters).body
         page = StatusPage(rows, len(rows))
-    session.print(page.rows, lambda _: _render_table(kind, page, MAX_TABLE_ROWS))
+    session.print(page.rows, _render_table(kind, page, MAX_TABLE_ROWS))
 
 
-def _read_rows(session: Session, kind: str, limit: int, filters: Filters) -> StatusPage[Any]:
+def _read_rows(session: Session, kind: str, limit: int, filters: Filters) -> StatusPage[object]:
     """The rows that a table has; for JSON, all."""
     if session.as_json:
         rows = session.client.statuses(STATUS_TYPES[kind], **filters)
@@ -139,13 +135,13 @@ def _show_all(session: Session) -> None:
     try:
         pages = {kind: _read_rows(session, kind, MAX_ROWS, {}) for kind in WITH_HEALTH}
     except NotReady:
-        session.print({"node": node}, lambda _: _render_all(node, {}))
+        session.print({"node": node}, _render_all(node, {}))
         raise
     result = {"node": node, **{kind: page.rows for kind, page in pages.items()}}
-    session.print(result, lambda _: _render_all(node, pages))
+    session.print(result, _render_all(node, pages))
 
 
-def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[Any]]) -> Iterator[RenderableType]:
+def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[object]]) -> Output:
     working = "degraded" if node.problems else "ready"
     state = "not ready" if not node.ready else "stale" if node.stale else working
     rows: list[tuple[str, str | Text]] = [
@@ -163,7 +159,7 @@ def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[Any]]) -> Itera
             yield from _render_table(kind, page, MAX_ROWS)
 
 
-def _render_table(kind: str, page: StatusPage[Any], limit: int) -> Iterator[RenderableType]:
+def _render_table(kind: str, page: StatusPage[object], limit: int) -> Output:
     yield TABLES[kind](page.rows[:limit])
     if page.count > limit:
         command = f"trunkline show {SECTION_OF[kind]}{' --json' if limit == MAX_TABLE_ROWS else ''}"
@@ -182,22 +178,20 @@ def _show_one(session: Session, kind: str, key: str) -> None:
         result["unconfirmed"] = client.json_of(status)["unconfirmed"] if status else []
     elif kind == "monitor":
         result["failover"] = failover = monitor_failover(Monitor.model_validate(fetched.body))
-    session.print(result, lambda _: _render_one(kind, fetched, status, failover))
+    session.print(result, _render_one(kind, fetched, status, failover))
 
 
-def _status(client: Client, kind: str, key: str) -> Any:
+def _status(client: Client, kind: str, key: str) -> Status | None:
     """None while the node is not ready."""
     name = key.rpartition("/")[0] if kind == "access_domain" else key
     try:
-        rows = client.statuses(STATUS_TYPES[kind], contains=name)
+        rows: Sequence[Status] = client.statuses(STATUS_TYPES[kind], contains=name)
     except NotReady:
         return None
-    return next(
-        (row for row in rows if (f"{row.name}/{row.type}" if kind == "access_domain" else row.name) == key), None
-    )
+    return {f"{row.name}/{row.type}" if isinstance(row, DomainStatus) else row.name: row for row in rows}.get(key)
 
 
-def _render_one(kind: str, fetched: Fetched[Any], status: object, failover: Reason | None) -> Iterator[RenderableType]:
+def _render_one(kind: str, fetched: Fetched[Json], status: Status | None, failover: Reason | None) -> Output:
     yield body_to_yaml(fetched.body).rstrip()
     yield Text(f"revision {fetched.revision}", "dim")
     if isinstance(status, ZoneStatus):

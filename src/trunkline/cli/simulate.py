@@ -6,47 +6,36 @@ from collections.abc import Iterator
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.changes import ListAll, changed_answers, groups_of, names_text
 from trunkline.cli.kinds import names_of
-from trunkline.cli.output import MAX_ROWS, count, grid
+from trunkline.cli.output import MAX_ROWS, Output, count, grid
 from trunkline.cli.session import Session
 from trunkline.results.diagnostics import Simulation
 
 Addresses = Annotated[
     list[str] | None,
-    typer.Option(
-        "--address", help="This address; can be repeated.", show_default=False, autocompletion=names_of("address")
-    ),
+    typer.Option("--address", help="This address; can be repeated.", autocompletion=names_of("address")),
 ]
 Pools = Annotated[
-    list[str] | None,
-    typer.Option("--pool", help="All addresses of this pool.", show_default=False, autocompletion=names_of("pool")),
+    list[str] | None, typer.Option("--pool", help="All addresses of this pool.", autocompletion=names_of("pool"))
 ]
-Lines = Annotated[
-    list[str] | None,
-    typer.Option("--line", help="All addresses that serve this line or one below it.", show_default=False),
-]
+Lines = Annotated[list[str] | None, typer.Option("--line", help="All addresses that serve this line or one below it.")]
 
 
 def simulate(
-    session: Session,
-    addresses: Addresses = None,
-    pools: Pools = None,
-    lines: Lines = None,
-    list_all: ListAll = False,
+    session: Session, addresses: Addresses = None, pools: Pools = None, lines: Lines = None, list_all: ListAll = False
 ) -> None:
     """Show which answers would change if these addresses failed. Nothing is changed.
 
     For example: trunkline simulate --line telecom --address server-mobile
     """
     result = session.client.simulate(addresses or (), pools or (), lines or ())
-    session.print(result, lambda result: _render(result, list_all=list_all))
+    session.print(result, _render(result, list_all=list_all))
 
 
-def _render(result: Simulation, *, list_all: bool) -> Iterator[RenderableType]:
+def _render(result: Simulation, *, list_all: bool) -> Output:
     yield grid(_summary(result))
     yield from changed_answers(result.answers, list_all=list_all)
     rows = None if list_all else MAX_ROWS

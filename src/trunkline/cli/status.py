@@ -43,10 +43,7 @@ def status(session: Session, show_all: All = False, watched: Watch = False) -> N
 
     For example: trunkline status --watch
     """
-    if watched:
-        watch(session, lambda: _show(session, show_all=show_all))
-    else:
-        _show(session, show_all=show_all)
+    watch(session, lambda: _show(session, show_all=show_all), is_repeated=watched)
 
 
 def _show(session: Session, *, show_all: bool) -> None:
@@ -57,7 +54,7 @@ def _show(session: Session, *, show_all: bool) -> None:
         found = Incidents(0, ())
     now, terminal = time.time(), session.terminal
     body = session.client.json_of(found) | {"node": node}
-    session.print(body, lambda _: render(node, found, terminal, now, show_all=show_all))
+    session.print(body, render(node, found, terminal, now, show_all=show_all))
 
 
 def render(node: NodeStatus, found: Incidents, terminal: Console, now: float, *, show_all: bool) -> Iterator[Text]:

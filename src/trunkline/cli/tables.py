@@ -21,6 +21,7 @@ from trunkline.cli.output import (
     table,
 )
 from trunkline.client import Json
+from trunkline.documents.contact_group import Channel
 from trunkline.results.checks import LocationStatus
 from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
 
@@ -104,8 +105,9 @@ def _settings(rows: Iterable[Json]) -> RenderableType:
     return Text(to_yaml(rows).rstrip() if rows else "all settings have their defaults: see docs/reference/documents.md")
 
 
-def _channel_titles(channels: Iterable[Mapping[str, str]]) -> str:
-    return ", ".join(one["title"] or one["url_env"] or one["url"].partition(":")[0] for one in channels)
+def _channel_titles(bodies: Iterable[Json]) -> str:
+    channels = (Channel.model_construct(**body) for body in bodies)  # a newer node may have further fields
+    return ", ".join(one.title or one.url_env or one.url.partition(":")[0] for one in channels)
 
 
 def _text(value: Json) -> str:
@@ -152,10 +154,8 @@ COLUMNS: Mapping[str, Mapping[str, str]] = {
 
 
 def _documents(columns: Mapping[str, str], rows: Iterable[Json]) -> RenderableType:
-    result = table(*columns)
-    for row in rows:
-        result.add_row(*(FORMATS.get(field, _text)(row.get(field)) for field in columns.values()))
-    return result
+    cells = ([FORMATS.get(field, _text)(row.get(field)) for field in columns.values()] for row in rows)
+    return table(*columns, rows=cells)
 
 
 TABLES: Mapping[str, Callable[[Any], RenderableType]] = {

@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Sequence
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
 from trunkline.cli.errors import print_error
 from trunkline.cli.options import read_duration
 from trunkline.cli.output import format_time, state_text, table
-from trunkline.cli.session import Session
+from trunkline.cli.session import Session, create_group
 from trunkline.documents.token import Role
 from trunkline.errors import Conflict
 from trunkline.results.security import Holder, TokenInfo
@@ -24,7 +22,7 @@ ROLES = (
     "report results; replica: follow this node as another one; admin: everything."
 )
 
-Name = Annotated[str, typer.Argument(help="Who or what it is for; shown in the history.", show_default=False)]
+Name = Annotated[str, typer.Argument(help="Who or what it is for; shown in the history.")]
 
 
 def create(
@@ -48,7 +46,7 @@ def create(
     if chosen is Role.ADMIN and role is None and end is None:
         print_error(f"{name} may change everything, and never expires: --role and --expires limit that")
     print_error(f"the secret of {name}, which cannot be shown again:")
-    session.print(token, lambda token: [Text(token.secret)])
+    session.print(token, [Text(token.secret)])
 
 
 def list_tokens(session: Session) -> None:
@@ -56,7 +54,12 @@ def list_tokens(session: Session) -> None:
 
     For example: trunkline token list --json
     """
-    session.print(session.client.tokens(), _render_tokens)
+    tokens, rows = session.client.tokens(), table("token", "role", "created", "expires", "last used", "state")
+    for one in tokens:
+        created, expires, last = map(format_time, (one.created, one.expires, one.last_used))
+        last += f" from {one.last_address}" if one.last_address else ""
+        rows.add_row(one.name, _role(one), created, expires, last, state_text("expired" if one.expired else "ok"))
+    session.print(tokens, [rows])
 
 
 def revoke(session: Session, name: Name) -> None:
@@ -65,7 +68,7 @@ def revoke(session: Session, name: Name) -> None:
     For example: trunkline token revoke alice
     """
     session.client.revoke_token(name)
-    session.print({"revoked": name}, lambda _: [Text(f"the token {name} is revoked")])
+    session.print({"revoked": name}, [Text(f"the token {name} is revoked")])
 
 
 def whoami(session: Session) -> None:
@@ -73,24 +76,15 @@ def whoami(session: Session) -> None:
 
     For example: trunkline token whoami
     """
-    session.print(session.client.me(), _render_own)
-
-
-def _render_own(token: Holder) -> Iterator[RenderableType]:
-    rows = table("token", "role", "expires")
-    rows.add_row(token.name, _role(token), format_time(token.expires))
-    yield rows
-
-
-def _render_tokens(tokens: Sequence[TokenInfo]) -> Iterator[RenderableType]:
-    rows = table("token", "role", "created", "expires", "last used", "state")
-    for one in tokens:
-        state = state_text("expired" if one.expired else "ok")
-        created, expires, last = map(format_time, (one.created, one.expires, one.last_used))
-        last += f" from {one.last_address}" if one.last_address else ""
-        rows.add_row(one.name, _role(one), created, expires, last, state)
-    yield rows
+    token = session.client.me()
+    row = token.name, _role(token), format_time(token.expires)
+    session.print(token, [table("token", "role", "expires", rows=[row])])
 
 
 def _role(token: Holder | TokenInfo) -> str:
     return f"{token.role} for {token.place}" if token.place else str(token.role)
+
+
+commands = create_group(
+    "Create, list and revoke tokens.", {"create": create, "list": list_tokens, "revoke": revoke, "whoami": whoami}
+)

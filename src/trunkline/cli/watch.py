@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator
-from contextlib import nullcontext, redirect_stdout
+from contextlib import nullcontext, redirect_stdout, suppress
 from io import StringIO
 from typing import Annotated
 
@@ -29,22 +29,22 @@ RETRY_DELAY = 2.0
 """Seconds until the next attempt while the node is restarting."""
 
 
-def watch(session: Session, show: Callable[[], None]) -> None:
-    """Runs `show`, which prints with `session.print`, and again after each change on the node, until Ctrl-C.
+def watch(session: Session, show: Callable[[], None], *, is_repeated: bool) -> None:
+    """Runs `show`, which prints with `session.print`; if `is_repeated`, again after each change, until Ctrl-C.
 
     A terminal shows the newest output in place. Otherwise each different output follows the one before.
     """
+    if not is_repeated:
+        show()
+        return
     in_place = session.terminal.is_terminal and not session.as_json
     live = Live(console=terminal(), auto_refresh=False) if in_place else None  # it changes what its console prints
-    try:
-        with live or nullcontext():
-            for output in _outputs(session.client, show):
-                if live:
-                    live.update(Text.from_ansi(output.rstrip("\n")), refresh=True)
-                else:
-                    print(output, end="", flush=True)
-    except KeyboardInterrupt:
-        return
+    with suppress(KeyboardInterrupt), live or nullcontext():
+        for output in _outputs(session.client, show):
+            if live:
+                live.update(Text.from_ansi(output.rstrip("\n")), refresh=True)
+            else:
+                print(output, end="", flush=True)
 
 
 def _outputs(client: Client, show: Callable[[], None]) -> Iterator[str]:

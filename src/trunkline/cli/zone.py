@@ -2,24 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from typing import Annotated
 
 import typer
-from rich.console import RenderableType
 from rich.text import Text
 
-from trunkline.cli.changes import render_applied
+from trunkline.cli.changes import print_change
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
-from trunkline.cli.output import format_time, grid, table
-from trunkline.cli.session import Session
+from trunkline.cli.output import Output, format_time, grid, table
+from trunkline.cli.session import Session, create_group
 from trunkline.results.diagnostics import Delegation, ParentDs
 from trunkline.results.documents import Retransferred
-from trunkline.results.security import Retired, ZoneSigningStatus
+from trunkline.results.security import ZoneSigningStatus
 
 ACTIONS = ("roll", "retire")
+
+Resolver = Annotated[str | None, typer.Option(help="IP address of the resolver; default: the system's.")]
+Parent = Annotated[str | None, typer.Option(help="IP address of a name server of the parent zone; default: looked up.")]
+Port = Annotated[int, typer.Option(min=1, max=65535, help="Port of all these servers.")]
 
 
 def dnssec(
@@ -29,20 +31,14 @@ def dnssec(
         typer.Argument(
             metavar="[roll|retire] ZONE",
             help="A zone; before it roll to add a new key, or retire to delete the old one.",
-            show_default=False,
             autocompletion=names_of("zone"),
         ),
     ],
     *,
     reason: Reason = "",
-    resolver: Annotated[
-        str | None, typer.Option("--resolver", help="IP address of the resolver; default: the system's.")
-    ] = None,
-    parent: Annotated[
-        str | None,
-        typer.Option("--parent", help="IP address of a name server of the parent zone; default: all, looked up."),
-    ] = None,
-    port: Annotated[int, typer.Option("--port", min=1, max=65535, help="Port of all these servers.")] = 53,
+    resolver: Resolver = None,
+    parent: Parent = None,
+    port: Port = 53,
 ) -> None:
     """Show the DS record of a signed zone, whether its parent has it, and the next step; exit code 11 if resolvers
     reject the zone's answers.
@@ -53,15 +49,18 @@ def dnssec(
     servers = {"resolver": resolver, "parent": parent, "port": port}
     if action == "roll":
         session.client.roll_key(zone, why=reason)
-        session.print(session.client.dnssec(zone), _render_signing)
+        found = session.client.dnssec(zone)
+        session.print(found, _render_signing(found))
     elif action == "retire":
-        session.print(session.client.retire_key(zone, why=reason, **servers), _render_retired)
+        retired = session.client.retire_key(zone, why=reason, **servers)
+        when = f"the old key is deleted at {format_time(retired.ends)}, when no cache needs it any more"
+        session.print(retired, [when, "next: nothing, the node deletes it by itself"])
     elif reason:
         raise typer.BadParameter(f"--reason needs an action: trunkline dnssec roll {zone} --reason '…'")
     else:
         found, at_parent = session.client.dnssec(zone), session.client.parent_ds(zone, **servers)
         body = session.client.json_of(found) | {"parent": at_parent}
-        session.print(body, lambda _: _render_signing(found, at_parent))
+        session.print(body, _render_signing(found, at_parent))
         if at_parent.ds and not at_parent.in_order:
             raise typer.Exit(TEST_FAILED)
 
@@ -78,55 +77,40 @@ def _read(words: list[str]) -> tuple[str, str]:
     raise typer.BadParameter("write the name of one zone, and before it roll, retire or nothing")
 
 
-def _render_signing(found: ZoneSigningStatus, at_parent: ParentDs | None = None) -> Iterator[RenderableType]:
+def _render_signing(found: ZoneSigningStatus, at_parent: ParentDs | None = None) -> Output:
     """The next step takes into account what the parent has, if its servers answered."""
     state = f"signed since {format_time(found.since)}" if found.signed else "not signed"
     yield f"zone {found.zone}: {state}"
     for key in found.keys:
         ends = f", deleted at {format_time(key.ends)}" if key.ends else ""
         yield ""
-        rows = [
-            ("key", f"{key.tag}, created {format_time(key.made)}{ends}"),
-            ("DS", key.ds),
-            ("DNSKEY", key.dnskey),
-        ]
-        yield grid(rows)
+        yield grid(
+            [("key", f"{key.tag}, created {format_time(key.made)}{ends}"), ("DS", key.ds), ("DNSKEY", key.dnskey)]
+        )
     yield ""
     yield f"next: {(at_parent and at_parent.next) or found.because}"
     if at_parent:
         yield Text.assemble("at the parent: ", (at_parent.because, "green" if at_parent.in_order else "red"))
 
 
-def _render_retired(result: Retired) -> Iterator[RenderableType]:
-    yield f"the old key is deleted at {format_time(result.ends)}, when no cache needs it any more"
-    yield "next: nothing, the node deletes it by itself"
-
-
 def check_zone(
     session: Session,
-    name: Annotated[
-        str, typer.Argument(help="A zone of this node.", show_default=False, autocompletion=names_of("zone"))
-    ],
-    resolver: Annotated[
-        str | None, typer.Option("--resolver", help="IP address of the resolver; default: the system's.")
-    ] = None,
-    parent: Annotated[
-        str | None,
-        typer.Option("--parent", help="IP address of a name server of the parent zone; default: looked up."),
-    ] = None,
-    port: Annotated[int, typer.Option("--port", min=1, max=65535, help="Port of all these servers.")] = 53,
+    name: Annotated[str, typer.Argument(help="A zone of this node.", autocompletion=names_of("zone"))],
+    resolver: Resolver = None,
+    parent: Parent = None,
+    port: Port = 53,
 ) -> None:
     """Check the delegation of a zone: the records at its parent, and each name server; exit code 11 if one is wrong.
 
     For example: trunkline zone check example.com
     """
     result = session.client.delegation(name, resolver=resolver, parent=parent, port=port)
-    session.print(result, _render_delegation)
+    session.print(result, _render_delegation(result))
     if not result.in_order:
         raise typer.Exit(TEST_FAILED)
 
 
-def _render_delegation(result: Delegation) -> Iterator[RenderableType]:
+def _render_delegation(result: Delegation) -> Output:
     yield Text.assemble(f"zone {result.zone}: ", _verdict(result.in_order), f": {result.because}")
     yield ""
     rows = table("name server", "addresses", "state", "serial", "reason")
@@ -142,19 +126,18 @@ def _verdict(correct: bool) -> Text:
 
 def retransfer(
     session: Session,
-    name: Annotated[
-        str, typer.Argument(help="A zone with primaries.", show_default=False, autocompletion=names_of("zone"))
-    ],
+    name: Annotated[str, typer.Argument(help="A zone with primaries.", autocompletion=names_of("zone"))],
     reason: Reason = "",
 ) -> None:
     """Transfer a zone from its primary servers again, in full, even if the serial there is lower or the same.
 
     For example: trunkline zone retransfer example.com
     """
-    session.print(session.client.retransfer(name, why=reason), _render_transfer)
+    result = session.client.retransfer(name, why=reason)
+    session.print(result, _render_transfer(result))
 
 
-def _render_transfer(found: Retransferred) -> Iterator[RenderableType]:
+def _render_transfer(found: Retransferred) -> Output:
     yield (
         f"zone {found.zone}: serial {found.serial} with {found.record_sets:,} record sets, "
         f"transferred from {found.server}"
@@ -169,7 +152,7 @@ def _render_transfer(found: Retransferred) -> Iterator[RenderableType]:
 
 def delete_dynamic(
     session: Session,
-    name: Annotated[str, typer.Argument(help="The full name of the records.", show_default=False)],
+    name: Annotated[str, typer.Argument(help="The full name of the records.")],
     type_: Annotated[str, typer.Argument(metavar="[TYPE]", help="Only those of this type, such as TXT.")] = "",
     reason: Reason = "",
 ) -> None:
@@ -177,4 +160,10 @@ def delete_dynamic(
 
     For example: trunkline zone delete-dynamic _acme-challenge.www.example.com TXT
     """
-    session.print(session.client.delete_dynamic_records(name, type_, why=reason), render_applied)
+    print_change(session, session.client.delete_dynamic_records(name, type_, why=reason), wait=False)
+
+
+commands = create_group(
+    "Check zones from outside; transfer secondary zones again; delete records from dynamic updates.",
+    {"check": check_zone, "retransfer": retransfer, "delete-dynamic": delete_dynamic},
+)

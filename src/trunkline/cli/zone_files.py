@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from trunkline.cli.limited_file import read_limited
+from trunkline.cli.limited_file import name_of, read_limited
 from trunkline.documents.document import Document
 from trunkline.documents.reading.decode import decode_text
 from trunkline.documents.reading.read import ParsedDocument
@@ -24,8 +25,9 @@ MAX_SINGLE_REQUESTS = 100
 """Up to this number, zones are fetched from the node one by one; more are fetched as one list."""
 
 
-def read_zone(path: Path, origin: str, text: str, name: str) -> ParsedDocument:
-    """The zone in the text of a zone file; raises DocumentError with `name` and the line."""
+def read_zone(path: Path, origin: str, text: str) -> ParsedDocument:
+    """The zone in the text of a zone file; raises DocumentError with the file and the line."""
+    name = name_of(path)
     result = read_zone_file(text, origin, name, partial(_read_included, path.parent))
     return ParsedDocument(result.zone, partial(_locate, name, result.locations), result.warnings, only_records=True)
 
@@ -38,12 +40,11 @@ def with_settings(parsed: Sequence[ParsedDocument]) -> tuple[ParsedDocument, ...
         for one in parsed
         if not one.only_records and one.document.key in zones and _has_only_settings(one.document)
     }
-    found = (
+    return tuple(
         joined[one.document.key] if one.only_records and one.document.key in joined else one
         for one in parsed
         if one.only_records or one.document.key not in joined or not _has_only_settings(one.document)
     )
-    return tuple(found)
 
 
 def _has_only_settings(document: Document) -> bool:
@@ -88,13 +89,13 @@ def _is_empty(zone: Zone) -> bool:
 def _present_zones(client: Client, names: Sequence[str]) -> Mapping[str, Zone]:
     if len(names) > MAX_SINGLE_REQUESTS:
         wanted = set(names)
-        return {one["name"]: Zone.model_validate(one) for one in client.list(Zone.kind).body if one["name"] in wanted}
+        return {
+            name: Zone.model_validate(one) for one in client.list(Zone.kind).body if (name := one["name"]) in wanted
+        }
     zones = {}
     for name in names:
-        try:
+        with suppress(NotFound):
             zones[name] = Zone.model_validate(client.get(Zone.kind, name).body)
-        except NotFound:
-            continue
     return zones
 
 

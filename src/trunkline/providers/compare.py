@@ -99,7 +99,7 @@ def compare(
     if watch:
         _watch(comparer, every * 60)
     found = comparer.compare()
-    session.print(asdict(found), lambda _: _render(found, server))
+    session.print(asdict(found), _render(found, server))
     if found.differences:
         raise typer.Exit(DIFFERENT)
 
