@@ -9,9 +9,9 @@ from __future__ import annotations
 import argparse
 import statistics
 import tempfile
-import threading
 import time
 from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import dns.message
@@ -24,6 +24,7 @@ from node import Node
 
 SIZES = (200, 200_000)
 ROUNDS = 5
+PAUSE = 0.1
 TIMEOUT = 120.0
 SECRET = "bm90IGEgc2VjcmV0LCBqdXN0IGEgdGVzdA=="
 KEY = dns.tsig.Key("bench", SECRET)
@@ -51,15 +52,16 @@ def _measure(records: int) -> Mapping[str, float]:
             node.run("show")  # returns when the API responds
             found["apply, s"] = node.run("apply", str(documents))
             found["dynamic update, s"] = _median(lambda round_: _update(node, f"new{round_}.large.example"))
-            found["ten updates at once, s"] = _at_once(node)
-            found["update of a small zone meanwhile, s"] = _beside(node)
+            found["ten updates at once, s"] = _at_once(node, "once")
+            found["update of a small zone meanwhile, s"] = _beside(node, lambda: _at_once(node, "busy"))
             found["apply with one other record, s"] = _median(lambda round_: _edit(node, documents, round_))
+            found["update of a small zone during it, s"] = _beside(node, lambda: _edit(node, documents, ROUNDS))
             found["trunkline show zone, s"] = node.run("show", "zone", "large.example")
             found["memory of the node, MiB"] = node.resident()
             node.stop()
             began = time.perf_counter()
             node.start()
-            _answered(node, "h1.large.example", f"192.0.2.{ROUNDS - 1}")
+            _answered(node, "h1.large.example", f"192.0.2.{ROUNDS}")
             found["restart to answering, s"] = time.perf_counter() - began
         finally:
             node.stop()
@@ -104,25 +106,23 @@ def _update(node: Node, name: str) -> float:
     return took
 
 
-def _at_once(node: Node) -> float:
+def _at_once(node: Node, label: str) -> float:
     """Seconds until ten clients have their response."""
-    threads = [threading.Thread(target=_update, args=(node, f"once{n}.large.example")) for n in range(10)]
     began = time.perf_counter()
-    for one in threads:
-        one.start()
-    for one in threads:
-        one.join()
+    with ThreadPoolExecutor(10) as threads:
+        list(threads.map(lambda n: _update(node, f"{label}{n}.large.example"), range(10)))
     return time.perf_counter() - began
 
 
-def _beside(node: Node) -> float:
-    """Seconds for the update of a small zone while others change the large one."""
-    busy = threading.Thread(target=_at_once, args=(node,))
-    busy.start()
-    time.sleep(0.1)  # until they wait
-    took = _update(node, "www.small.example")
-    busy.join()
-    return took
+def _beside(node: Node, work: Callable[[], object]) -> float:
+    """Seconds for the slowest update of a small zone while the large one is changed."""
+    with ThreadPoolExecutor(1) as thread:
+        busy, took = thread.submit(work), list[float]()
+        while not (took and busy.done()):
+            took.append(_update(node, f"n{time.monotonic_ns()}.small.example"))
+            time.sleep(PAUSE)
+        busy.result()
+    return max(took)
 
 
 def _edit(node: Node, documents: Path, number: int) -> float:
