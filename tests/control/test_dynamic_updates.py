@@ -270,3 +270,14 @@ async def test_zones_without_keys_and_unknown_zones_take_no_updates(tool: Tool) 
     edit: Edit = lambda one: one.add("x", 60, "TXT", "x")  # noqa: E731
     assert await tool.send(edit, None, "example.org") == "REFUSED"
     assert await tool.send(edit, None, "example.net") == "NOTAUTH"
+
+
+async def test_an_update_waits_for_one_update_of_a_busy_zone_at_most(tool: Tool) -> None:
+    await tool.apply(given.zone("example.org", updates=UPDATES))
+    before = tool.node.config.revision
+    async with tool.node.writing:
+        busy = [tool.send(lambda one, n=n: one.add(f"n{n}", 60, "A", "192.0.2.1"), ANY) for n in range(5)]
+        sent = asyncio.gather(*busy, tool.send(lambda one: one.add("www", 60, "A", "192.0.2.1"), ANY, "example.org"))
+        await asyncio.sleep(0)  # they have all arrived
+    assert await sent == ["NOERROR"] * 6
+    assert tool.node.config.revisions["zone", "example.org"] == before + 2

@@ -1,20 +1,23 @@
-"""A zone with an internal error, or with a server that does not respond, stops and delays no other zone."""
+"""A zone that is large, has an internal error, or has a server that does not respond, delays no other zone."""
 
 from __future__ import annotations
 
 import asyncio
+import threading
 from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import NodeHarness
+from in_process_node import TIMEOUT, NodeHarness
 
 import given
-from trunkline.control.documents.apply import apply
+from trunkline.control.documents.apply import apply, put
+from trunkline.control.documents.rollback import rollback
 from trunkline.control.secondary import announce, fetch
 from trunkline.control.secondary.announce import Announcements
 from trunkline.control.secondary.follow import AT_ONCE, PROBLEM, SecondaryZones
-from trunkline.documents.zones.zone import RecordSet, Zone
+from trunkline.documents.zones import zone
+from trunkline.documents.zones.zone import MANY_RECORDS, RecordSet, Zone
 
 pytestmark = pytest.mark.anyio
 
@@ -70,3 +73,37 @@ async def test_servers_of_other_zones_are_notified(tmp_path: Path, monkeypatch: 
         assert "KeyError at" in str(announcements.failures(zones[2])[BROKEN])
         assert not running.done()
         running.cancel()
+
+
+@pytest.mark.parametrize("change", ["apply", "put", "rollback"])
+async def test_others_are_written_while_a_large_zone_is_read(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, change: str
+) -> None:
+    many = [given.records(f"h{number}", "A", "192.0.2.1") for number in range(MANY_RECORDS)]
+    is_reading, may_end, read = threading.Event(), threading.Event(), zone.read_records
+
+    def slowly(name: str, *others: Any) -> Any:
+        if name == "large.example":
+            is_reading.set()
+            assert may_end.wait(TIMEOUT)
+        return read(name, *others)
+
+    async with NodeHarness(tmp_path).running() as harness:
+        await harness.first_checks()
+        node, author = harness.node, {"by": given.ANN, "why": ""}
+        first = await apply(node, [given.zone("large.example", *many)], **author)
+        await apply(node, [given.zone("large.example", *many[1:], given.records("b", "A", "192.0.2.2"))], **author)
+        monkeypatch.setattr(zone, "read_records", slowly)
+        changes = {
+            "apply": lambda: apply(node, [given.zone("large.example", *many)], **author),
+            "put": lambda: put(node, given.zone("large.example", *many), **author),
+            "rollback": lambda: rollback(node, first.revision, **author),
+        }
+        large = asyncio.create_task(changes[change]())
+        await harness.wait_until(is_reading.is_set)
+        await apply(node, [given.zone("small.example", given.records("www", "A", "192.0.2.9"))], **author)
+        assert harness.query("www.small.example") == {"192.0.2.9"}
+        assert not large.done()
+        may_end.set()
+        await large
+        assert harness.query("h0.large.example") == {"192.0.2.1"}

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from dns.name import Name
 from hypothesis import given
 from hypothesis import strategies as st
 
 import given as build
-from trunkline.documents.zones.records import read_records
-from trunkline.documents.zones.zone import MANY_RECORDS, RecordSet, Zone
+from trunkline.documents.zones.records import NamedSets, read_records
+from trunkline.documents.zones.zone import MANY_RECORDS, RecordSet, Zone, changed_names
 
 SETS = [
     RecordSet.model_validate(build.records(name, type_, data))
@@ -21,6 +22,24 @@ RECORDS = st.lists(st.sampled_from(SETS), max_size=8)
 def test_known_records_change_no_result(before: list[RecordSet], after: list[RecordSet]) -> None:
     known = read_records("example.com", 60, before)
     assert read_records("example.com", 60, after, known) == read_records("example.com", 60, after)
+
+
+@given(RECORDS, RECORDS, RECORDS, RECORDS, st.sampled_from([600, 60]))
+def test_a_zone_that_shares_records_is_equal_and_its_changed_names_are_complete(
+    own: list[RecordSet], dynamic: list[RecordSet], added: list[RecordSet], updated: list[RecordSet], ttl: int
+) -> None:
+    many = tuple(RecordSet(name=f"h{number}", type="A", data=("192.0.2.1",)) for number in range(20))
+    before = Zone(name="example.com", records=(SETS[0], *many, *own[:2]), dynamic_records=tuple(dynamic[:1]))
+    sent = Zone(name="example.com", ttl=ttl, records=(SETS[0], *added[:2], *many), dynamic_records=tuple(updated[:1]))
+    sent, old = Zone.model_validate(sent.model_dump()), before.contents.sets
+    after = sent.with_known_records(before)
+    assert (after, after.contents) == (sent, sent.contents)
+    new = sent.contents.sets
+
+    def served(sets: NamedSets, name: Name) -> object:
+        return {type_: (one.ttl, one.rdatas) for type_, one in sets.get(name, {}).items()}
+
+    assert {name for name in {*old, *new} if served(old, name) != served(new, name)} <= {*changed_names(before, after)}
 
 
 def test_large_zone_keeps_the_parsed_data_of_unchanged_records() -> None:

@@ -7,10 +7,12 @@ import random
 import pytest
 
 import given
+from trunkline.documents.config import Config
 from trunkline.documents.zones.secondary_zone import with_records
-from trunkline.documents.zones.zone import RecordSet, Zone
+from trunkline.documents.zones.zone import MANY_RECORDS, RecordSet, Zone, changed_records
+from trunkline.errors import StoreUnreadable
 from trunkline.store import zone_text
-from trunkline.store.document_codec import body_of
+from trunkline.store.document_codec import body_of, document_of
 from trunkline.store.json_object import encode
 
 
@@ -42,3 +44,23 @@ def test_after_changes_in_a_row_only_these_are_written(monkeypatch: pytest.Monke
         written.clear()
         assert zone_text.zone_text(zone) == encode(body_of(zone))
         assert sum(written) <= 50
+
+
+def test_reading_beside_an_earlier_version_gives_the_same_zone_and_keeps_its_objects() -> None:
+    many = [given.records(f"h{n}", "A", "192.0.2.1") for n in range(MANY_RECORDS)]
+    known = given.zone("example.com", *many)
+    parsed, before = known.own_contents, Config.of([known])
+    updated = given.zone("example.com", *many, dynamic_records=[{"type": "TXT", "data": "x"}])
+    edited = given.zone("example.com", given.records("h0", "A", "192.0.2.1", ttl=5), *many[1:], remark="edited")
+    found = [document_of(Zone.kind, known.key, body_of(one), before) for one in (updated, edited)]
+    assert found == [updated, edited]
+    assert found[0].own_contents is parsed
+    assert [len(side) for side in changed_records(known.records, found[1].records)] == [1, 1]
+
+
+def test_an_unknown_field_of_a_known_record_is_refused() -> None:
+    known = given.zone("example.com", *(given.records(f"h{n}", "A", "192.0.2.1") for n in range(MANY_RECORDS)))
+    body = body_of(known)
+    body["records"][-1]["of_a_later_release"] = True
+    with pytest.raises(StoreUnreadable, match="of_a_later_release"):
+        document_of(Zone.kind, known.key, body, Config.of([known]))

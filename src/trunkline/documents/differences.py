@@ -18,7 +18,7 @@ from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.reference import Share
 from trunkline.documents.secrets import hidden_field, is_secret_header
-from trunkline.documents.zones.zone import RecordSet, Zone
+from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone, changed_records
 
 NAMES = ("pool", "address", "monitor", "title")
 """Fields that identify members of lists. A member without any is identified by its position."""
@@ -108,7 +108,7 @@ def _of_parts(prefix: str, before: Part, after: Part) -> Iterator[FieldChange]:
         old, new = getattr(before, name, None), getattr(after, name, None)
         if old == new:
             continue
-        if name in ("records", "dynamic_records") and isinstance(before, Zone) and isinstance(after, Zone):
+        if name in RECORD_FIELDS and isinstance(before, Zone) and isinstance(after, Zone):
             yield from _of_records(before, after, name)
         elif name in ("url", "secret"):
             yield FieldChange(f"{prefix}{name}", HIDDEN if old else None, HIDDEN if new else None)
@@ -172,21 +172,23 @@ def _body(member: Part | None, last: int) -> Any:
 
 
 def _of_records(before: Zone, after: Zone, field: str) -> Iterator[FieldChange]:
-    old, new = _record_sets(before, field), _record_sets(after, field)
+    sides = getattr(before, field), getattr(after, field)
+    removed, added = changed_records(*sides) if before.ttl == after.ttl else sides
+    old, new = _record_sets(before, removed), _record_sets(after, added)
     for name in sorted(old.keys() | new.keys()):
         (ttl, data), (new_ttl, new_data) = old.get(name, (None, None)), new.get(name, (None, None))
         if data != new_data:
             yield FieldChange(name, data, new_data)
         if data and new_data and ttl != new_ttl:
-            sides = (before.ttl if ttl is None else ttl, after.ttl if new_ttl is None else new_ttl)
-            yield FieldChange(f"{name} ttl", *sides)
+            ttls = (before.ttl if ttl is None else ttl, after.ttl if new_ttl is None else new_ttl)
+            yield FieldChange(f"{name} ttl", *ttls)
 
 
-def _record_sets(zone: Zone, field: str) -> dict[str, tuple[int | None, list[str]]]:
+def _record_sets(zone: Zone, records: Iterable[RecordSet]) -> dict[str, tuple[int | None, list[str]]]:
     """TTL and data by "www.example.com A". The zone's default TTL is None, because the field `ttl` shows its
     changes."""
     found: dict[str, tuple[int | None, list[str]]] = {}
-    for one in getattr(zone, field):
+    for one in records:
         name = f"{_absolute(one, zone)} {one.type.upper()}"
         _, data = found.get(name, (None, []))
         found[name] = None if one.ttl == zone.ttl else one.ttl, sorted([*data, *one.data])

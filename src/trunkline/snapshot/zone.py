@@ -10,13 +10,13 @@ import dns.rdata
 import dns.rdataclass
 from dns.rdatatype import RdataType
 
-from trunkline.documents.copy_on_write import changed_keys, is_copy, with_changes
+from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import to_wire
 from trunkline.documents.zones.dnssec_records import asks_for_removal, replaced_types
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys
-from trunkline.documents.zones.records import Contents, NamedSets, ParsedRecordSet
+from trunkline.documents.zones.records import Contents, ParsedRecordSet
 from trunkline.documents.zones.signing_schedule import dnskey_ttl
-from trunkline.documents.zones.zone import Zone
+from trunkline.documents.zones.zone import Zone, changed_names
 from trunkline.snapshot.snapshot import RecordSet, ZoneKey, ZoneRecords
 
 REFRESH, RETRY, EXPIRE, NEGATIVE_TTL = 7200, 900, 1_209_600, 300
@@ -33,10 +33,10 @@ def compile_zone(
 
     `known` is the same zone before a change, with the same keys: only other names are compiled then."""
     contents, origin = zone.contents, to_wire(zone.contents.origin)
-    before, present = (known[0].contents.sets, known[1].names) if known else ({}, {})
-    if replaced_types(contents) or (known and replaced_types(known[0].contents)):
-        before, present = {}, {}  # the records are not those of the documents
-    changed = _changed_sets(before, contents.sets) if before else contents.sets
+    changed = contents.sets
+    present: Mapping[bytes, tuple[RecordSet, ...]] = {}
+    if known and not (replaced_types(contents) or replaced_types(known[0].contents)):  # else the records are others
+        changed, present = {name: contents.sets.get(name, {}) for name in changed_names(known[0], zone)}, known[1].names
     found = {to_wire(name): _record_sets(types) for name, types in changed.items()}
     found[origin] = _with_soa(_record_sets(contents.sets.get(contents.origin, {})), _soa_of(zone, serial))
     put = {name: sets for name, sets in found.items() if sets}
@@ -44,21 +44,6 @@ def compile_zone(
     if keys is None:
         return ZoneRecords(origin, names)
     return ZoneRecords(origin, _signed(names, zone, keys), tuple(_zone_key(key) for key in keys.keys))
-
-
-def _changed_sets(before: NamedSets, after: NamedSets) -> NamedSets:
-    """The names whose records differ. Each is looked up as rarely as possible, because the hash of a name is slow."""
-    if is_copy(before, after):
-        return {name: after.get(name, {}) for name in changed_keys(before, after)}
-    found = {name: types for name, types in after.items() if not _are_equal(before.get(name, {}), types)}
-    return found | {name: {} for name in before if name not in after}
-
-
-def _are_equal(old: Mapping[RdataType, ParsedRecordSet], new: Mapping[RdataType, ParsedRecordSet]) -> bool:
-    """Whether the records are certainly the same: data that were parsed once are the same objects."""
-    return old.keys() == new.keys() and all(
-        one.ttl == new[type_].ttl and one.rdatas is new[type_].rdatas for type_, one in old.items()
-    )
 
 
 def _record_sets(types: Mapping[RdataType, ParsedRecordSet]) -> tuple[RecordSet, ...]:

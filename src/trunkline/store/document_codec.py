@@ -18,7 +18,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import StoreUnreadable
 from trunkline.store.contract import Body, Contents, Edit, StoredChange, Write
 from trunkline.store.json_object import JsonObject, encode, fields_of, quoted
-from trunkline.store.zone_text import zone_text
+from trunkline.store.zone_text import zone_of, zone_text
 
 Parsed = Mapping[Key, tuple[Body, Document]]
 """JSON objects with the documents that they were parsed as, or written from."""
@@ -61,7 +61,7 @@ def config_of(contents: Contents, known: Config | None = None) -> Config:
         if one.kind in KINDS:
             key = one.kind, one.key
             is_known = known.revisions.get(key) == one.revision
-            documents[key] = known.documents[key] if is_known else document_of(*key, one.body)
+            documents[key] = known.documents[key] if is_known else document_of(*key, one.body, known)
             revisions[key] = one.revision
     return Config(contents.revision, documents, revisions)
 
@@ -74,7 +74,7 @@ def config_after(
     changes = [change for change in written.changes if change.kind in KINDS]
     if candidate and candidate.is_after(config, [(one.kind, one.key) for one in changes]) and _has(known, changes):
         return candidate.written(written.revision)
-    put = [_document_of(one.kind, one.key, one.after, known) for one in changes if one.after is not None]
+    put = [_document_of(one.kind, one.key, one.after, known, config) for one in changes if one.after is not None]
     deleted: Iterable[tuple[str, str]] = [(one.kind, one.key) for one in changes if one.after is None]
     return config.changed(put, deleted, written.revision)
 
@@ -84,16 +84,19 @@ def _has(known: Parsed, changes: Iterable[StoredChange]) -> bool:
     return all(one.after is None or known.get((one.kind, one.key), (None,))[0] == one.after for one in changes)
 
 
-def _document_of(kind: str, key: str, body: Body, known: Parsed) -> Document:
+def _document_of(kind: str, key: str, body: Body, known: Parsed, before: Config) -> Document:
     former, document = known.get((kind, key), (None, None))
-    return document if document and former == body else document_of(kind, key, body)
+    return document if document and former == body else document_of(kind, key, body, before)
 
 
-def document_of(kind: str, key: str, body: Body) -> Document:
-    """The document with that key and JSON; raises StoreUnreadable."""
+def document_of(kind: str, key: str, body: Body, before: Config | None = None) -> Document:
+    """The document with that key and JSON; raises StoreUnreadable. A zone shares what it can with its version in
+    `before`."""
     if kind == AccessDomain.kind and (known := domain_in_text(encode(body), json.loads)):
         return known
     try:
+        if kind == Zone.kind and before and (zone := before.zones.get(key)) and zone.is_large:
+            return zone_of(fields_of(body), zone)
         return KINDS[kind].model_validate(fields_of(body)).compact()
     except ValidationError as error:
         raise StoreUnreadable(f"the store holds a {kind} {key} that this version cannot read: {error}") from None

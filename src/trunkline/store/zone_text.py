@@ -1,4 +1,4 @@
-"""Writes zones as JSON. One may have 200,000 record sets, for which dictionaries would take several times as long.
+"""Zones as JSON. One may have 200,000 record sets, for which the usual way would take several times as long.
 
 The texts of large zones are kept, so that after a change of some records only these are written again.
 """
@@ -6,14 +6,13 @@ The texts of large zones are kept, so that after a change of some records only t
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
-from trunkline.documents.zones.zone import RecordSet, Zone
+from trunkline.documents.zones.records import text_of
+from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone
 from trunkline.store.json_object import encode
-
-RECORDS = ("dynamic_records", "records")
 
 PIECE: Final = 2000
 """Record sets in a text that is kept."""
@@ -42,11 +41,28 @@ _known: dict[tuple[str, str], Sequence[_Piece]] = {}
 
 def zone_text(zone: Zone) -> str:
     """The same text as `encode` writes for the body of the zone."""
-    others = zone.model_dump(mode="json", exclude_defaults=True, exclude={*RECORDS})
+    others = zone.model_dump(mode="json", exclude_defaults=True, exclude={*RECORD_FIELDS})
     fields = {name: [encode({name: value})[1:-1]] for name, value in others.items()}
-    fields |= {name: _records(zone, name) for name in RECORDS if getattr(zone, name)}
+    fields |= {name: _records(zone, name) for name in RECORD_FIELDS if getattr(zone, name)}
     parts = [part for name in sorted(fields) for part in (",", *fields[name])]
     return "".join(["{", *parts[1:], "}"])  # once, because it may have many megabytes
+
+
+def zone_of(body: Mapping[str, Any], known: Zone) -> Zone:
+    """The zone in a stored body. Only record sets that an earlier version lacks are validated."""
+    zone = Zone.model_validate({name: value for name, value in body.items() if name not in RECORD_FIELDS}).compact()
+    found = {name: _sets_of(body[name], getattr(known, name)) for name in RECORD_FIELDS if name in body}
+    return zone.model_copy(update=found).with_known_records(known)
+
+
+def _sets_of(bodies: Iterable[Mapping[str, Any]], known: Iterable[RecordSet]) -> tuple[RecordSet, ...]:
+    by_text, fields = {text_of(one): one for one in known}, RecordSet.model_fields.keys()
+
+    def read(body: Mapping[str, Any]) -> RecordSet:
+        same = by_text.get((body.get("name", "@"), body.get("type"), body.get("ttl"), tuple(body.get("data", ()))))
+        return same if same and body.keys() <= fields else RecordSet.model_validate(body).compact()
+
+    return tuple(map(read, bodies))
 
 
 def _records(zone: Zone, field: str) -> list[str]:

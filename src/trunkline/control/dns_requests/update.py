@@ -11,6 +11,7 @@ import hashlib
 from collections.abc import Iterator
 from functools import partial
 from typing import Any
+from weakref import WeakValueDictionary
 
 import dns.rdata
 import dns.rdatatype
@@ -57,6 +58,8 @@ class Updates:
 
     def __init__(self) -> None:
         self._limit = LogLimit()
+        self._turns = WeakValueDictionary[str, asyncio.Lock]()
+        """By zone. Only one update of each zone waits for the store, so that a slow zone does not fill the queue."""
 
     async def respond(self, node: Node, message: bytes, client: str) -> bytes:
         """The response to an update from this IP address, after the engine answers with its records."""
@@ -81,7 +84,8 @@ class Updates:
         sender = f"{client} with the key {signature.key.name}"
         notes: list[str] = []
         try:
-            revision = await _write(node, name, message, signature.key.name, client, notes)
+            async with self._turns.setdefault(name, asyncio.Lock()):
+                revision = await _write(node, name, message, signature.key.name, client, notes)
         except UpdateRefused as refused:
             if refused.rcode in (Rcode.REFUSED, Rcode.NOTZONE):
                 self._warn(name, sender, str(refused))

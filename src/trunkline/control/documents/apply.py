@@ -22,8 +22,8 @@ from trunkline.control.documents.commit import (
     published,
     require_revision,
 )
-from trunkline.control.documents.exclusive import Condition, change, stored_change
-from trunkline.control.documents.new_problems import find_new_problems, new_problems
+from trunkline.control.documents.exclusive import Condition, change, read_ahead, stored_change
+from trunkline.control.documents.new_problems import find_new_problems, new_problems, work_for
 from trunkline.control.lookup import references
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
@@ -38,6 +38,7 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
+from trunkline.runtime.threads import off_loop
 from trunkline.store.contract import ClientToken, Edit
 from trunkline.store.document_codec import edit_of
 
@@ -60,6 +61,7 @@ async def apply(
     `expected` is the revision of the store. Raises DocumentError with every problem, also if `prune` would delete
     everything: an empty file is more likely a mistake. Raises Conflict.
     """
+    documents = await read_ahead(node, documents)
 
     async def attempt() -> ApplyResult:
         present = node.config
@@ -94,12 +96,13 @@ async def put(
     token: ClientToken | None = None,
 ) -> ApplyResult:
     """Creates or replaces one document. `expected` is the document's revision, 0 if it must not exist."""
+    documents, size = await read_ahead(node, [document]), work_for([document])
 
     async def attempt() -> ApplyResult:
         present = node.config
-        (put,), unused = with_stored_parts([document], present)
-        candidate = await candidate_of(present, [put])
-        result = await commit(node, (present, candidate), [edit_of(put, expected)], by=by, why=why, token=token)
+        (put,), unused = await off_loop(lambda: with_stored_parts(documents, present), size)
+        candidate, edit = await candidate_of(present, [put]), await off_loop(lambda: edit_of(put, expected), size)
+        result = await commit(node, (present, candidate), [edit], by=by, why=why, token=token)
         return replace(result, warnings=(*unused, *result.warnings))
 
     writing = stored_change(node, token, attempt, _is_at(document.kind, document.key, expected))

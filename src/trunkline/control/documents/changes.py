@@ -20,8 +20,7 @@ from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.reading.secret_values import HIDDEN
 from trunkline.documents.token import Role
-from trunkline.documents.zones.records import sets_by_text
-from trunkline.documents.zones.zone import Zone
+from trunkline.documents.zones.zone import RECORD_FIELDS, Zone, changed_names
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ChangeKind, DocumentChange
 from trunkline.store.contract import Write
@@ -32,8 +31,6 @@ MAX_DIFFERENCES = 1000
 
 MAX_SHOWN = 20
 """Record sets of one zone that are named; of the others the number is given."""
-
-RECORDS = frozenset({"records", "dynamic_records"})
 
 
 def document_changes(before: Config, after: Config) -> tuple[DocumentChange, ...]:
@@ -108,27 +105,19 @@ def changed_fields(before: Document, after: Document) -> tuple[str, ...]:
         old, new = body_of(before), body_of(after)
         return tuple(sorted(field for field in old.keys() | new.keys() if old.get(field) != new.get(field)))
     fields = sorted(field for field in Zone.model_fields if getattr(before, field) != getattr(after, field))
-    if not RECORDS.isdisjoint(fields):
+    if RECORD_FIELDS.keys() & fields:
         found = list(_changed_sets(before, after))
         more = [f"… and {len(found) - MAX_SHOWN:,} more"] if len(found) > MAX_SHOWN else []
-        fields = [field for field in fields if field not in RECORDS or not found] + found[:MAX_SHOWN] + more
+        fields = [field for field in fields if field not in RECORD_FIELDS or not found] + found[:MAX_SHOWN] + more
     return tuple(fields)
 
 
 def _changed_sets(before: Zone, after: Zone) -> Iterator[str]:
-    names = _changed_names(before, after)
+    names = changed_names(before, after)
     old, new = _record_sets(before, names), _record_sets(after, names)
     for name, type_ in sorted(key for key in old.keys() | new.keys() if old.get(key) != new.get(key)):
         sign = "+" if (name, type_) not in old else "-" if (name, type_) not in new else "~"
         yield f"{sign} {to_text(name)} {type_.name}"
-
-
-def _changed_names(before: Zone, after: Zone) -> Iterable[Name]:
-    """All names whose records may differ. In a large zone these are found by their texts, which takes less time."""
-    if before.ttl != after.ttl:
-        return before.contents.sets.keys() | after.contents.sets.keys()
-    old, new = sets_by_text(before.contents), sets_by_text(after.contents)
-    return {(old.get(text) or new[text])[0] for text in old.keys() ^ new.keys()}
 
 
 def _record_sets(zone: Zone, names: Iterable[Name]) -> dict[tuple[Name, RdataType], object]:

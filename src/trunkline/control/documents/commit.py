@@ -12,14 +12,13 @@ from dataclasses import replace
 from functools import partial
 
 from trunkline.control.documents.changes import document_changes, written_changes
-from trunkline.control.documents.new_problems import check_again, with_stored_revisions
+from trunkline.control.documents.new_problems import check_again, with_stored_revisions, work_for
 from trunkline.control.roles import refusal, writers
 from trunkline.documents.config import Config, Key
 from trunkline.documents.line import CustomLine
 from trunkline.documents.pool import Override
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.serial import kept_serials, noted_deletions
-from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict, Problem, StoreUnreadable
 from trunkline.lines.custom_lines import unknown_asns
 from trunkline.lines.unmatched import warn_of_unmatched
@@ -74,7 +73,7 @@ async def commit(
     before, candidate = change
     compared = before.revision
     del change
-    size = MOST_IN_LOOP + 1 if any(one.kind == Zone.kind for one in edits) else len(edits)  # zones may be large
+    size = work_for(edits)
     changes = await off_loop(partial(allowed_changes, before, candidate, by), size)
     candidate, edits = await off_loop(partial(with_notes, before, candidate, edits), size)
     # Warnings about a few documents must not delay them. Those about many are found before the node begins to check new

@@ -8,15 +8,18 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 
 from trunkline.control.documents.commit import PUBLISH_WITHIN, published, recorded_result
 from trunkline.documents.config import Config
+from trunkline.documents.document import Document
+from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict, TrunklineError
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult
 from trunkline.store.contract import ClientToken, Edit, Revision
+from trunkline.store.document_codec import edit_of
 
 ATTEMPTS = 20
 """How often a change is worked out while other nodes change the same documents."""
@@ -68,6 +71,21 @@ async def prepared(
 ) -> ApplyResult:
     """The same for an `attempt` that reads `node.config` to prepare a change, and then makes it by `change`."""
     return await _on_newest(node, attempt, lambda: wait_for_recorded_result(node, token), is_expected)
+
+
+async def read_ahead(node: Node, documents: Sequence[Document]) -> Sequence[Document]:
+    """The same documents, with the records of large zones parsed and written as JSON. Call it before a change: this
+    takes many seconds, for which other writers would wait."""
+    if not any(isinstance(one, Zone) and one.is_large for one in documents):
+        return documents
+    stored = node.config.zones
+
+    def read(zone: Zone) -> Zone:
+        zone = zone.with_known_records(stored.get(zone.name))
+        _ = zone.contents, edit_of(zone)
+        return zone
+
+    return await asyncio.to_thread(lambda: [read(one) if isinstance(one, Zone) else one for one in documents])
 
 
 async def wait_for_recorded_result(node: Node, token: ClientToken | None) -> ApplyResult | None:

@@ -85,16 +85,20 @@ async def check_again(node: Node, edits: Sequence[Edit], revision: Revision) -> 
     """
     await node.wait_for_revision(revision, published=False)
     present = node.config
-    size = MOST_IN_LOOP + 1 if any(one.kind == Zone.kind for one in edits) else len(edits)  # zones may be large
-    await off_loop(lambda: _refuse_misfits(edits, present), size)
+    await off_loop(lambda: _refuse_misfits(edits, present), work_for(edits))
     return present.revision
+
+
+def work_for(changed: Sequence[Edit | Document]) -> int:
+    """The number of documents, for `off_loop`. A zone may be large, so it counts as many."""
+    return MOST_IN_LOOP + 1 if any(one.kind == Zone.kind for one in changed) else len(changed)
 
 
 def _refuse_misfits(edits: Sequence[Edit], present: Config) -> None:
     for one in edits:
         require_document_revision(one, present.revisions.get((one.kind, one.key), 0))
     known = [one for one in edits if one.kind in KINDS]
-    put = [document_of(one.kind, one.key, one.body) for one in known if one.body is not None]
+    put = [document_of(one.kind, one.key, one.body, present) for one in known if one.body is not None]
     if not any(one.body is None for one in known) and not any(_can_affect_others(one, present) for one in put):
         return
     keys = [(one.kind, one.key) for one in known]

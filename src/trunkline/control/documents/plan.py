@@ -10,7 +10,7 @@ from trunkline.control.documents.apply import candidate_of, with_stored_parts, w
 from trunkline.control.documents.changes import document_changes
 from trunkline.control.documents.commit import warnings, with_notes
 from trunkline.control.documents.rename import with_renamed
-from trunkline.control.documents.rollback import rolled_back
+from trunkline.control.documents.rollback import config_at, rolled_back
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_domains
 from trunkline.documents.document import Document
@@ -40,9 +40,9 @@ async def plan(node: Node, documents: Sequence[Document], *, prune: bool = False
 
 
 async def plan_rollback(node: Node, revision: Revision) -> Plan:
-    """The plan of a rollback to that revision; raises as `rolled_back` does."""
+    """The plan of a rollback to that revision; raises as `rollback` does."""
     before, published = node.config, node.published
-    return await _plan(node, before, published, await rolled_back(node, before, revision))
+    return await _plan(node, before, published, await rolled_back(before, await config_at(node, revision)))
 
 
 async def plan_deletion(node: Node, kind: str, key: str) -> Plan:

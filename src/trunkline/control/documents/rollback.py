@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from contextlib import suppress
 
 from trunkline.control.documents.apply import is_declared
 from trunkline.control.documents.commit import commit, require_revision
-from trunkline.control.documents.exclusive import change
+from trunkline.control.documents.exclusive import change, read_ahead
 from trunkline.control.documents.new_problems import new_problems
 from trunkline.documents.config import Config
 from trunkline.documents.zones.secondary_zone import with_stored_records
@@ -51,20 +52,24 @@ async def rollback(
     Overrides, tokens and internal documents stay as they are: they are not configuration. `expected` is the revision of
     the store. Raises NotFound, Conflict, or DocumentError if the restored documents do not fit those that stay.
     """
+    past = None
+    with suppress(NotFound):  # this node may not have that revision yet
+        past = await config_at(node, revision)
+        past = past.changed(await read_ahead(node, [*past.zones.values()]), (), revision)
 
     async def attempt() -> ApplyResult:
         present = node.config
         require_revision(present, expected)
-        candidate = await rolled_back(node, present, revision)
+        candidate = await rolled_back(present, past or await config_at(node, revision))
         edits = await asyncio.to_thread(_edits, present, candidate)
         return await commit(node, (present, candidate), edits, by=by, why=why, token=token, expected=expected)
 
     return await change(node, token, attempt, lambda config: expected in (None, config.revision), of_all=True)
 
 
-async def rolled_back(node: Node, present: Config, revision: Revision) -> Config:
+async def rolled_back(present: Config, past: Config) -> Config:
     """The documents after a rollback; raises as `rollback` does."""
-    candidate = await asyncio.to_thread(_restored, present, await config_at(node, revision))
+    candidate = await asyncio.to_thread(_restored, present, past)
     if problems := await new_problems(present, candidate, None, []):
         raise DocumentError(problems)
     return candidate

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import dataclass
 from functools import cached_property
-from types import MappingProxyType
-from typing import Protocol
+from typing import Any, Protocol, TypeVar
 
 import dns.exception
 import dns.name
@@ -26,6 +26,15 @@ from trunkline.documents.zones.record_data import (
     short_data,
 )
 from trunkline.reasons.reason import Reason, reason_of, text
+
+T = TypeVar("T")
+
+
+def cached_per_object(method: Callable[[Any], T]) -> cached_property[T]:
+    """In Python 3.11, a cached property has one lock for all objects: each zone would wait for a large one."""
+    found = cached_property(method)
+    vars(found)["lock"] = nullcontext()
+    return found
 
 
 class RecordSetText(Protocol):
@@ -73,12 +82,12 @@ class Contents:
         """Whether there is a record set of exactly that name and type."""
         return type_ in self.sets.get(name, {})
 
-    @cached_property
+    @cached_per_object
     def types(self) -> frozenset[RdataType]:
         """At least all types in the zone."""
         return frozenset().union(*self.sets.values())
 
-    @cached_property
+    @cached_per_object
     def existing(self) -> Mapping[dns.name.Name, dns.name.Name]:
         """All names with records and those above them, which exist too (RFC 4592 section 2.2.2), each with a name at or
         below it that has records."""
@@ -89,14 +98,14 @@ class Contents:
                 pass
         return found
 
-    @cached_property
+    @cached_per_object
     def dnames(self) -> frozenset[dns.name.Name]:
         """The names with DNAME records."""
         if RdataType.DNAME not in self.types:
             return frozenset()
         return frozenset(name for name, types in self.sets.items() if RdataType.DNAME in types)
 
-    @cached_property
+    @cached_per_object
     def _texts(self) -> tuple[str, frozenset[str]]:
         """The origin and all names in normalized form."""
         return to_text(self.origin), frozenset(to_text(name) for name in self.sets)
@@ -155,15 +164,17 @@ def read_records(origin: str, ttl: int, written: Sequence[RecordSetText], known:
     Sets that are in `known` too are not parsed again. These are the contents of a zone with the same name and TTL.
     """
     zone = dns.name.from_text(origin)
-    sets, problems = _read_sets(zone, ttl, written, "records", sets_by_text(known) if known else {})
+    sets, problems = _read_sets(zone, ttl, written, "records", known)
     problems.extend(_problems_between(zone, sets))
     return Contents(zone, sets, tuple(problems))
 
 
-def read_dynamic_records(origin: str, ttl: int, written: Sequence[RecordSetText]) -> Contents:
-    """Parses the sets from dynamic updates alone."""
+def read_dynamic_records(
+    origin: str, ttl: int, written: Sequence[RecordSetText], known: Contents | None = None
+) -> Contents:
+    """The same for the sets from dynamic updates alone."""
     zone = dns.name.from_text(origin)
-    sets, problems = _read_sets(zone, ttl, written, DYNAMIC)
+    sets, problems = _read_sets(zone, ttl, written, DYNAMIC, known)
     return Contents(zone, sets, tuple(problems))
 
 
@@ -210,20 +221,9 @@ def _joined(present: ParsedRecordSet | None, added: ParsedRecordSet) -> ParsedRe
     return ParsedRecordSet(min(present.ttl, added.ttl), rdatas, present.field)
 
 
-Text = tuple[str, str, int | None, Sequence[object]]
-ParsedSet = tuple[dns.name.Name, RdataType, ParsedRecordSet]
-
-
-def sets_by_text(contents: Contents) -> Mapping[Text, ParsedSet]:
-    """All sets by the text that they were parsed from. Those that were joined from several texts have their data in
-    place of it."""
-    return {
-        (source.name, source.type, source.ttl, source.data)
-        if (source := found.source)
-        else (to_text(name), type_.name, found.ttl, found.rdatas): (name, type_, found)
-        for name, types in contents.sets.items()
-        for type_, found in types.items()
-    }
+def text_of(one: RecordSetText) -> Hashable:
+    """All its fields. These are compared and hashed much faster than the object."""
+    return one.name, one.type, one.ttl, one.data
 
 
 def _read_sets(
@@ -231,20 +231,24 @@ def _read_sets(
     ttl: int,
     written: Sequence[RecordSetText],
     section: str,
-    known: Mapping[Text, ParsedSet] = MappingProxyType({}),
+    known: Contents | None,
 ) -> tuple[dict[dns.name.Name, dict[RdataType, ParsedRecordSet]], list[FieldProblem]]:
     """The sets in a field of a document, and the problems of the others."""
     sets: dict[dns.name.Name, dict[RdataType, ParsedRecordSet]] = {}
     problems: list[FieldProblem] = []
+    parsed = {
+        text_of(one.source): (name, type_, one)
+        for name, types in (known.sets.items() if known else ())
+        for type_, one in types.items()
+        if one.source
+    }
     for index, item in enumerate(written):
         field = f"{section}.{index}"
+        place = DYNAMIC if section == DYNAMIC else field
         try:
-            if known and (same := known.get((item.name, item.type, item.ttl, item.data))):
-                name, type_, found = same
-                if found.source is not item or found.field != field:
-                    found = ParsedRecordSet(found.ttl, found.rdatas, field, item)
-            else:
-                name, type_, found = _read_set(zone, ttl, item, field, DYNAMIC if section == DYNAMIC else field)
+            name, type_, found = parsed.get(text_of(item)) or _read_set(zone, ttl, item, field, place)
+            if found.source is not item or found.field != place:
+                found = ParsedRecordSet(found.ttl, found.rdatas, place, item)
         except InvalidRecord as error:
             problems.append(error.problem)
             continue

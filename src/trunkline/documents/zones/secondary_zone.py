@@ -19,7 +19,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.zones.dynamic_updates import permission_problems
 from trunkline.documents.zones.records import Contents, NamedSets, with_changed_names
-from trunkline.documents.zones.zone import RecordSet, Zone
+from trunkline.documents.zones.zone import RecordSet, Zone, changed_records
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 
@@ -59,7 +59,7 @@ def can_affect_others(before: Zone | None, after: Zone) -> bool:
     others = Zone.model_fields.keys() - {"dynamic_records"}
     if before is None or any(getattr(before, name) != getattr(after, name) for name in others):
         return True
-    types = {one.type for one in {*after.dynamic_records} - {*before.dynamic_records}}
+    types = {one.type for one in changed_records(before.dynamic_records, after.dynamic_records)[1]}
     return not AFFECT_OTHERS.isdisjoint(map(dns.rdatatype.from_text, types))
 
 
@@ -93,10 +93,7 @@ def _why_unused(zone: Zone, field: str) -> Reason:
 def _with_stored_records(zone: Zone, stored: Config) -> Zone:
     for field, records in _other_records(zone, stored).items():
         zone = with_records(zone, records, field)
-    present = stored.zones.get(zone.name)
-    if present and zone.dynamic_records is present.dynamic_records and zone.ttl == present.ttl:
-        zone.__dict__["dynamic_contents"] = present.dynamic_contents  # parsed already
-    return zone
+    return zone.with_known_records(stored.zones.get(zone.name))
 
 
 def _other_records(zone: Zone, stored: Config) -> Mapping[str, Sequence[RecordSet]]:

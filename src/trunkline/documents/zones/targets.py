@@ -174,7 +174,8 @@ def _targets_of(types: Mapping[RdataType, ParsedRecordSet]) -> Iterator[tuple[Rd
 
 def _is_doubled(name: dns.name.Name, origin: dns.name.Name) -> bool:
     """Whether the name of the zone occurs twice, as in www.example.com.example.com, when a final dot is missing."""
-    return name != origin and name.is_subdomain(dns.name.Name((*origin.labels[:-1], *origin.labels)))
+    twice = (*origin.labels[:-1], *origin.labels)
+    return len(name.labels) >= len(twice) and name != origin and name.is_subdomain(dns.name.Name(twice))
 
 
 def _written_address(name: dns.name.Name, origin: dns.name.Name) -> str:

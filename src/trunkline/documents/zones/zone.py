@@ -2,18 +2,35 @@
 
 from __future__ import annotations
 
-from functools import cached_property
-from typing import Annotated, Any, ClassVar
+from collections.abc import Callable, Collection, Mapping, Sequence
+from itertools import compress, count
+from operator import is_not
+from typing import Annotated, Any, ClassVar, Self
 from weakref import WeakValueDictionary
 
+import dns.name
 from dns.rdatatype import RdataType
 from pydantic import Field, field_validator
 
+from trunkline.documents.copy_on_write import changed_keys, is_copy
 from trunkline.documents.dns_name import DomainName
 from trunkline.documents.document import Document, Part, Ttl
 from trunkline.documents.zones.dynamic_updates import UpdatePermission
 from trunkline.documents.zones.primaries import ServerAddress, TsigKey
-from trunkline.documents.zones.records import Contents, read_dynamic_records, read_records, with_dynamic_records
+from trunkline.documents.zones.records import (
+    Contents,
+    cached_per_object,
+    read_dynamic_records,
+    read_records,
+    text_of,
+    with_dynamic_records,
+)
+
+RECORD_FIELDS = {"dynamic_records": "dynamic_contents", "records": "own_contents"}
+"""The fields of a zone that have record sets, each with the property that has them parsed."""
+
+MANY_RECORDS = 1000
+"""In larger zones, records that were parsed for an earlier document are not parsed again."""
 
 
 class RecordSet(Part):
@@ -71,43 +88,104 @@ class Zone(Document):
         """Whether its records have never been transferred, so that it cannot be answered yet."""
         return bool(self.primaries) and not self.records
 
-    @cached_property
+    @property
+    def is_large(self) -> bool:
+        """Whether reading its records takes long enough to delay other work."""
+        return len(self.records) + len(self.dynamic_records) > MANY_RECORDS
+
+    @cached_per_object
     def contents(self) -> Contents:
         """All parsed records, with their problems."""
         own = self.own_contents
         return with_dynamic_records(own, self.dynamic_contents) if self.dynamic_records else own
 
-    @cached_property
+    @cached_per_object
     def dynamic_contents(self) -> Contents:
         """The parsed `dynamic_records` alone."""
-        return read_dynamic_records(self.name, self.ttl, self.dynamic_records)
+        return _parsed(read_dynamic_records, self.name, self.ttl, self.dynamic_records)
 
-    @cached_property
+    @cached_per_object
     def soa_serial(self) -> int | None:
         """The serial in its SOA record, if it has one."""
         soa = self.contents.sets.get(self.contents.origin, {}).get(RdataType.SOA)
         return int(soa.rdatas[0].serial) if soa else None  # type: ignore[attr-defined]
 
-    @cached_property
+    @cached_per_object
     def own_contents(self) -> Contents:
-        """The parsed `records`, without those from dynamic updates.
+        """The parsed `records`, without those from dynamic updates."""
+        return _parsed(read_records, self.name, self.ttl, self.records)
 
-        Zones with the same records share them, such as a zone before and after it is stored, because parsing ten
-        thousand zones takes many seconds.
-        """
-        source = (self.name, self.ttl, self.records)
-        if (contents := _PARSED.get(source)) is None:
-            contents = _PARSED[source] = read_records(*source, _LARGE.get(source[:2]))
-            if len(self.records) > MANY_RECORDS:
-                _LARGE[source[:2]] = contents
-        return contents
+    def model_copy(self, *, update: Mapping[str, Any] | None = None, deep: bool = False) -> Self:
+        """As for other documents, but records that stay the same need not be parsed again."""
+        return super().model_copy(update=update, deep=deep)._with_parsed(self)
+
+    def with_known_records(self, known: Zone | None) -> Zone:
+        """An equal zone that shares equal record sets with an earlier version. Comparing the two, and parsing, storing
+        and compiling this one, then takes time mostly for what differs."""
+        if known is None:
+            return self
+        shared = {field: _shared(getattr(self, field), getattr(known, field)) for field in RECORD_FIELDS}
+        update = {field: records for field, records in shared.items() if records is not getattr(self, field)}
+        return (self.model_copy(update=update) if update else self)._with_parsed(known)
+
+    def _with_parsed(self, other: Zone) -> Self:
+        for field, parsed in RECORD_FIELDS.items() if (self.name, self.ttl) == (other.name, other.ttl) else ():
+            if getattr(self, field) is getattr(other, field) and parsed in other.__dict__:
+                self.__dict__.setdefault(parsed, other.__dict__[parsed])
+        return self
 
 
-_PARSED: WeakValueDictionary[tuple[str, int, tuple[RecordSet, ...]], Contents] = WeakValueDictionary()
+Records = tuple[RecordSet, ...]
+
+
+def changed_records(before: Records, after: Records) -> tuple[Sequence[RecordSet], Sequence[RecordSet]]:
+    """The objects that only the first has, and those that only the second has. Some may be equal."""
+    if before is after:
+        return (), ()
+    first = _count_same(before, after)  # the same ends are left out, because the sets take much longer
+    last = _count_same(before[first:][::-1], after[first:][::-1])
+    before, after = before[first : len(before) - last], after[first : len(after) - last]
+    old, new = {*map(id, before)}, {*map(id, after)}
+    return [one for one in before if id(one) not in new], [one for one in after if id(one) not in old]
+
+
+def changed_names(before: Zone, after: Zone) -> Collection[dns.name.Name]:
+    """At least all names whose records differ between two versions of a zone."""
+    old, new = before.contents, after.contents
+    if is_copy(old.sets, new.sets):
+        return changed_keys(old.sets, new.sets)
+    sides = [side for field in RECORD_FIELDS for side in changed_records(getattr(before, field), getattr(after, field))]
+    if before.ttl != after.ttl or old.problems or new.problems or sum(map(len, sides)) > len(new.sets):
+        return new.sets.keys() | old.sets.keys()
+    return {dns.name.from_text(one.name, new.origin).canonicalize() for side in sides for one in side}
+
+
+def _count_same(one: Records, other: Records) -> int:
+    """How many objects are the same at the beginning."""
+    return next(compress(count(), map(is_not, one, other)), min(len(one), len(other)))
+
+
+def _shared(records: Records, known: Records) -> Records:
+    """Equal records that are the `known` objects where possible. The same tuple if none is replaced."""
+    removed, added = changed_records(known, records)
+    by_text = {text_of(one): one for one in removed}
+    equal = {id(one): same for one in added if (same := by_text.get(text_of(one)))}
+    found = tuple([equal.get(id(one), one) for one in records]) if equal else records
+    return known if found and found == known else found
+
+
+def _parsed(
+    read: Callable[[str, int, Records, Contents | None], Contents], name: str, ttl: int, records: Records
+) -> Contents:
+    """Small zones with the same records share the result, such as a zone before and after it is stored: parsing ten
+    thousand zones takes many seconds. A large one reuses what was parsed for its last version."""
+    is_large = len(records) > MANY_RECORDS
+    key = read, name, ttl, None if is_large else records
+    known = _PARSED.get(key)
+    if known is None or is_large:
+        known = _PARSED[key] = read(name, ttl, records, known)
+    return known
+
+
+_PARSED = WeakValueDictionary[object, Contents]()
 """Parsed records that a zone still uses."""
-
-MANY_RECORDS = 1000
-"""In larger zones, records that were parsed for an earlier document are not parsed again."""
-
-_LARGE: WeakValueDictionary[tuple[str, int], Contents] = WeakValueDictionary()
-"""The last ones of large zones, by name and TTL."""
