@@ -190,18 +190,19 @@ def test_body_text_is_found_in_any_charset(content_type: str, body: bytes, ok: b
     assert how.judge(HttpReply(200, 0.1, {"content-type": content_type}, body)).ok is ok
 
 
-PAGES = Path(__file__).parents[2] / "docs" / "monitors"
+DOCS = Path(__file__).parents[2] / "docs"
 
 
 @pytest.mark.parametrize("protocol", REQUESTS)
-def test_every_protocol_has_a_page_with_its_fields_and_an_example(protocol: str) -> None:
-    page = (PAGES / f"{protocol}.md").read_text(encoding="utf-8")
-    example, *_ = re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)
+def test_every_protocol_has_a_section_with_its_fields_and_an_example(protocol: str) -> None:
+    pages = "".join((DOCS / name).read_text(encoding="utf-8") for name in ("monitors.md", "http-monitors.md"))
+    section = pages.partition(f"\n## {protocol}\n")[2].partition("\n## ")[0]
+    example, *_ = re.findall(r"```yaml\n(.*?)```", section, re.DOTALL)
     (written,) = read_texts([(f"{protocol}.md", example)])
     assert type(written.document) is PROTOCOLS[protocol]
     inherited = PROTOCOLS["http"] if protocol == "https" else Monitor
     own = PROTOCOLS[protocol].model_fields.keys() - inherited.model_fields.keys()
-    assert [name for name in own if f"| `{name}` |" not in page] == []
+    assert [name for name in own if f"`{name}`" not in section] == []
 
 
 def test_a_monitor_class_needs_a_request_method() -> None:

@@ -83,9 +83,8 @@ def test_removed_policy_is_unknown() -> None:
 
 
 @pytest.mark.parametrize("name", TRAITS)
-def test_every_policy_has_its_page(name: str) -> None:
-    page = (ROOT / "docs" / "policies" / f"{name}.md").read_text()
-    assert page.startswith(f"# {name}\n")
+def test_every_policy_has_its_section(name: str) -> None:
+    assert f"\n## {name}\n" in (ROOT / "docs" / "policies.md").read_text()
 
 
 def test_other_modules_name_no_policy() -> None:

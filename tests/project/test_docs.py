@@ -84,36 +84,48 @@ def test_every_example_is_valid(example: Path) -> None:
     assert check(config, published_codes()) == []
 
 
-def test_the_documents_of_the_first_steps_are_valid() -> None:
-    page = ROOT / "docs" / "getting-started.md"
+@pytest.mark.parametrize("name", ["README.md", "docs/getting-started.md"])
+def test_the_first_configurations_are_valid(name: str) -> None:
+    page = ROOT / name
     shown = re.findall(r"```yaml\n(.*?)```", page.read_text(), re.DOTALL)
     config = Config.of(one.document for one in read_texts([(page.name, text) for text in shown]))
     assert config.access_domains
     assert check(config, published_codes()) == []
 
 
+BLOCK = re.compile(r"^```\w*\n(.*?)^```$", re.DOTALL | re.MULTILINE)
+
+
+def inline_code(path: Path) -> set[str]:
+    """What a page has between backticks, outside its code blocks."""
+    return set(re.findall(r"`([^`]+)`", BLOCK.sub("", path.read_text())))
+
+
 def code_blocks(path: Path) -> list[str]:
     """The code blocks of a page, without comments, which are translated."""
-    blocks = re.findall(r"^```\w*\n(.*?)^```$", path.read_text(), re.DOTALL | re.MULTILINE)
-    return [re.sub(r"(^|\s+)# .*", "", block) for block in blocks]
+    return [re.sub(r"(^|\s+)# .*", "", block) for block in BLOCK.findall(path.read_text())]
 
 
-TRANSLATED = ROOT / "docs" / "zh-CN"
-CHINESE = {
-    "README.md": "README.zh-CN.md",
-    **{
-        f"docs/{page}": f"docs/zh-CN/{page}"
-        for page in sorted(page.relative_to(TRANSLATED) for page in TRANSLATED.rglob("*.md"))
-    },
-}
-"""Pages in both languages."""
+GUIDES = sorted(page for page in (ROOT / "docs").glob("*.md") if page.name != "performance.md")
+CHINESE = {"README.md": "README.zh-CN.md", **{f"docs/{page.name}": f"docs/zh-CN/{page.name}" for page in GUIDES}}
+"""Each guide, and its translation."""
+
+
+@pytest.mark.parametrize(("readme", "folder"), [("README.md", "docs"), ("README.zh-CN.md", "docs/zh-CN")])
+def test_the_readme_lists_each_guide_by_its_title(readme: str, folder: str) -> None:
+    pages = [f"{folder}/{page.name}" for page in GUIDES]
+    links = [f"[{HEADING.findall((ROOT / page).read_text())[0]}]({page})" for page in pages]
+    assert [link for link in links if link not in (ROOT / readme).read_text()] == []
 
 
 @pytest.mark.parametrize(("english", "chinese"), CHINESE.items(), ids=CHINESE)
 def test_a_page_shows_the_same_commands_in_both_languages(english: str, chinese: str) -> None:
-    blocks = code_blocks(ROOT / english)
-    assert blocks
-    assert code_blocks(ROOT / chinese) == blocks
+    assert code_blocks(ROOT / chinese) == code_blocks(ROOT / english)
+
+
+@pytest.mark.parametrize(("english", "chinese"), CHINESE.items(), ids=CHINESE)
+def test_a_page_names_the_same_fields_and_options_in_both_languages(english: str, chinese: str) -> None:
+    assert inline_code(ROOT / chinese) == inline_code(ROOT / english)
 
 
 @pytest.mark.parametrize(("english", "chinese"), CHINESE.items(), ids=CHINESE)

@@ -1,6 +1,6 @@
 """Monitors: health checks, one file per protocol.
 
-To add a protocol, add a file with a monitor class for it, as `docs/monitors/README.md` describes. A monitor defines the
+To add a protocol, add a file with a monitor class for it, as CONTRIBUTING.md describes. A monitor defines the
 request and evaluates the reply. It does no I/O; that is in the package `probes`.
 """
 
