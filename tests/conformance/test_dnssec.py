@@ -20,7 +20,7 @@ from hosting import Host, change, client_table, is_authoritative, is_truncated, 
 from signing import NXNAME, Validator, listed_types, make_key, signed
 
 from trunkline.engine import Engine
-from trunkline.node.snapshot_file import SnapshotFile
+from trunkline.node.state_file import SnapshotFile
 from trunkline.snapshot.snapshot import Snapshot, ZoneRecords
 
 CLIENT = "192.0.2.200"

@@ -12,7 +12,7 @@ import pytest
 import given
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.node.own_changes import OwnChanges
-from trunkline.node.zone_signing import ZoneSigning, new_key
+from trunkline.node.upkeep import ZoneSigning, new_key
 
 pytestmark = pytest.mark.anyio
 

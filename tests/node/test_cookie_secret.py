@@ -18,7 +18,7 @@ from trunkline.control.logs import history
 from trunkline.documents.node_documents import CookieSecret
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotFound
-from trunkline.node.maintenance import COOKIES_LAST, SECRET_LASTS
+from trunkline.node.upkeep import COOKIES_LAST, SECRET_LASTS
 from trunkline.results.documents import RecordedChange
 
 pytestmark = pytest.mark.anyio

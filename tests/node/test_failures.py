@@ -17,7 +17,7 @@ from trunkline.node import state_file as saved
 from trunkline.node import store_session
 from trunkline.node.journal import Journal
 from trunkline.node.saved_state import SavedState
-from trunkline.node.snapshot_file import SnapshotFile
+from trunkline.node.state_file import SnapshotFile
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.format import encode, whole
 from trunkline.snapshot.snapshot import Change, Snapshot

@@ -16,8 +16,7 @@ from trunkline.health.tally import Tally
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.journal import Journal
 from trunkline.node.saved_state import SavedState
-from trunkline.node.snapshot_file import SnapshotFile
-from trunkline.node.state_file import STATE, HealthChange, StateFile, load_state, save
+from trunkline.node.state_file import STATE, HealthChange, SnapshotFile, StateFile, load_state, save
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.snapshot.snapshot import Snapshot

@@ -11,7 +11,7 @@ from in_process_node import answered
 
 import given
 from trunkline.engine import Engine
-from trunkline.node.snapshot_file import SnapshotFile
+from trunkline.node.state_file import SnapshotFile
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.snapshot import Snapshot
 

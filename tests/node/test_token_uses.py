@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from trunkline.node import token_uses
-from trunkline.node.token_uses import TokenUses
+from trunkline.node import saved_state
+from trunkline.node.saved_state import TokenUses
 
 
 def test_the_last_uses_survive_a_restart(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(token_uses, "MAX_TOKENS", 2)
+    monkeypatch.setattr(saved_state, "MAX_TOKENS", 2)
     before, after = TokenUses(), TokenUses()
     for name in ("ann", "bob", "carol", "ann"):
         before.note(name, "192.0.2.1")

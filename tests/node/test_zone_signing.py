@@ -18,7 +18,7 @@ from trunkline.control.logs import history
 from trunkline.documents.zones.keys import ZoneKeys, ds_text
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError
-from trunkline.node.zone_signing import new_key
+from trunkline.node.upkeep import new_key
 from trunkline.results.documents import RecordedChange
 from trunkline.results.security import Retired
 

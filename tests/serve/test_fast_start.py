@@ -22,8 +22,7 @@ from trunkline.engine import Engine
 from trunkline.health.availability import Availability
 from trunkline.node.journal import Journal
 from trunkline.node.saved_state import SavedState
-from trunkline.node.snapshot_file import SnapshotFile
-from trunkline.node.state_file import STATE, save
+from trunkline.node.state_file import STATE, SnapshotFile, save
 from trunkline.serve.process import serve_saved_snapshot
 from trunkline.snapshot.compile import Compiler
 from trunkline.store.document_codec import edit_of

@@ -38,21 +38,18 @@ from trunkline.node.check_problems import CheckProblems
 from trunkline.node.documents_file import DOCUMENTS, DocumentsFile
 from trunkline.node.event_log import EventLog
 from trunkline.node.health_checks import HealthChecks
-from trunkline.node.maintenance import Maintenance
 from trunkline.node.node_status import NodeStatus
 from trunkline.node.own_changes import OwnChanges
 from trunkline.node.problems import NodeProblem, Problems
 from trunkline.node.publish_loop import PublishLoop
 from trunkline.node.publisher import EngineUpdate, Publisher
 from trunkline.node.query_log import write_query_log
-from trunkline.node.saved_state import SavedState
+from trunkline.node.saved_state import SavedState, TokenUses
 from trunkline.node.series_recorder import SERIES, SeriesRecorder
 from trunkline.node.staged_documents import StagedDocuments
 from trunkline.node.state_file import HealthChange, StateFile
 from trunkline.node.store_session import StoreSession, config_reusing
-from trunkline.node.token_uses import TokenUses
-from trunkline.node.zone_serials import ZoneSerials
-from trunkline.node.zone_signing import ZoneSigning
+from trunkline.node.upkeep import Maintenance, ZoneSerials, ZoneSigning
 from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import AT_ONCE
 from trunkline.reasons.reason import Reason

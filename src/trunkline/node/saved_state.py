@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -19,6 +20,9 @@ from trunkline.probes.scheduler import Tallies
 from trunkline.reasons.reason import Reason, read_reason
 from trunkline.results.checks import TaskState
 from trunkline.steering.brake import Frozen
+
+MAX_TOKENS = 1000
+"""Of more tokens only those that were used last are saved."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -156,3 +160,29 @@ def read_released(folder: Path) -> tuple[list[Row], bool]:
             rows += (("token_use", name, 0, {"at": at, "address": address}) for name, (at, address) in known.items())
     answered = {one.get("answered") for one in lines}
     return rows, all(one["number"] in answered for one in later)
+
+
+class TokenUses:
+    """The last use of each token at this node, by name."""
+
+    def __init__(self) -> None:
+        self._uses: dict[str, TokenUse] = {}  # the oldest first
+
+    @property
+    def saved(self) -> Mapping[str, TokenUse]:
+        """What to save; may be called from another thread."""
+        return dict([*self._uses.copy().items()][-MAX_TOKENS:])
+
+    def load(self, saved: Mapping[str, TokenUse]) -> None:
+        """Adds the uses from before this start."""
+        self._uses = {**saved, **self._uses}
+
+    def note(self, name: str, address: str) -> None:
+        """Records that the token was used now."""
+        self._uses.pop(name, None)
+        self._uses[name] = TokenUse(time.time(), address)
+
+    def last(self, name: str, created: float) -> TokenUse | None:
+        """The last use of the token that was created then; None if there is none, or only of an earlier namesake."""
+        use = self._uses.get(name)
+        return use if use and use.at >= created else None
