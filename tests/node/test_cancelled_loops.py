@@ -12,7 +12,7 @@ import pytest
 import given
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.node.own_changes import OwnChanges
-from trunkline.node.upkeep import ZoneSigning, new_key
+from trunkline.node.upkeep import Upkeep, new_key
 
 pytestmark = pytest.mark.anyio
 
@@ -28,20 +28,18 @@ NEVER = 60.0
 """Seconds after which a loop that goes on counts as one that does not end."""
 
 
-async def nothing(revision: int) -> None:
-    """Nothing was written that could be waited for."""
+NODE: Any = SimpleNamespace(config=DUE_LATER)
 
 
 def overrides() -> tuple[Any, Any]:
-    documents: Any = SimpleNamespace(config=DUE_LATER)
-    own = OwnChanges(documents, lambda: documents, asyncio.Lock(), nothing)
+    own = OwnChanges(NODE)
     return own, own.end_overrides()
 
 
 def keys() -> tuple[Any, Any]:
-    signing = ZoneSigning(lambda: DUE_LATER, asyncio.Lock(), nothing)
+    upkeep = Upkeep(NODE)
     store: Any = None
-    return signing, signing.keep_keys(store)
+    return upkeep, upkeep.keep_keys(store)
 
 
 @pytest.mark.parametrize("create", [overrides, keys])

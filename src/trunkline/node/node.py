@@ -49,7 +49,7 @@ from trunkline.node.series_recorder import SERIES, SeriesRecorder
 from trunkline.node.staged_documents import StagedDocuments
 from trunkline.node.state_file import HealthChange, StateFile
 from trunkline.node.store_session import StoreSession, config_reusing
-from trunkline.node.upkeep import Maintenance, ZoneSerials, ZoneSigning
+from trunkline.node.upkeep import Upkeep
 from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import AT_ONCE
 from trunkline.reasons.reason import Reason
@@ -130,19 +130,8 @@ class Node(NodeStatus):
         self.status_changed = self._loop.status_changed
         self._delivery = Delivery(self._note_delivered, send=send_alert)
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems)
-        self._maintenance = Maintenance(lambda: self.config, self.writing, self._follow)
-        self._zone_signing = ZoneSigning(lambda: self.config, self.writing, self._follow)
-        self._zone_serials = ZoneSerials(lambda: self.config, self.writing, self._follow, lacks_writes=is_restored)
-        self._own_changes = OwnChanges(
-            self.documents, lambda: self.publisher.published, self.writing, self._follow, self.staged.delayed
-        )
-        self.documents.loops = (
-            self._event_log.keep,
-            self._maintenance.trim,
-            self._maintenance.roll_cookie_secret,
-            self._zone_signing.keep_keys,
-            self._zone_serials.keep,
-        )
+        self._upkeep, self._own_changes = Upkeep(self, lacks_writes=is_restored), OwnChanges(self)
+        self.documents.loops = self._event_log.keep, *self._upkeep.loops
 
     async def run(self) -> None:
         """Runs until cancelled. Raises StoreUnreadable if there is neither a store nor a saved state to start with."""
@@ -233,7 +222,7 @@ class Node(NodeStatus):
         """
         state, self._saved_last, self._opened = self._state_file.state, False, store
         current = await store.revision(), self._table_number()
-        self._zone_serials.lacks_writes |= state is not None and state.revision > current[0]
+        self._upkeep.lacks_writes |= state is not None and state.revision > current[0]
         if state is None or (self._state_file.is_current and (state.revision, state.table) == current):
             self._loop.answer_from_disk()
         if not self.ready:
@@ -249,8 +238,7 @@ class Node(NodeStatus):
             self._loop.answer_from_disk()
         await self._changes.notify()
         self._own_changes.documents_changed()
-        self._zone_signing.documents_changed()
-        self._zone_serials.documents_changed()
+        self._upkeep.documents_changed()
         self._loop.wake()
 
     async def before_close(self) -> None:
@@ -346,10 +334,6 @@ class Node(NodeStatus):
 
     async def _log_queries(self) -> None:
         await write_query_log(self.engine)
-
-    async def _follow(self, revision: int) -> None:
-        """Waits until this node has read a revision that it wrote itself."""
-        await self.wait_for_revision(revision, published=False)
 
 
 async def _end(*tasks: asyncio.Task[None]) -> None:

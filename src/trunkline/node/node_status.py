@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Set
+import asyncio
+import time
+from collections.abc import Sequence, Set
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.staged import applies_later
@@ -13,9 +15,9 @@ from trunkline.node.problems import NOT_PUBLISHED, ROLLOUT, Problems
 from trunkline.node.publish_loop import PublishLoop
 from trunkline.node.publisher import EngineState, Publisher
 from trunkline.node.staged_documents import StagedDocuments
-from trunkline.node.store_session import StoreSession
+from trunkline.node.store_session import SYSTEM_USER, StoreSession
 from trunkline.reasons.reason import Reason, several
-from trunkline.store.contract import Store
+from trunkline.store.contract import Edit, Store
 
 
 class NodeStatus:
@@ -27,6 +29,7 @@ class NodeStatus:
     staged: StagedDocuments
     publisher: Publisher
     problems: Problems
+    writing: asyncio.Lock
     _loop: PublishLoop
     _changes: ChangeFeed
 
@@ -111,6 +114,12 @@ class NodeStatus:
         """The address and port at which this machine can query this node."""
         host, port = self.dns[0]
         return {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host, host), port
+
+    async def write(self, edits: Sequence[Edit], why: str, by: str = SYSTEM_USER) -> int:
+        """Writes documents that need no checks, and returns the revision when `config` has it. Hold `writing`."""
+        revision = await self.store.write(edits, by=by, why=why, at=time.time())
+        await self.wait_for_revision(revision, published=False)
+        return revision
 
     async def wait_for_revision(self, revision: int, *, published: bool = True, within: float = 30.0) -> bool:
         """Waits until this node has that revision and, if `published`, answers with it.

@@ -8,23 +8,17 @@ from __future__ import annotations
 import asyncio
 import math
 import time
-from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
-from typing import Any, NamedTuple
-
-import structlog
+from collections.abc import Callable, Collection, Mapping, Sequence
+from typing import NamedTuple
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Override
-from trunkline.errors import Conflict, StoreUnreadable
-from trunkline.node.publisher import EngineState
-from trunkline.node.store_session import SYSTEM_USER, StoreSession
+from trunkline.errors import StoreUnreadable
+from trunkline.node.node_status import NodeStatus
+from trunkline.node.upkeep import write_unless_changed
 from trunkline.runtime.threads import in_background, is_set_within
 from trunkline.steering.memory import documents_to_store
-from trunkline.store.contract import Edit
-from trunkline.store.document_codec import edit_of
-
-log: Any = structlog.get_logger("trunkline")
 
 WRITE_TIMEOUT = 5.0
 """Seconds that a change waits for the store and for other writers. Then it takes effect without being stored."""
@@ -34,22 +28,10 @@ CLOCK_INTERVAL = 5.0
 
 
 class OwnChanges:
-    """Writes the changes that follow from publications and from the clock.
+    """Writes the changes that follow from publications and from the clock."""
 
-    `published` returns what the engine answers with. `writing` is the lock that every writer holds until
-    `wait_for_revision` returns. `delayed` returns the documents, of those given, that must not be written yet.
-    """
-
-    def __init__(
-        self,
-        documents: StoreSession,
-        published: Callable[[], EngineState],
-        writing: asyncio.Lock,
-        wait_for_revision: Callable[[int], Awaitable[object]],
-        delayed: Callable[[Collection[Key]], Collection[Key]] = lambda keys: (),
-    ) -> None:
-        self._documents, self._published, self._writing = documents, published, writing
-        self._wait_for_revision, self._delayed = wait_for_revision, delayed
+    def __init__(self, node: NodeStatus) -> None:
+        self._node = node
         self.override_ends = OverrideEnds()
         self._recompiled: set[str] = set()
         self._due, self._changed = asyncio.Event(), asyncio.Event()
@@ -70,17 +52,15 @@ class OwnChanges:
             await self._due.wait()
             self._due.clear()
             keys, self._recompiled = self._recompiled, set()
-            published = self._published()
+            published = self._node.publisher.published
             config = published.compiled.config
             tidy = config is not tidied
             try:
                 put, deleted = await in_background(documents_to_store, config, published.availability, keys, tidy=tidy)
-                delayed = self._delayed([*((one.kind, one.key) for one in put), *deleted])
+                delayed = self._node.staged.delayed([*((one.kind, one.key) for one in put), *deleted])
                 put = [one for one in put if (one.kind, one.key) not in delayed]
                 deleted = [key for key in deleted if key not in delayed]
-                if not await self._change(
-                    put, deleted, "new active members or last available addresses", config.revisions
-                ):
+                if not await self._change(config, put, deleted, "new active members or last available addresses"):
                     self._recompiled.update(keys)  # tried again when the newer documents are published
             except BaseException:
                 self.domains_recompiled(keys)  # for the next attempt
@@ -91,39 +71,21 @@ class OwnChanges:
         """Deletes each override when it expires."""
         while True:
             self._changed.clear()
-            config = self._config
+            config = self._node.config
             remaining = self.override_ends.remaining(config)
             expired = [(Override.kind, name) for name, seconds in remaining.items() if seconds <= 0]
-            await self._change((), expired, "the override expired", config.revisions)
+            await self._change(config, (), expired, "the override expired")
             if not expired:
                 await is_set_within(self._changed, min([*remaining.values(), CLOCK_INTERVAL]) if remaining else None)
 
-    @property
-    def _config(self) -> Config:
-        return self._documents.config
-
-    async def _change(
-        self, put: Sequence[Document], deleted: Sequence[Key], why: str, revisions: Mapping[Key, int]
-    ) -> bool:
-        """Writes and deletes documents.
-
-        Returns False, without any change, if one of them has been changed by others and is no longer at its revision in
-        `revisions`: the decision was made from old documents.
-        """
-        if not (put or deleted):
-            return True
+    async def _change(self, config: Config, put: Sequence[Document], deleted: Sequence[Key], why: str) -> bool:
+        """As `write_unless_changed`, but the change takes effect also if the store fails."""
         try:
-            async with asyncio.timeout(WRITE_TIMEOUT), self._writing:
-                deletions = [Edit(kind, key, None, revisions.get((kind, key))) for kind, key in deleted]
-                edits = [*(edit_of(one, revisions.get((one.kind, one.key), 0)) for one in put), *deletions]
-                revision = await self._documents.store.write(edits, by=SYSTEM_USER, why=why, at=time.time())
-                await self._wait_for_revision(revision)
-        except Conflict as conflict:
-            log.info(f"not written ({why}): {conflict}")
-            return False
+            async with asyncio.timeout(WRITE_TIMEOUT):
+                return await write_unless_changed(self._node, config, put, deleted, why)
         except (StoreUnreadable, TimeoutError):
-            await self._documents.change_without_store(put, deleted)
-        return True
+            await self._node.documents.change_without_store(put, deleted)
+            return True
 
 
 class _Known(NamedTuple):

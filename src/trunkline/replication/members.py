@@ -292,10 +292,8 @@ class Members:
         """Adds or updates nodes in the shared documents, so that their health reports count."""
         node = self._node
         async with node.writing:
-            edits = [edit_of(one) for one in nodes if node.config.nodes.get(one.name) != one]
-            if edits:
-                revision = await node.store.write(edits, by=node.place, why="a node joined", at=time.time())
-                await node.wait_for_revision(revision, published=False)
+            if edits := [edit_of(one) for one in nodes if node.config.nodes.get(one.name) != one]:
+                await node.write(edits, "a node joined", node.place)
 
     async def remove(self, name: str, by: str) -> int:
         """Removes a node that has stopped, so that its location is not waited for; returns the revision.
@@ -310,8 +308,7 @@ class Members:
             edits = [Edit(ClusterNode.kind, name, None)]
             if local_name(name) in node.config.tokens:
                 edits.append(Edit(Token.kind, local_name(name), None))
-            revision = await node.store.write(edits, by=by, why="the node is gone", at=time.time())
-            await node.wait_for_revision(revision, published=False)
+            revision = await node.write(edits, "the node is gone", by)
         self._known.pop(name, None)
         self._last_contact.pop(name, None)
         if queue := self._queues.pop(name, None):

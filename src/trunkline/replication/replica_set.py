@@ -11,13 +11,11 @@ from typing import Any
 
 import structlog
 
-from trunkline.control.documents.exclusive import write_internal
 from trunkline.control.internal_documents import create_internal_documents
 from trunkline.control.tokens import LOCAL, local_name
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, StoreUnreadable, TrunklineError, Unauthorized, Unreachable
 from trunkline.node.node import Node
-from trunkline.node.store_session import SYSTEM_USER
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.exchange import HEARTBEAT, Exchange, Exchanges
 from trunkline.replication.members import Members
@@ -200,8 +198,8 @@ class ReplicaSet:
         hold that one."""
         node, tokens = self._node, self._node.config.tokens
         if LOCAL in tokens and all(local_name(name) in tokens for name in node.config.nodes):
-            revoked, why = Edit(Token.kind, LOCAL, None), "each node has a token of its own"
-            await write_internal(node, lambda _: revoked, by=SYSTEM_USER, why=why, token=None, published=False)
+            async with node.writing:
+                await node.write([Edit(Token.kind, LOCAL, None)], "each node has a token of its own")
 
     async def _roles(self) -> NodeRoles:
         """Those of the open store; waits for it."""

@@ -27,7 +27,6 @@ from trunkline.documents.node_documents import KeptSerial
 from trunkline.documents.zones.serial import SERIALS, copied_revisions, is_newer, published_serial
 from trunkline.errors import CannotProbe, NotReady, TrunklineError
 from trunkline.node.node import Node
-from trunkline.node.store_session import SYSTEM_USER
 from trunkline.probes.transports import exchange
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import DEFAULT, Destinations
@@ -163,10 +162,7 @@ class CopyWatch:
                 if not is_newer(serial, await asyncio.to_thread(_newest_serial, config, name)):
                     return False  # another server had a higher one
                 kept = KeptSerial(name=name, serial=serial, after=config.revision + config.serial_skip.skipped)
-                edits = [edit_of(kept, config.revisions.get(key, 0))]
-                why = f"{server} has serial {serial}"
-                revision = await self._node.store.write(edits, by=SYSTEM_USER, why=why, at=time.time())
-                await self._node.wait_for_revision(revision, published=False)
+                await self._node.write([edit_of(kept, config.revisions.get(key, 0))], f"{server} has serial {serial}")
         except (TransferFailed, TrunklineError) as error:
             log.info(f"zone {name} does not get a higher serial than at {server}: {error}")
             return False
