@@ -188,8 +188,9 @@ tests:
         exp_alerts:
           - exp_labels: {job: trunkline, severity: critical}
             exp_annotations:
+              runbook: docs/troubleshooting.md#what-is-wrong-now
               summary: 2 access domains have no available pool
-              description: "They answer by their fallback. Some of them: api.example.com/A www.example.com/A "
+              description: "They answer with their fallback. Some of them: api.example.com/A www.example.com/A "
 
   - name: an unreachable node, whose revision and answers are old
     interval: 1m

@@ -1,4 +1,5 @@
 # Prometheus alert rules for trunkline. `promtool test rules alerts.test.yml` tests them.
+# `runbook` is a section of the manual, relative to trunkline's repository.
 groups:
   - name: trunkline-node
     rules:
@@ -7,14 +8,16 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook: docs/troubleshooting.md#no-answer
           summary: "{{ $labels.instance }} does not return metrics"
-          description: The process may have ended, or its API cannot be reached from here.
+          description: The process may have ended, or its API cannot be reached from Prometheus.
 
       - alert: TrunklineNotReady
         expr: trunkline_ready == 0
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook: docs/troubleshooting.md#no-answer
           summary: "{{ $labels.instance }} does not answer DNS queries"
           description: GET /readyz returns the reason.
 
@@ -23,6 +26,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
+          runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "A part of {{ $labels.instance }} does not work: {{ $labels.code }}"
           description: "`trunkline show` returns the cause, and what still works."
 
@@ -31,6 +35,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
+          runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "The answers of {{ $labels.instance }} may be outdated"
           description: The store cannot be read, or a start does not end.
 
@@ -39,13 +44,15 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer by the newest documents"
+          runbook: docs/troubleshooting.md#undo-the-last-change
+          summary: "{{ $labels.instance }} does not answer from the newest configuration"
           description: "`trunkline show` returns the reason."
 
       - alert: TrunklineInternalErrors
         expr: increase(trunkline_dns_failed_total[10m]) > 0
         labels: {severity: warning}
         annotations:
+          runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "Internal errors while {{ $labels.instance }} answered queries"
           description: "{{ printf \"%.0f\" $value }} queries within 10 minutes got no answer."
 
@@ -56,6 +63,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook: docs/troubleshooting.md#servfail
           summary: "{{ $labels.instance }} answers {{ humanizePercentage $value }} of all queries with SERVFAIL"
 
       - alert: TrunklineRateLimited
@@ -63,6 +71,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook: docs/troubleshooting.md#no-answer
           summary: "{{ $labels.instance }} limits {{ printf \"%.0f\" $value }} responses per second"
           description: There is a flood, or the limit is too low for a resolver with many users.
 
@@ -71,10 +80,11 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
+          runbook: docs/troubleshooting.md#wrong-answer
           summary: "The line table of {{ $labels.instance }} is {{ humanizeDuration $value }} old"
           description: Import newer data, because networks move between carriers.
 
-  # Nodes that share documents agree about these, so there is one alert for all nodes of the job.
+  # Nodes that share a configuration agree about these, so there is one alert for all nodes of the job.
   - name: trunkline-answers
     rules:
       - alert: TrunklineAccessDomainsUnavailable
@@ -85,9 +95,10 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "{{ $value }} access domains have no available pool"
           description: >-
-            They answer by their fallback. Some of them:
+            They answer with their fallback. Some of them:
             {{ range printf "topk(5, max by (name, type) (trunkline_access_domain_available{job=%q}) == 0
             and max by (name, type) (trunkline_access_domain_enabled{job=%q}) == 1)" $labels.job $labels.job | query | sortByLabel "name" -}}
             {{ .Labels.name }}/{{ .Labels.type }} {{ end }}
@@ -97,6 +108,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
+          runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "Pool {{ $labels.pool }} is unavailable"
           description: Its clients get the addresses of other pools.
 
@@ -105,6 +117,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
+          runbook: docs/troubleshooting.md#a-server-is-wrongly-down
           summary: "Address {{ $labels.address }} is down"
           description: "`trunkline show address {{ $labels.address }}` returns the reason."
 
@@ -115,6 +128,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "Node {{ $labels.node }} cannot be reached by another node"
 
       - alert: TrunklineNodeBehind
@@ -124,7 +138,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.node }} answers by revision {{ $value }}, other nodes by a newer one"
+          runbook: docs/troubleshooting.md#wrong-answer
+          summary: "Node {{ $labels.node }} answers from revision {{ $value }}, other nodes from a newer one"
           description: "`trunkline show nodes` returns the reason."
 
       - alert: TrunklineNodesDiffer
@@ -136,6 +151,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook: docs/troubleshooting.md#wrong-answer
           summary: Nodes give different answers at the same revision
           description: They may disagree about which servers are up, or use different line tables.
 
@@ -144,5 +160,6 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook: docs/troubleshooting.md#what-is-wrong-now
           summary: "{{ $value }} nodes accept writes as the primary"
           description: Writes that only one of them has are lost when they reach each other again.

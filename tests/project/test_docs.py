@@ -144,6 +144,13 @@ def anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles}
 
 
+def test_every_alert_rule_links_to_a_section_of_troubleshooting() -> None:
+    rules = (ROOT / "packaging" / "monitoring" / "alerts.yml").read_text()
+    sections = re.findall(r"runbook: docs/troubleshooting.md#(.*)", rules)
+    assert len(sections) == rules.count("- alert: ")
+    assert set(sections) <= anchors(ROOT / "docs" / "troubleshooting.md")
+
+
 def test_every_link_leads_to_a_file_and_a_heading() -> None:
     pages = [path for path in PROSE if path.suffix == ".md"]
     links = [(page, *link) for page in pages for link in LINK.findall(page.read_text())]
