@@ -1,4 +1,4 @@
-"""Names, comments and texts in the code use standard terms; the glossary in CONTRIBUTING.md lists them."""
+"""The code and the guides use standard terms; the glossary in CONTRIBUTING.md lists them."""
 
 from __future__ import annotations
 
@@ -55,3 +55,57 @@ def test_public_names_are_no_former_terms_but_others_are() -> None:
     allowed = ['row["asker"]', "result.asker", "heard: float | None", "size = file.tell()", '"GET /logs/standings"']
     assert [former_terms(line) for line in allowed] == [[]] * 5
     assert former_terms("def wait_until_told(asker, last_heard):") == ["told", "asker", "heard"]
+
+
+NOT_IN_GUIDES = {
+    r"go(es)? on": "continue, keep answering",
+    r"answer(s|ed|ing)? by (a |the )?(revision|configuration)": "answer from",
+    r"replac(e|es|ing) (\w+ ){1,3}by": "replace with",
+    r"people|(no|some|any|every)body|whoever": "users, operators, clients, or the imperative",
+    r"ends in": "expires in",
+    r"(was|were) asked": "was queried",
+    r"hung up|hangs up": "closed the connection",
+    r"earlier name|later release": "what is true today",
+    r"documents?": "configuration, object",
+    r"everyone else": "the line default, all others",
+    r"embedded": "built-in",
+    r"published lines?": "built-in line",
+    r"lines? of your own": "custom line",
+    r"problems? of the nodes?": "node problem",
+    r"得到(.{0,8}地址| ?\d)": "解析到、返回",
+    r"制动": "切换保护",
+    r"分阶段应用": "灰度发布",
+    r"上级(?!线路|、下级线路)": "父域",
+    r"指定为不?可用|人工指定": "强制下线、强制上线、强制状态",
+    r"磁盘挂起": "磁盘 I/O 卡死",
+    r"托管区|[该本]区(?!域)": "区域",
+    r"配置文档": "配置、对象",
+    r"此处|它": "具体名称",
+}
+"""Patterns that the guides avoid, and what to write instead."""
+
+QUOTED = re.compile(r"^```.*?^```$|`[^`]*`|\]\([^)]*\)|“[^”]*”", re.DOTALL | re.MULTILINE)
+"""Code, targets of links, and labels of the console, which are as the product shows them."""
+
+GENERATED = ROOT / "docs" / "performance.md"
+GUIDES = {*ROOT.glob("README*.md"), *ROOT.glob("docs/*.md"), *ROOT.glob("docs/zh-CN/*.md")} - {GENERATED}
+
+
+def avoided_words(text: str) -> dict[str, str]:
+    """The words of a page that the guides avoid, with what to write instead."""
+    prose = QUOTED.sub("…", text)
+    return {
+        found[0]: better
+        for pattern, better in NOT_IN_GUIDES.items()
+        for found in re.finditer(rf"\b({pattern})\b" if pattern.isascii() else pattern, prose, re.IGNORECASE)
+    }
+
+
+def test_guides_use_standard_terms() -> None:
+    found = {str(page.relative_to(ROOT)): avoided_words(page.read_text(encoding="utf-8")) for page in GUIDES}
+    assert {page: words for page, words in found.items() if words} == {}
+
+
+def test_guides_may_quote_avoided_words() -> None:
+    assert avoided_words("[fields](reference/documents.md) in `documents.jsonl`，“托管区”页面，上级线路") == {}
+    assert list(avoided_words("Checks go on. 在上级删除")) == ["go on", "上级"]
