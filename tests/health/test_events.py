@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from given import address, addresses, config, domain, pool
 from trunkline.documents.config import Config
-from trunkline.documents.contact_group import ALL_EVENTS, Event
+from trunkline.documents.contact_group import Event
 from trunkline.documents.settings import Settings
 from trunkline.health.availability import Health
 from trunkline.health.events import StatusRecord, alert_event, alert_message, node_message, node_recipients, recipients
@@ -121,7 +121,7 @@ def test_settings_and_access_domains_decide_who_gets_an_alert(
     assert recipients(Event.ADDR_ALERT, kind, key, found) == groups  # type: ignore[arg-type]
 
 
-@pytest.mark.parametrize("event", ALL_EVENTS)
+@pytest.mark.parametrize("event", tuple(Event))
 def test_groups_of_the_settings_get_only_the_selected_events(event: Event) -> None:
     found = config_with_domains(Settings(alert_groups=("ops",), alert_events=(Event.ADDR_ALERT,)), {})
     assert recipients(event, "address", "a", found) == (("ops",) if event is Event.ADDR_ALERT else ())

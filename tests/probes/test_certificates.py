@@ -74,4 +74,4 @@ LEFT = [(30.0, None), (29.9, "expires in 29 days"), (0.5, "expires in less than 
 @pytest.mark.parametrize(("days", "warning"), LEFT)
 def test_remaining_days_are_rounded_down(days: float, warning: str | None) -> None:
     finding = secure(certificate_days=30).judge(HttpReply(200, 0.1, certificate_left=days * DAY))
-    assert finding.detail == "HTTP 200 in 100 ms" + (f"; the certificate {warning}" if warning else "")
+    assert str(finding.reason) == "HTTP 200 in 100 ms" + (f"; the certificate {warning}" if warning else "")

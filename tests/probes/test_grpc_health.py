@@ -169,4 +169,4 @@ REPLIES = {
 def test_reply_is_judged_by_status_and_state(reply: HttpReply, ok: bool, message: str) -> None:
     finding = calling().judge(reply)
     assert finding.ok is ok
-    assert message in finding.detail
+    assert message in str(finding.reason)

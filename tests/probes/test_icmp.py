@@ -86,7 +86,8 @@ async def test_simultaneous_checks_do_not_mix_up_replies() -> None:
 CHECK = """
 import asyncio, time
 from trunkline.documents.monitors.ping import PingMonitor
-from trunkline.probes.prober import CannotProbe, NetworkProber
+from trunkline.probes.prober import NetworkProber
+from trunkline.errors import CannotProbe
 monitor = PingMonitor(name="ping", protocol="ping", packets=3, timeout=1)
 began = time.monotonic()
 for host in ("127.0.0.1", "::1"):

@@ -71,7 +71,8 @@ async def test_server_that_stopped_responding_is_down_though_its_name_has_disapp
 CHECK = """
 import asyncio
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.probes.prober import CannotProbe, NetworkProber
+from trunkline.probes.prober import NetworkProber
+from trunkline.errors import CannotProbe
 for protocol, more in (("tcp", {}), ("http", {}), ("udp", {"expect": "x"}), ("ping", {})):
     monitor = Monitor.model_validate({"name": "web", "protocol": protocol, "timeout": 5, **more})
     try:

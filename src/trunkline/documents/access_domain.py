@@ -8,7 +8,7 @@ from operator import itemgetter
 from typing import Annotated, Any, ClassVar, Literal, Self, TypeVar
 from weakref import WeakValueDictionary
 
-from pydantic import Field, ValidatorFunctionWrapHandler, field_validator, model_validator
+from pydantic import Field, model_validator
 
 from trunkline.documents.contact_group import DOMAIN_EVENTS, DomainEvent, Groups
 from trunkline.documents.dns_name import DomainName
@@ -19,9 +19,8 @@ from trunkline.documents.reference import (
     POLICIES,
     SEQUENCE_MODE,
     PolicyName,
-    PoolReference,
+    PoolReferences,
     SequenceMode,
-    number_shares,
 )
 from trunkline.reasons.reason import Reason
 
@@ -61,7 +60,7 @@ class SteeringSettings(Part):
     all_down_records: tuple[Endpoint, ...] = Field(
         (), description="with all_down records: IP addresses of its type, or one domain name"
     )
-    pools: tuple[PoolReference, ...] = Field((), description="names, or references with serial, weight and lines")
+    pools: PoolReferences = Field((), description="names, or references with serial, weight and lines")
     alert_mode: Literal["global", "instance_config"] = Field(
         "global", description="who receives alerts: as in the settings, or as in alert_groups and alert_events here"
     )
@@ -69,11 +68,6 @@ class SteeringSettings(Part):
     alert_events: tuple[DomainEvent, ...] = Field(
         DOMAIN_EVENTS, description="with instance_config: the events that cause alerts"
     )
-
-    @field_validator("pools", mode="wrap")
-    @classmethod
-    def _number_pools(cls, value: Any, read: ValidatorFunctionWrapHandler) -> tuple[PoolReference, ...]:
-        return number_shares(value, read)
 
     @model_validator(mode="after")
     def _check_all_down_records(self) -> Self:

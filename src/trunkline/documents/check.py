@@ -162,18 +162,14 @@ def _of_mixed_types(domain: SteeringSettings, config: Config) -> FieldProblems:
     """A policy that answers with several pools at once cannot combine IP addresses and a CNAME."""
     if not find_policy(domain.policy).several:
         return
-    first: Pool | None = None
-    for index, ref in enumerate(domain.pools):
-        pool = config.pools.get(ref.pool)
-        first = first or pool
-        if pool and first and (pool.type == "domain") != (first.type == "domain"):
-            one, other = (pool, first) if pool.type == "domain" else (first, pool)
-            policies = tuple(name for name, policy in all_policies().items() if not policy.several)
-            reason = Reason(
-                "pools_of_two_types", policy=domain.policy, name=other.name, other=one.name, policies=policies
-            )
-            yield FieldProblem(f"pools.{index}.pool", reason)
-            return
+    pools = [(index, config.pools[ref.pool]) for index, ref in enumerate(domain.pools) if ref.pool in config.pools]
+    of_names = [(index, pool.name) for index, pool in pools if pool.type == "domain"]
+    of_addresses = [(index, pool.name) for index, pool in pools if pool.type != "domain"]
+    if of_names and of_addresses:
+        (index, name), (other_index, other) = of_addresses[0], of_names[0]
+        policies = tuple(name for name, policy in all_policies().items() if not policy.several)
+        reason = Reason("pools_of_two_types", policy=domain.policy, name=name, other=other, policies=policies)
+        yield FieldProblem(f"pools.{max(index, other_index)}.pool", reason)
 
 
 def _of_lines(field: str, shares: Iterable[Share], config: Config, known_lines: Container[str]) -> FieldProblems:

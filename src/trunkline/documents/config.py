@@ -279,18 +279,13 @@ def _sorted_after(before: Config, changed: Collection[Key], after: Config) -> di
     found = dict(before._sorted)
     if len(changed) > MAX_INSERTED:
         return {kind: keys for kind, keys in found.items() if not any(kind == one for one, _ in changed)}
-    copied: dict[str, list[str]] = {}
-    for kind, key in changed:
-        is_known, exists = (kind, key) in before.documents, (kind, key) in after.documents
-        if kind not in found or is_known == exists:
-            continue
-        if kind not in copied:
-            copied[kind] = list(found[kind])
-        keys = copied[kind]
-        if exists:
-            insort(keys, key)
+    moved = [key for key in changed if key[0] in found and (key in before.documents) != (key in after.documents)]
+    copied = {kind: list(found[kind]) for kind in {kind for kind, _ in moved}}
+    for kind, key in moved:
+        if (kind, key) in after.documents:
+            insort(copied[kind], key)
         else:
-            del keys[bisect_left(keys, key)]
+            del copied[kind][bisect_left(copied[kind], key)]
     return found | copied
 
 
@@ -299,25 +294,22 @@ def differences(before: Config, after: Config, kinds: Collection[str] | None = N
 
     If `after` was derived from `before` in a few steps, only documents in these steps are compared.
     """
-    touched: set[Key] = set()
-    for step in reversed(after._steps):
-        touched |= step.keys
-        if step.base is before._identity:
-            break
-    else:
-        touched = before.documents.keys() | after.documents.keys()
+    touched = set[Key]().union(*_touched(before, after))
     found = touched if kinds is None else [key for key in touched if key[0] in kinds]
     return {key for key in found if before.documents.get(key) is not after.documents.get(key)}
 
 
 def count_changes(before: Config, after: Config) -> int:
     """At most so many documents differ between two configs. Much faster than `differences`."""
-    count = 0
-    for step in reversed(after._steps):
-        count += len(step.keys)
+    return sum(map(len, _touched(before, after)))
+
+
+def _touched(before: Config, after: Config) -> Sequence[Collection[Key]]:
+    """The keys of each step between two configs; all keys of both if the steps are not known."""
+    for number, step in enumerate(after._steps):
         if step.base is before._identity:
-            return count
-    return len(before.documents) + len(after.documents)
+            return [one.keys for one in after._steps[number:]]
+    return before.documents, after.documents
 
 
 def affected_keys(before: Config, after: Config) -> set[Key]:

@@ -23,8 +23,6 @@ class Event(StrEnum):
     NODE_RECOVERED = "node_recovered"
 
 
-ALL_EVENTS = tuple(Event)
-
 DomainEvent = Literal["addr_alert", "addr_resume", "addr_pool_unavailable", "addr_pool_available"]
 """Events that belong to an access domain; problems of a node do not."""
 

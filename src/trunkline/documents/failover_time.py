@@ -31,9 +31,8 @@ def detection_time(interval: float, timeout: float, evaluation_count: int) -> in
 
 def monitor_failover(monitor: Monitor) -> Reason:
     """How soon this monitor detects a failure, as a sentence."""
-    return Reason(
-        "detected_within", seconds=detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count)
-    )
+    seconds = detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count)
+    return Reason("detected_within", seconds=seconds)
 
 
 def address_detection_time(address: Address, monitors: Mapping[str, Monitor]) -> int | None:
@@ -56,9 +55,8 @@ def domain_failover(domain: AccessDomain, config: Config) -> Reason:
     detected = [time for time in times.values() if time is not None]
     if not detected:
         return Reason("no_failover")
-    return Reason(
-        "failover_within", seconds=max(detected), ttl=domain.ttl, unchecked=len(times) - len(detected) or None
-    )
+    unchecked = len(times) - len(detected)
+    return Reason("failover_within", seconds=max(detected), ttl=domain.ttl, unchecked=unchecked or None)
 
 
 def _addresses(domain: AccessDomain, config: Config) -> Iterator[Address]:

@@ -27,6 +27,16 @@ def read_address(text: str) -> IPAddress:
         raise ValueError(_not_an_address(text, bare)) from None
 
 
+def is_address(text: str) -> bool:
+    """Whether it is an IP address as it stands, and not a name."""
+    if ":" not in text and not text[-1:].isdigit():  # most names: no exception, which would be slow
+        return False
+    try:
+        return bool(ip_address(text))
+    except ValueError:
+        return False
+
+
 def unmap_ipv4(address: IPAddress) -> IPAddress:
     """Converts an IPv4-mapped IPv6 address to IPv4; returns others unchanged."""
     return (isinstance(address, IPv6Address) and address.ipv4_mapped) or address

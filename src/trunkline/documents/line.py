@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import re
 import reprlib
+from contextlib import suppress
 from ipaddress import ip_network
 from typing import Annotated, Any, ClassVar, Self
 
-from pydantic import BeforeValidator, Field, field_validator, model_validator
+from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 
 from trunkline.documents.document import Document, LineCode
 from trunkline.documents.ip_text import IPNetwork, read_network
@@ -34,6 +35,22 @@ Asn = Annotated[_Number, BeforeValidator(_number_of, json_schema_input_type=_Wri
 """AS number (RFC 6793), as 64500 or AS64500."""
 
 
+def parse_prefix(text: str) -> IPNetwork:
+    """The network of a CIDR prefix; raises ValueError with the reason, and what to write if host bits are set."""
+    with suppress(ValueError):
+        return read_network(text)
+    try:
+        cause = Reason("host_bits_set", network=str(ip_network(text, strict=False)))
+    except ValueError:
+        cause = Reason("not_a_network", given=repr(text.strip()))
+    raise ValueError(Reason("not_a_prefix", given=repr(text), cause=cause))
+
+
+def normalize_prefixes(texts: tuple[str, ...]) -> tuple[str, ...]:
+    """Validates a field with CIDR prefixes."""
+    return tuple(str(parse_prefix(text)) for text in texts)
+
+
 class CustomLine(Document):
     """A line defined by the operator; its name is its code."""
 
@@ -41,36 +58,15 @@ class CustomLine(Document):
 
     name: LineCode = Field(description="the line's code, as pools refer to it")
     title: Annotated[str, SHORT] = Field("", description="a comment for people; at most 500 characters")
-    networks: tuple[str, ...] = Field(
+    networks: Annotated[tuple[str, ...], AfterValidator(normalize_prefixes)] = Field(
         (), description="CIDR prefixes, IPv4 and IPv6; they take precedence over AS numbers"
     )
     asns: tuple[Asn, ...] = Field(
         (), description="AS numbers, as 64500 or AS64500: all their networks in the line table"
     )
 
-    @field_validator("networks")
-    @classmethod
-    def _are_prefixes(cls, value: tuple[str, ...]) -> tuple[str, ...]:
-        return tuple(str(parse_prefix(text)) for text in value)
-
     @model_validator(mode="after")
     def _is_not_empty(self) -> Self:
         if not (self.networks or self.asns):
             raise ValueError(Reason("line_empty"))
         return self
-
-
-def parse_prefix(text: str) -> IPNetwork:
-    """The network of a CIDR prefix; raises ValueError with the reason."""
-    try:
-        return read_network(text)
-    except ValueError:
-        raise ValueError(Reason("not_a_prefix", given=repr(text), cause=_why_invalid(text))) from None
-
-
-def _why_invalid(text: str) -> Reason:
-    """With what to write for a prefix with host bits set."""
-    try:
-        return Reason("host_bits_set", network=str(ip_network(text, strict=False)))
-    except ValueError:
-        return Reason("not_a_network", given=repr(text.strip()))

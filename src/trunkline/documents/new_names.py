@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from ipaddress import ip_address
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.dns_name import TYPOGRAPHIC_QUOTES, host_in_url
 from trunkline.documents.document import Document
+from trunkline.documents.ip_text import is_address
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
@@ -29,7 +29,8 @@ def refused_names(documents: Iterable[Document], before: Mapping[tuple[str, str]
     problems: list[Problem] = []
     for document in documents:
         old = before.get((document.kind, document.key)) if before else None
-        found = [("name", reason) for reason in _name_problems(document)] if old is None else []
+        is_usual = document.__class__ is AccessDomain and _USUAL.fullmatch(document.name)
+        found = [] if old or is_usual else [("name", reason) for reason in _name_problems(document)]
         query_name = getattr(document, "query_name", None) if document.kind == Monitor.kind else None
         if query_name and query_name != getattr(old, "query_name", None):
             found += (("query_name", reason) for reason in _not_a_domain_name(query_name))
@@ -46,12 +47,7 @@ def invisible_characters(name: str) -> Iterator[Reason]:
         yield reason.with_remedy(Reason("write", name=plain)) if plain else reason
 
 
-def _name_problems(document: Document) -> Iterable[Reason]:
-    is_usual = document.__class__ is AccessDomain and _USUAL.fullmatch(document.name)
-    return () if is_usual else _unusual_name_problems(document)
-
-
-def _unusual_name_problems(document: Document) -> Iterator[Reason]:
+def _name_problems(document: Document) -> Iterator[Reason]:
     if not isinstance(document, AccessDomain | Zone):
         yield from invisible_characters(document.name)
         if found := _IN_QUOTES.fullmatch(document.name):
@@ -64,16 +60,7 @@ def _unusual_name_problems(document: Document) -> Iterator[Reason]:
 
 def _not_a_domain_name(name: str) -> Iterator[Reason]:
     name = name.removesuffix(".")
-    if _is_address(name):
+    if is_address(name):
         yield Reason("address_as_name", name=name)
     elif name and (host := host_in_url(name)):
         yield Reason("not_a_domain_name", given=name, remedy=Reason("write", name=host))
-
-
-def _is_address(text: str) -> bool:
-    if ":" not in text and not text[-1:].isdigit():  # most names: no exception, which would be slow
-        return False
-    try:
-        return bool(ip_address(text))
-    except ValueError:
-        return False

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any, ClassVar, Literal, Self
+from typing import Annotated, ClassVar, Literal, Self
 
-from pydantic import Field, StringConstraints, ValidatorFunctionWrapHandler, field_validator, model_validator
+from pydantic import Field, StringConstraints, model_validator
 
 from trunkline.documents.document import Document
 from trunkline.documents.endpoint import Endpoint, EndpointType, endpoint_type
@@ -13,12 +13,11 @@ from trunkline.documents.reference import (
     DEFAULT_POLICY,
     POLICIES,
     SEQUENCE_MODE,
-    AddressReference,
+    AddressReferences,
     Judgement,
     MonitorReference,
     PolicyName,
     SequenceMode,
-    number_shares,
 )
 from trunkline.reasons.reason import Reason
 
@@ -57,14 +56,7 @@ class Pool(Document):
     policy: PolicyName = Field(DEFAULT_POLICY, description=f"how answers are chosen from its addresses: {POLICIES}")
     sequence_mode: SequenceMode = Field("preemptive", description=SEQUENCE_MODE)
     judgement: Judgement = Field(Judgement.ANY_OK, description="how many of its addresses must be available")
-    addresses: tuple[AddressReference, ...] = Field(
-        (), description="names, or references with serial, weight and lines"
-    )
-
-    @field_validator("addresses", mode="wrap")
-    @classmethod
-    def _number_addresses(cls, value: Any, read: ValidatorFunctionWrapHandler) -> tuple[AddressReference, ...]:
-        return number_shares(value, read)
+    addresses: AddressReferences = Field((), description="names, or references with serial, weight and lines")
 
 
 Seconds = Annotated[float, Field(strict=True, ge=0, le=253_402_300_799, allow_inf_nan=False)]

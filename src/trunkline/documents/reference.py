@@ -6,7 +6,7 @@ from collections.abc import Callable
 from enum import StrEnum
 from typing import Annotated, Any, ClassVar, Literal, TypeVar
 
-from pydantic import AfterValidator, BeforeValidator, Field, model_validator
+from pydantic import AfterValidator, BeforeValidator, Field, WrapValidator, model_validator
 
 from trunkline.documents.document import LineCode, Name, Part, Serial, Weight
 from trunkline.documents.line_names import code_of_line
@@ -98,6 +98,9 @@ def number_shares(given: Any, read: Callable[[Any], tuple[S, ...]]) -> tuple[S, 
             share.model_fields_set.add("serial")
     return shares
 
+
+PoolReferences = Annotated[tuple[PoolReference, ...], WrapValidator(number_shares)]
+AddressReferences = Annotated[tuple[AddressReference, ...], WrapValidator(number_shares)]
 
 DEFAULT_POLICY = "round_robin"
 

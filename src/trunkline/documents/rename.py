@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from trunkline.documents.access_domain import AccessDomain
@@ -18,38 +18,15 @@ from trunkline.documents.reading.read import read_document
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Token
 
-Names = Callable[[tuple[Any, ...], str, str], tuple[Any, ...]]
-"""Replaces the old name by the new one in a list of references."""
-
-
-def _bare(names: tuple[Any, ...], old: str, new: str) -> tuple[Any, ...]:
-    return tuple(new if name == old else name for name in names)
-
-
-def _member(field: str) -> Names:
-    """Replaces the name in this field of each reference."""
-
-    def replaced(references: tuple[Any, ...], old: str, new: str) -> tuple[Any, ...]:
-        return tuple(ref.model_copy(update={field: new}) if getattr(ref, field) == old else ref for ref in references)
-
-    return replaced
-
-
-def _lines(references: tuple[Any, ...], old: str, new: str) -> tuple[Any, ...]:
-    return tuple(
-        ref.model_copy(update={"lines": _bare(ref.lines, old, new)}) if old in ref.lines else ref for ref in references
-    )
-
-
-_REFERRERS: Mapping[str, Mapping[str, tuple[str, Names]]] = {
-    Address.kind: {Pool.kind: ("addresses", _member("address")), LastGood.kind: ("addresses", _bare)},
-    Pool.kind: {AccessDomain.kind: ("pools", _member("pool"))},
-    Monitor.kind: {Address.kind: ("monitors", _member("monitor"))},
-    Location.kind: {Monitor.kind: ("places", _bare)},
-    CustomLine.kind: {Pool.kind: ("addresses", _lines), AccessDomain.kind: ("pools", _lines)},
-    ContactGroup.kind: {AccessDomain.kind: ("alert_groups", _bare), Settings.kind: ("alert_groups", _bare)},
+_REFERRERS: Mapping[str, Mapping[str, str]] = {
+    Address.kind: {Pool.kind: "addresses.address", LastGood.kind: "addresses", Override.kind: "name"},
+    Pool.kind: {AccessDomain.kind: "pools.pool"},
+    Monitor.kind: {Address.kind: "monitors.monitor"},
+    Location.kind: {Monitor.kind: "places", Token.kind: "place"},
+    CustomLine.kind: {Pool.kind: "addresses.lines", AccessDomain.kind: "pools.lines"},
+    ContactGroup.kind: {AccessDomain.kind: "alert_groups", Settings.kind: "alert_groups"},
 }
-"""Renamed kind → kinds that refer to it, with the field and the function that updates it."""
+"""Renamed kind → kinds that refer to it, with the path of the field that has its name."""
 
 RENAMABLE = tuple(_REFERRERS)
 """Kinds that can be renamed. The names of zones and access domains are domain names that resolvers query."""
@@ -67,19 +44,27 @@ def renamed(config: Config, key: Key, new: str) -> tuple[Document, Mapping[Key, 
 
 
 def _updated_referrers(config: Config, kind: str, old: str, new: str) -> Iterator[tuple[Key, Document]]:
-    referrers = _REFERRERS[kind]
+    paths = _REFERRERS[kind]
     for key, document in config.documents.items():
-        if document.kind in referrers:
-            field, replaced = referrers[document.kind]
-            before = getattr(document, field)
-            if (after := replaced(before, old, new)) != before:
-                yield key, document.model_copy(update={field: after})
-        elif isinstance(document, ActiveMember) and (one := _active_member(document, kind, old, new)) != document:
-            yield key, one
-        elif kind == Address.kind and isinstance(document, Override) and document.name == old:
-            yield key, document.model_copy(update={"name": new})
-        elif kind == Location.kind and isinstance(document, Token) and document.place == old:
-            yield key, document.model_copy(update={"place": new})
+        updated = document
+        if document.kind in paths:
+            updated = _replaced(document, paths[document.kind], old, new)
+        elif isinstance(document, ActiveMember):
+            updated = _active_member(document, kind, old, new)
+        if updated is not document:
+            yield key, updated
+
+
+def _replaced(value: Any, path: str, old: str, new: str) -> Any:
+    """The value with the new name in place of the old one at the path, in every member of the lists on the way."""
+    if isinstance(value, tuple):
+        return tuple([_replaced(one, path, old, new) for one in value])
+    if not path:
+        return new if value == old else value
+    field, _, rest = path.partition(".")
+    before = getattr(value, field)
+    after = _replaced(before, rest, old, new)
+    return value if after == before else value.model_copy(update={field: after})
 
 
 def _active_member(active: ActiveMember, kind: str, old: str, new: str) -> ActiveMember:

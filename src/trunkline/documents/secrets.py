@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup
@@ -30,18 +30,9 @@ _LARGE = ("records", "dynamic_records")
 """Lists without secrets."""
 
 
-def _hidden_headers(headers: Mapping[str, str]) -> dict[str, str]:
-    return {name: HIDDEN if is_secret_header(name) else value for name, value in headers.items()}
-
-
 def is_secret_header(name: str) -> bool:
     """Whether the value of this header is a secret, such as that of Authorization, Cookie or X-Api-Key."""
     return _SECRET_HEADER.search(name) is not None
-
-
-def _hidden_body(text: str) -> str:
-    """A request body; hidden if it contains something like a password."""
-    return HIDDEN if _SECRET_HEADER.search(text) else text
 
 
 def hidden_field(name: str, value: Any) -> Any:
@@ -49,9 +40,9 @@ def hidden_field(name: str, value: Any) -> Any:
     if name in ("url", "secret"):
         return value and HIDDEN
     if name == "headers" and isinstance(value, Mapping):
-        return _hidden_headers(value)
+        return {header: HIDDEN if is_secret_header(header) else one for header, one in value.items()}
     if name == "request_body" and isinstance(value, str):
-        return _hidden_body(value)
+        return HIDDEN if _SECRET_HEADER.search(value) else value
     if isinstance(value, Mapping):
         return {inner: hidden_field(inner, one) for inner, one in value.items()}
     if name in _LARGE or not isinstance(value, list | tuple):
@@ -62,25 +53,24 @@ def hidden_field(name: str, value: Any) -> Any:
 def without_secrets(document: D) -> D:
     """The document with a placeholder for each secret."""
     if isinstance(document, WebMonitor):
-        hidden = {"headers": _hidden_headers(document.headers), "request_body": _hidden_body(document.request_body)}
+        hidden = {name: hidden_field(name, getattr(document, name)) for name in ("headers", "request_body")}
         return document.model_copy(update=hidden)
     if isinstance(document, ContactGroup):
         channels = (one.model_copy(update={"url": HIDDEN}) if one.url else one for one in document.channels)
         return document.model_copy(update={"channels": tuple(channels)})
     if isinstance(document, Zone) and (document.tsig or document.updates):
-        return document.model_copy(update=_other_keys(document, lambda key: with_secret(key, HIDDEN)))
+        return cast(D, _with_secrets(document, lambda key: HIDDEN))
     return document
 
 
-def _other_keys(zone: Zone, replace: Callable[[TsigKey], TsigKey]) -> dict[str, Any]:
-    """The fields of a zone that have TSIG keys, with others."""
-    updates = tuple(one.model_copy(update={"key": replace(one.key)}) for one in zone.updates)
-    return {"tsig": zone.tsig and replace(zone.tsig), "updates": updates}
+def _with_secrets(zone: Zone, secret_of: Callable[[TsigKey], str]) -> Zone:
+    """The zone with other secrets, or placeholders, in its TSIG keys."""
 
+    def replaced(key: TsigKey) -> TsigKey:
+        return key.model_copy(update={"secret": secret_of(key)})
 
-def with_secret(key: TsigKey, secret: str) -> TsigKey:
-    """The key with another secret, or a placeholder."""
-    return key.model_copy(update={"secret": secret})
+    updates = tuple(one.model_copy(update={"key": replaced(one.key)}) for one in zone.updates)
+    return zone.model_copy(update={"tsig": zone.tsig and replaced(zone.tsig), "updates": updates})
 
 
 def body_without_secrets(kind: str, body: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -91,14 +81,9 @@ def body_without_secrets(kind: str, body: Mapping[str, Any]) -> Mapping[str, Any
 
 def with_stored_secrets(documents: Iterable[Document], stored: Config) -> list[Document]:
     """The documents with the stored secrets in place of placeholders; raises DocumentError for those without one."""
-    documents = list(documents)
     found = [_restored(one, stored.documents.get((one.kind, one.key))) for one in documents]
     reason = Reason("secret_not_stored", given=HIDDEN)
-    if problems := [
-        Problem(f"{one.kind} {one.key}", field, reason)
-        for one, (_, missing) in zip(documents, found, strict=True)
-        for field in missing
-    ]:
+    if problems := [Problem(f"{one.kind} {one.key}", field, reason) for one, missing in found for field in missing]:
         raise DocumentError(problems)
     return [document for document, _ in found]
 
@@ -134,10 +119,7 @@ def _with_stored_keys(zone: Zone, stored: Zone | None) -> tuple[Zone, list[str]]
     if stored and stored.tsig:
         known.setdefault(zone.tsig.name if zone.tsig else stored.tsig.name, stored.tsig.secret)
     missing = [f"{field}.secret" for field, key in keys if key.secret == HIDDEN and key.name not in known]
-    restored = _other_keys(
-        zone, lambda key: with_secret(key, known.get(key.name, HIDDEN)) if key.secret == HIDDEN else key
-    )
-    return zone.model_copy(update=restored), missing
+    return _with_secrets(zone, lambda key: known.get(key.name, HIDDEN) if key.secret == HIDDEN else key.secret), missing
 
 
 def _stored_url(channels: Sequence[Channel], place: int, stored: Sequence[Channel]) -> str:

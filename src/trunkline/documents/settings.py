@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Annotated, ClassVar, Literal, Self
 
-from pydantic import Field, StringConstraints, field_validator, model_validator
+from pydantic import AfterValidator, Field, StringConstraints, model_validator
 
 from trunkline.documents.contact_group import DOMAIN_EVENTS, Event, Groups
 from trunkline.documents.document import PRINTABLE, Document, Name, Part
-from trunkline.documents.line import parse_prefix
+from trunkline.documents.line import normalize_prefixes
 
 MAX_EXEMPT = 1000
 
@@ -16,7 +16,7 @@ Rate = Annotated[int, Field(strict=True, ge=1, le=1_000_000)]
 Connections = Annotated[int, Field(strict=True, ge=1, le=1_000_000)]
 Seconds = Annotated[int, Field(strict=True, ge=1, le=600)]
 Slip = Annotated[int, Field(strict=True, ge=0, le=100)]
-Prefixes = Annotated[tuple[str, ...], Field(max_length=MAX_EXEMPT)]
+Prefixes = Annotated[tuple[str, ...], Field(max_length=MAX_EXEMPT), AfterValidator(normalize_prefixes)]
 
 
 class _Limits(Part):
@@ -26,11 +26,6 @@ class _Limits(Part):
         2, description="above a rate, one response in this many is sent truncated, the others are dropped; 0: all are"
     )
     exempt: Prefixes = Field((), description="CIDR prefixes of trusted resolvers: no limit per network applies to them")
-
-    @field_validator("exempt")
-    @classmethod
-    def _are_prefixes(cls, value: tuple[str, ...]) -> tuple[str, ...]:
-        return tuple(str(parse_prefix(text)) for text in value)
 
 
 class RateLimit(_Limits):
@@ -73,16 +68,6 @@ _EARLIER_NAMES = {
     "exempt": "exempt",
 }
 """Field of RateLimit → field of Floods."""
-
-
-def to_floods(limits: RateLimit) -> Floods:
-    """The same limits under their earlier names."""
-    return Floods(**{old: getattr(limits, new) for new, old in _EARLIER_NAMES.items()})
-
-
-def from_floods(floods: Floods) -> RateLimit:
-    """The same limits under their present names."""
-    return RateLimit(**{new: getattr(floods, old) for new, old in _EARLIER_NAMES.items()})
 
 
 Text = Annotated[str, StringConstraints(pattern=PRINTABLE, max_length=255)]
@@ -205,10 +190,11 @@ class Settings(Document):
     def _rate_limit_equals_floods(self) -> Self:
         """Sets whichever of the two is missing. Only `floods` is stored and returned, for clients that know only
         that."""
+        names = _EARLIER_NAMES.items()
         if "rate_limit" not in self.model_fields_set:
-            self.__dict__["rate_limit"] = from_floods(self.floods)
+            self.__dict__["rate_limit"] = RateLimit(**{new: getattr(self.floods, old) for new, old in names})
             return self
-        floods = to_floods(self.rate_limit)
+        floods = Floods(**{old: getattr(self.rate_limit, new) for new, old in names})
         if "floods" in self.model_fields_set and floods != self.floods:
             raise ValueError("rate_limit and floods have different values: keep rate_limit, and leave floods out")
         self.__dict__["floods"] = floods

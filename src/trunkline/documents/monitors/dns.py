@@ -92,7 +92,8 @@ class DnsMonitor(PortMonitor):
         code = dns.rcode.to_text(answer.rcode())
         if code != self.rcode:
             return CheckResult(False, Reason("dns_rcode", rcode=code, expected=self.rcode))
-        found = _records(answer, self.query_type) if self.answer is not None else []
+        type_ = dns.rdatatype.from_text(self.query_type)
+        found = [data for records in answer.answer if records.rdtype == type_ for data in records]
         if (expected := self._expected) is not None and comparable_data(expected) not in map(comparable_data, found):
             truncated = "TC" if answer.flags & dns.flags.TC else None
             reason = Reason("dns_answer", rcode=code, count=len(found), expected=self.answer, truncated=truncated)
@@ -117,8 +118,3 @@ class DnsMonitor(PortMonitor):
             reason = Reason("answer_invalid", given=repr(self.answer), type=self.query_type, error=why_invalid(error))
             raise ValueError(reason) from None
         return self
-
-
-def _records(answer: dns.message.Message, query_type: str) -> list[dns.rdata.Rdata]:
-    kind = dns.rdatatype.from_text(query_type)
-    return [data for records in answer.answer if records.rdtype == kind for data in records]

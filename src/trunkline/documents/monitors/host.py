@@ -11,7 +11,7 @@ from pydantic import AfterValidator
 
 from trunkline.documents.dns_name import MAX_LABEL_LENGTH, MAX_NAME_LENGTH, host_in_url, normalize_name
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
-from trunkline.documents.ip_text import unmap_ipv4
+from trunkline.documents.ip_text import is_address, unmap_ipv4
 from trunkline.reasons.reason import Reason
 
 _NAME = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*")
@@ -21,7 +21,7 @@ _NAME = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*")
 def _normal_host(value: str) -> str:
     """Refuses text that cannot be the host of a URL. An invalid host name is returned unchanged, because stored
     documents may contain one and must stay readable; `host_problems` reports it in new and changed documents."""
-    name, port = _split(f"[{value}]" if ":" in value and _is_address(value) else value)
+    name, port = _split(f"[{value}]" if ":" in value and is_address(value) else value)
     spelling = normal_host_name(name)
     if not spelling.isascii():
         raise ValueError(Reason("not_a_host", given=repr(value), cause=_why_invalid(spelling)))
@@ -36,16 +36,10 @@ def normal_host_name(name: str) -> str:
     """Lower case, without the final dot, with A-labels. An IPv4-mapped address becomes IPv4. Other addresses and
     invalid names are returned unchanged."""
     try:
-        normal = _plain(name) if _is_address(name) else normalize_name(name)
+        normal = str(unmap_ipv4(ip_address(name))) if is_address(name) else normalize_name(name)
     except ValueError:
         return name
     return normal if _NAME.fullmatch(normal) else name
-
-
-def _plain(address: str) -> str:
-    found = ip_address(address)
-    plain = unmap_ipv4(found)
-    return address if plain is found else str(plain)
 
 
 def host_problems(host: str | None) -> FieldProblems:
@@ -70,17 +64,10 @@ def _split(value: str) -> tuple[str, str]:
     raise ValueError(Reason("not_a_host", given=repr(value), cause=cause))
 
 
-def _is_address(name: str) -> bool:
-    try:
-        return bool(ip_address(name))
-    except ValueError:
-        return False
-
-
 def _why_invalid(name: str) -> Reason | None:
     """None if the name is valid."""
     labels = name.removesuffix(".").split(".")
-    if _is_address(name):
+    if is_address(name):
         return None
     if "*" in name:
         return Reason("wildcard_not_allowed")

@@ -109,18 +109,15 @@ class WebMonitor(PortMonitor):
 
     def judge(self, reply: HttpReply) -> CheckResult:
         """The status code must be below the threshold, and the body must contain `body_text`."""
-        status = reply.status
-        if reply.status >= self.status_threshold:
+        status, wanted = reply.status, repr(self.body_text)
+        if status >= self.status_threshold:
             return CheckResult(False, Reason("http_status", status=status, threshold=self.status_threshold))
         if not self._has_text(reply):
             if reply.is_late:
-                return CheckResult(
-                    False,
-                    Reason("http_text_late", status=status, wanted=repr(self.body_text), seconds=self.timeout),
-                )
+                return CheckResult(False, Reason("http_text_late", status=status, wanted=wanted, seconds=self.timeout))
             if reply.headers.get("content-encoding", "").strip().lower() not in DECODED:
                 return CheckResult(False, Reason("http_encoded", status=status))
-            return CheckResult(False, Reason("http_without_text", status=status, wanted=repr(self.body_text)))
+            return CheckResult(False, Reason("http_without_text", status=status, wanted=wanted))
         return CheckResult(True, Reason("http_ok", status=status, milliseconds=round_milliseconds(reply.latency)))
 
     def _has_text(self, reply: HttpReply) -> bool:

@@ -29,19 +29,6 @@ Port = Annotated[int, Field(strict=True, ge=1, le=65535)]
 PROTOCOLS: dict[str, type[Monitor]] = {}
 """Protocol → monitor class. Subclasses register themselves."""
 
-_SCHEDULING_FIELDS = {
-    "name",
-    "remark",
-    "port",
-    "interval",
-    "timeout",
-    "evaluation_count",
-    "recovery_count",
-    "fail_back_delay",
-    "failure_rate",
-    "places",
-}
-
 
 class Monitor(Document):
     """Describes how to check a server. A monitor and an address that uses it form a health check task.
@@ -146,6 +133,10 @@ class Monitor(Document):
         choices = {name: model.__pydantic_core_schema__ for name, model in PROTOCOLS.items()}
         schema = handler(tagged_union_schema(choices, discriminator="protocol"))
         return {"title": cls.__name__, "description": "How to check: the fields depend on the protocol.", **schema}
+
+
+_SCHEDULING_FIELDS = {*Monitor.model_fields, "port"} - {"protocol", "ip_version"}
+"""The fields that say when and from where to check, and not what to send."""
 
 
 class PortMonitor(Monitor):

@@ -21,11 +21,6 @@ class CheckResult:
     ok: bool
     reason: Reason
 
-    @property
-    def detail(self) -> str:
-        """The reason as a sentence."""
-        return str(self.reason)
-
 
 @dataclass(frozen=True, slots=True)
 class Request(Generic[Reply]):

@@ -13,7 +13,7 @@ from typing import Any
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.dns_name import MAX_NAME_LENGTH
 from trunkline.documents.reading.text_length import values_too_long
-from trunkline.documents.reading.value_errors import has_coerced_booleans
+from trunkline.documents.reading.value_errors import coerced_booleans
 
 MAX_KNOWN = 4096
 """So many different texts are remembered."""
@@ -84,4 +84,4 @@ def _validated(data: Any) -> AccessDomain | None:
         return None
     found = AccessDomain.model_validate(data).compact()
     _ = found.settings  # the others have the same object
-    return None if has_coerced_booleans(found, data) else found
+    return None if coerced_booleans(found, data, str) else found

@@ -16,8 +16,8 @@ from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.json_errors import ascii_punctuation, json_mistake
 from trunkline.documents.reading.known_domains import domain_in_data
 from trunkline.documents.reading.secret_values import hidden, is_secret, shown_path
-from trunkline.documents.reading.text_length import values_too_long
-from trunkline.documents.reading.value_errors import Path, coerced_booleans, short_repr, value_error
+from trunkline.documents.reading.text_length import Path, values_too_long
+from trunkline.documents.reading.value_errors import coerced_booleans, short_repr, value_error
 from trunkline.documents.settings import Settings
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
@@ -96,7 +96,7 @@ def _read_texts(texts: Sequence[tuple[str, str]], progress: Progress) -> tuple[P
 
 def read_data(data: Any, source: str = "body") -> tuple[ParsedDocument, ...]:
     """All documents in parsed data: a mapping of sections to lists of documents."""
-    return read_raw(_raw_from_sections(data, lambda path: _dotted(source, path)))
+    return read_raw(_raw_from_sections(data, lambda path: ".".join(map(str, (source, *path)))))
 
 
 def read_raw(raw: Iterable[RawDocument], problems: Sequence[Problem] = ()) -> tuple[ParsedDocument, ...]:
@@ -150,9 +150,14 @@ def read_document(model: type[P], data: Any, locate: Callable[[Path], str]) -> P
     try:
         return model.model_validate(data).compact()
     except ValidationError as error:
-        errors = error.errors()
-        problems = [_problem(actual, one, locate) for one in errors if not _is_consequence(one, errors)]
-        raise DocumentError(problems) from None
+        raise DocumentError([*_problems(actual, error.errors(), locate)]) from None
+
+
+def _problems(model: type[Part], errors: Sequence[Any], locate: Callable[[Path], str]) -> Iterator[Problem]:
+    for error in errors:
+        if not _is_consequence(error, errors):
+            path: Path = tuple(step for step in error["loc"] if step != "[key]")
+            yield Problem(locate(path), shown_path(path), _reason(model, error, path))
 
 
 def _is_consequence(error: Any, errors: Sequence[Any]) -> bool:
@@ -161,27 +166,18 @@ def _is_consequence(error: Any, errors: Sequence[Any]) -> bool:
     return error["type"] == "too_short" and any(one["loc"][: len(path)] == path != one["loc"] for one in errors)
 
 
-def _problem(model: type[Part], error: Any, locate: Callable[[Path], str]) -> Problem:
-    path: Path = tuple(step for step in error["loc"] if step != "[key]")
-    return Problem(locate(path), shown_path(path), _reason(model, error, path, ".".join(map(str, path))))
-
-
-def _reason(model: type[Part], error: Any, path: Path, where: str) -> Reason:
+def _reason(model: type[Part], error: Any, path: Path) -> Reason:
     if error["type"] == "extra_forbidden":
-        if issubclass(model, Document) and (elsewhere := model.lacks_field(where)):
+        if issubclass(model, Document) and (elsewhere := model.lacks_field(".".join(map(str, path)))):
             return elsewhere
         known = tuple(_part_at(model, path[:-1]).model_fields)
         return Reason("unknown_field", remedy=nearest(str(path[-1]), known))
     reason = value_error(error)
-    if error["input"] in (0, False, "") and _is_none_by_default(model, path):
-        return reason.with_remedy(Reason("leave_out_for_none"))
+    if path and error["input"] in (0, False, ""):
+        field = _part_at(model, path[:-1]).model_fields.get(str(path[-1]))
+        if field and field.default is None:  # then it probably means that there is no value
+            return reason.with_remedy(Reason("leave_out_for_none"))
     return reason
-
-
-def _is_none_by_default(model: type[Part], path: Path) -> bool:
-    """Whether the default is null. Then 0, false or an empty text probably means that there is no value."""
-    field = _part_at(model, path[:-1]).model_fields.get(str(path[-1])) if path else None
-    return field is not None and not field.is_required() and field.default is None
 
 
 def _part_at(model: type[Any], path: Path) -> type[Any]:
@@ -200,10 +196,6 @@ def nearest(word: str, known: Sequence[str]) -> Reason:
     return Reason("did_you_mean", name=close[0]) if close else Reason("valid", names=tuple(known))
 
 
-def _dotted(source: str, path: Path) -> str:
-    return ".".join([source, *(str(step) for step in path)])
-
-
 def _raw_from_text(source: str, text: str) -> Iterator[RawDocument]:
     from trunkline.documents.reading.yaml_text import YamlLines, read_yaml  # slow to import
 
@@ -215,28 +207,21 @@ def _raw_from_sections(data: Any, locate: Callable[[Path], str]) -> Iterator[Raw
     if not isinstance(data, Mapping):
         reason = Reason("not_sections", given=short_repr(data), names=tuple(SECTIONS))
         raise DocumentError([Problem(locate(()), "", reason)])
-    problems = [_section_problem(section, value, locate) for section, value in data.items()]
-    if found := [problem for problem in problems if problem]:
-        raise DocumentError(found)
+    problems = []
+    for section, value in data.items():
+        if section not in SECTIONS:
+            reason = Reason("unknown_section", remedy=nearest(str(section), tuple(SECTIONS)))
+            problems.append(Problem(locate((section,)), str(section), reason))
+        elif value is not None and not isinstance(value, list):
+            reason = Reason("not_a_section", given=short_repr(value))
+            problems.append(Problem(locate((section,)), section, hidden(reason) if is_secret((section,)) else reason))
+    if problems:
+        raise DocumentError(problems)
     return (
         RawDocument(section, item, partial(_locate_in, locate, section, index))
         for section, items in data.items()
         for index, item in enumerate(items or ())
     )
-
-
-def _section_problem(section: Any, value: Any, locate: Callable[[Path], str]) -> Problem | None:
-    if section not in SECTIONS:
-        remedy = nearest(str(section), tuple(SECTIONS))
-        return Problem(locate((section,)), str(section), Reason("unknown_section", remedy=remedy))
-    if value is not None and not isinstance(value, list):
-        return Problem(locate((section,)), section, _not_a_section(section, value))
-    return None
-
-
-def _not_a_section(section: str, value: Any) -> Reason:
-    reason = Reason("not_a_section", given=short_repr(value))
-    return hidden(reason) if is_secret((section,)) else reason
 
 
 def _locate_in(locate: Callable[[Path], str], section: str, index: int, path: Path) -> str:

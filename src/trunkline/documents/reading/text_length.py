@@ -44,7 +44,8 @@ MAX_VALUE = 300_000
 MAX_DEPTH = 8
 """Levels of lists and mappings that are searched; no document has more."""
 
-Steps = tuple[str | int, ...]
+Path = tuple[str | int, ...]
+"""The fields and list indexes that lead to a value."""
 
 
 def texts_too_long(documents: Iterable[Document], before: Mapping[tuple[str, str], Document]) -> list[Problem]:
@@ -54,64 +55,46 @@ def texts_too_long(documents: Iterable[Document], before: Mapping[tuple[str, str
         if found := list(_too_long(document)):
             old = before.get((document.kind, document.key))
             kept = {(_field(path), text) for path, text, _ in _too_long(old)} if old else set()
-            location = f"{document.kind} {document.key}"
-            problems += (_problem(location, *one) for one in found if (_field(one[0]), one[1]) not in kept)
+            for path, text, most in found:
+                if (_field(path), text) not in kept:
+                    reason = Reason("text_too_long", count=len(text), limit=most)
+                    problems.append(Problem(f"{document.kind} {document.key}", ".".join(map(str, path)), reason))
     return problems
 
 
-def values_too_long(model: type[BaseModel], data: Mapping[Any, Any]) -> list[tuple[Steps, Reason]]:
+def values_too_long(model: type[BaseModel], data: Mapping[Any, Any]) -> list[tuple[Path, Reason]]:
     """Path and reason for each value that is too long to be valid.
 
     Called before validation, which would take minutes for a value of many megabytes. Fields with a limit of their own
     are checked by `texts_too_long`, which accepts texts that are already stored.
     """
     checked = {name: value for name, value in data.items() if name not in _limited(model)}
-    if not _has_long_value(checked, MAX_DEPTH):
-        return []
-    found = _long_values(checked, (), MAX_DEPTH)
+    found = _long_values(checked, MAX_DEPTH)
     return [(path, Reason("value_too_long", count=size, limit=MAX_VALUE)) for path, size in found]
 
 
-def _has_long_value(data: Any, depth: int) -> bool:
-    """A fast check without paths, because a zone may have a million records.
-
-    It compares classes, which is faster than isinstance: parsed YAML and JSON have no subclasses.
-    """
-    if isinstance(data, dict):
-        for key in data:
-            if key.__class__ is str and len(key) > MAX_VALUE:
-                return True
-        data = data.values()
-    for value in data:
+def _long_values(data: Any, depth: int) -> list[tuple[Path, int]]:
+    """Path and length of each long text. A zone may have a million records: so paths are only built for what is found,
+    and classes are compared, which is faster than isinstance. Parsed YAML and JSON have no subclasses."""
+    found: list[tuple[Path, int]] = []
+    for step, value in data.items() if data.__class__ is dict else enumerate(data):
         kind = value.__class__
-        if kind is str:
+        if step.__class__ is str and len(step) > MAX_VALUE:
+            found.append(((f"{step[:20]}...",), len(step)))
+        elif kind is str:
             if len(value) > MAX_VALUE:
-                return True
-        elif (kind is dict or kind is list or kind is tuple) and depth and _has_long_value(value, depth - 1):
-            return True
-    return False
+                found.append(((step,), len(value)))
+        elif (kind is dict or kind is list or kind is tuple) and depth and (inner := _long_values(value, depth - 1)):
+            found += [((step, *path), size) for path, size in inner]
+    return found
 
 
-def _long_values(data: Any, path: Steps, depth: int) -> Iterator[tuple[Steps, int]]:
-    for step, value in data.items() if isinstance(data, dict) else enumerate(data):
-        if isinstance(step, str) and len(step) > MAX_VALUE:
-            yield (*path, f"{step[:20]}..."), len(step)
-        elif isinstance(value, str) and len(value) > MAX_VALUE:
-            yield (*path, step), len(value)
-        elif isinstance(value, dict | list | tuple) and depth:
-            yield from _long_values(value, (*path, step), depth - 1)
-
-
-def _problem(location: str, path: Steps, text: str, most: int) -> Problem:
-    return Problem(location, ".".join(map(str, path)), Reason("text_too_long", count=len(text), limit=most))
-
-
-def _field(path: Steps) -> Steps:
+def _field(path: Path) -> Path:
     """The path without list indexes, because the list may have been sorted."""
     return tuple(step for step in path if isinstance(step, str))
 
 
-def _too_long(part: BaseModel, path: Steps = ()) -> Iterator[tuple[Steps, str, int]]:
+def _too_long(part: BaseModel, path: Path = ()) -> Iterator[tuple[Path, str, int]]:
     """Path, text and limit of each text that is too long."""
     for name, most in _limited(type(part)).items():
         value = getattr(part, name)
@@ -129,16 +112,12 @@ def _too_long(part: BaseModel, path: Steps = ()) -> Iterator[tuple[Steps, str, i
 def _limited(model: type[BaseModel]) -> Mapping[str, int]:
     """Fields with their limits; 0 for fields whose parts contain such fields. Records have none, so they are
     skipped."""
-    found = {name: _limit(field.metadata) for name, field in model.model_fields.items()}
-    return {
-        name: most
-        for name, most in found.items()
-        if most or any(_limited(part) for part in _parts(model.model_fields[name].annotation))
-    }
-
-
-def _limit(metadata: Iterable[Any]) -> int:
-    return next((one.characters for one in metadata if isinstance(one, MaxText)), 0)
+    found = {}
+    for name, field in model.model_fields.items():
+        most = next((one.characters for one in field.metadata if isinstance(one, MaxText)), 0)
+        if most or any(map(_limited, _parts(field.annotation))):
+            found[name] = most
+    return found
 
 
 def _parts(annotation: Any) -> Iterator[type[BaseModel]]:

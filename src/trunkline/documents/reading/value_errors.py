@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 import reprlib
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from difflib import get_close_matches
 from typing import Any
 
 from trunkline.documents.document import REASONS_OF_PATTERNS, Part
 from trunkline.documents.reading.secret_values import hidden, is_secret, shown_value, without_credentials
+from trunkline.documents.reading.text_length import Path
 from trunkline.errors import Problem
 from trunkline.reasons.english_problems import PROBLEMS
 from trunkline.reasons.reason import Reason, names_in, reason_of
@@ -85,28 +86,16 @@ def _short(value: Any) -> Any:
     return value if len(value) <= 1000 else f"{value[:500]}...{value[-400:]}"
 
 
-Path = tuple[str | int, ...]
-
-
-def coerced_booleans(part: Part, data: Mapping[str, Any], locate: Callable[[Path], str]) -> tuple[Problem, ...]:
-    """A warning for each such value in the `data` that the part was read from."""
-    return tuple(_warning(path, given, read, locate) for path, given, read in _coerced(part, data, ()))
-
-
-def has_coerced_booleans(part: Part, data: Mapping[str, Any]) -> bool:
-    """Whether there are warnings."""
-    return any(True for _ in _coerced(part, data, ()))
-
-
-def _coerced(part: Part, data: Mapping[str, Any], path: Path) -> Iterator[tuple[Path, Any, bool]]:
+def coerced_booleans(
+    part: Part, data: Mapping[str, Any], locate: Callable[[Path], str], path: Path = ()
+) -> tuple[Problem, ...]:
+    """A warning for each value in `data` that became a boolean when the part was read from it, such as `on`."""
+    found: list[Problem] = []
     for name, given in data.items():
-        taken = getattr(part, name, None)
+        taken, at = getattr(part, name, None), (*path, name)
         if isinstance(taken, bool) and not isinstance(given, bool):
-            yield (*path, name), given, taken
+            reason = Reason("read_as_boolean", given=reprlib.repr(given), value=str(taken).lower())
+            found.append(Problem(locate(at), ".".join(map(str, at)), reason))
         elif isinstance(taken, Part) and isinstance(given, Mapping):
-            yield from _coerced(taken, given, (*path, name))
-
-
-def _warning(path: Path, given: Any, read: bool, locate: Callable[[Path], str]) -> Problem:
-    reason = Reason("read_as_boolean", given=reprlib.repr(given), value=str(read).lower())
-    return Problem(locate(path), ".".join(map(str, path)), reason)
+            found += coerced_booleans(taken, given, locate, at)
+    return tuple(found)

@@ -31,6 +31,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.reading.decode import SURROGATE, undecoded_byte_problem
 from trunkline.documents.reading.known_domains import around_name, domain_in_data
 from trunkline.documents.reading.secret_values import is_near_secret, without_text
+from trunkline.documents.reading.text_length import Path
 from trunkline.documents.reading.yaml_errors import explain
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
@@ -41,8 +42,6 @@ MAX_DEPTH = 32
 
 MAX_REPEATED = 100_000
 """Values that aliases may repeat in one text. Without a limit a few lines could expand to billions of values."""
-
-Path = tuple[str | int, ...]
 
 _SECTION = re.compile(r"^access_domains:(?=\n( *)- )", re.MULTILINE)
 _NEXT_SECTION = re.compile(r"\n(?=[^ \n#-])")
