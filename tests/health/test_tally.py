@@ -70,7 +70,7 @@ def test_recovery_needs_both_the_count_and_the_delay() -> None:
 
 
 def test_the_detail_has_the_missing_checks_or_seconds() -> None:
-    found = [one.detail for one in tallies("x+++++", Rules(1, recovery_count=3, fail_back_delay=3.5))]
+    found = [str(one.reason) for one in tallies("x+++++", Rules(1, recovery_count=3, fail_back_delay=3.5))]
     assert found == [
         "check 1",
         "answers again: 1 of 3 good checks",
@@ -82,7 +82,7 @@ def test_the_detail_has_the_missing_checks_or_seconds() -> None:
 
 
 def test_a_state_has_its_start_and_the_latest_detail() -> None:
-    found = [(one.since, one.detail) for one in tallies("+xxx++", Rules(2))]
+    found = [(one.since, str(one.reason)) for one in tallies("+xxx++", Rules(2))]
     assert found == [(1, "check 1"), (1, "check 2"), (3, "check 3"), (3, "check 4"), (5, "check 5"), (5, "check 6")]
 
 
@@ -96,7 +96,7 @@ def test_recovery_starts_again_when_the_clock_is_set_back() -> None:
     rules, good = Rules(1, fail_back_delay=60.0), Observation(True, text("connected"))
     waiting = Tally(TaskState.ALERT, failures=1, since=1000.0).add(good, rules, 1000.0)
     set_back = waiting.add(good, rules, 500.0)
-    assert set_back.detail == "answers again, counts in 60 s"
+    assert str(set_back.reason) == "answers again, counts in 60 s"
     assert set_back.add(good, rules, 560.0).state is TaskState.OK
 
 

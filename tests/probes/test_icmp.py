@@ -59,7 +59,7 @@ def test_result_has_the_loss_and_the_average_round_trip_time(
     round_trips: tuple[float, ...], detail: str, latency: float | None
 ) -> None:
     reply = PingReply(round_trips, Reason("host_unreachable"))
-    assert (pinging(loss_rate=75).judge(reply).detail, reply.latency) == (detail, latency)
+    assert (str(pinging(loss_rate=75).judge(reply).reason), reply.latency) == (detail, latency)
 
 
 @pytest.mark.anyio

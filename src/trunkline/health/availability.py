@@ -71,7 +71,7 @@ class Availability:
     def with_new_verdicts(self, config: Config, verdicts: Verdicts, names: Iterable[str]) -> Availability:
         """Updates these addresses, and the pools that contain them, after their verdicts changed."""
         changed = {name: address_status(config.addresses[name], config, verdicts) for name in names}
-        return self._with_addresses(config, changed)
+        return self.with_statuses(config, changed)
 
     def with_new_documents(self, config: Config, verdicts: Verdicts, keys: Collection[Key]) -> Availability:
         """Updates or removes the addresses and pools among `keys` after a change of documents.
@@ -87,21 +87,18 @@ class Availability:
 
     def with_statuses(self, config: Config, given: Mapping[str, Status]) -> Availability:
         """Replaces the status of some addresses, such as those that the brake holds, and updates their pools."""
-        return self._with_addresses(config, given) if given else self
-
-    def _with_addresses(self, config: Config, changed: Mapping[str, Status]) -> Availability:
-        addresses = with_changes(self.addresses, changed)
-        concerned = {pool for name in changed for pool in config.pools_of_address.get(name, ())}
+        if not given:
+            return self
+        addresses = with_changes(self.addresses, given)
+        concerned = {pool for name in given for pool in config.pools_of_address.get(name, ())}
         pools = {name: pool_status(config.pools[name], config, addresses) for name in concerned}
         return Availability(addresses, with_changes(self.pools, pools))
 
 
 def tasks_of(address: Address, config: Config) -> tuple[Task, ...]:
     """The health tasks of an address: one for each of its monitors and ports."""
-    found = []
-    for ref in address.monitors:
-        found.append(Task(address.name, ref.monitor, config.monitors[ref.monitor].port_for(ref.port)))
-    return tuple(found)
+    name, monitors = address.name, config.monitors
+    return tuple([Task(name, ref.monitor, monitors[ref.monitor].port_for(ref.port)) for ref in address.monitors])
 
 
 def address_status(address: Address, config: Config, verdicts: Verdicts) -> Status:
@@ -164,10 +161,8 @@ def _judge_pool(pool: Pool, counted: list[str], up: set[str], addresses: Mapping
         return Health.OK_ALERT, Reason("some_addresses_available", up=len(up), count=len(counted), cause=cause)
     if not up:
         return Health.EXCEPTIONAL, cause
-    judgement = str(pool.judgement)
-    return Health.EXCEPTIONAL, Reason(
-        "judgement_not_met", up=len(up), count=len(counted), judgement=judgement, cause=cause
-    )
+    reason = Reason("judgement_not_met", up=len(up), count=len(counted), judgement=str(pool.judgement), cause=cause)
+    return Health.EXCEPTIONAL, reason
 
 
 def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, Status]) -> Status:

@@ -9,6 +9,7 @@ from typing import Literal
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import DOMAIN_EVENTS, Event
+from trunkline.documents.settings import Settings
 from trunkline.health.availability import Health
 from trunkline.reasons.reason import Reason
 
@@ -77,13 +78,10 @@ def recipients(event: Event, kind: Subject, key: str, config: Config) -> tuple[s
     addresses and pools that no access domain uses.
     """
     domains = _dependents(kind, key, config)
-    own = [domain for domain in domains if domain.alert_mode == "instance_config"]
-    found: dict[str, None] = {}
-    if len(own) < len(domains) or not domains:
-        found |= _subscribed(event, config.settings.alert_groups, config.settings.alert_events)
-    for domain in own:
-        found |= _subscribed(event, domain.alert_groups, domain.alert_events)
-    return tuple(found)
+    deciding: list[AccessDomain | Settings] = [domain for domain in domains if domain.alert_mode == "instance_config"]
+    if len(deciding) < len(domains) or not domains:
+        deciding.insert(0, config.settings)
+    return tuple(dict.fromkeys(group for one in deciding if event in one.alert_events for group in one.alert_groups))
 
 
 def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
@@ -133,10 +131,6 @@ def _dependents(kind: Subject, key: str, config: Config) -> list[AccessDomain]:
     """The access domains that use an address or a pool, ordered by key."""
     keys = sorted(name for found, name in config.dependents([(kind, key)]) if found == AccessDomain.kind)
     return [config.access_domains[name] for name in keys]
-
-
-def _subscribed(event: Event, groups: Sequence[str], events: Sequence[str]) -> dict[str, None]:
-    return dict.fromkeys(groups if event in events else ())
 
 
 def _listed(code: str, without: str, names: Sequence[str]) -> Reason:

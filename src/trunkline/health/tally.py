@@ -16,6 +16,9 @@ from trunkline.results.checks import TaskState
 
 NOT_CHECKED = Reason("not_checked")
 
+HALF = 50
+"""The failure rate, in per cent, at which half of the locations decide."""
+
 
 @dataclass(frozen=True, slots=True)
 class Rules:
@@ -48,11 +51,6 @@ class Tally:
     successes: int = 0
     good_since: float = 0.0
     checked: float = 0.0
-
-    @property
-    def detail(self) -> str:
-        """The reason as a sentence."""
-        return str(self.reason)
 
     def add(self, observation: Observation, rules: Rules, at: float) -> Tally:
         """The tally after one more check.
@@ -131,10 +129,6 @@ def judge(
     if failure_rate == HALF and len(failed) * 2 == len(counted):
         alert = tied is TaskState.ALERT
     return Verdict(TaskState.ALERT if alert else TaskState.OK, _reason(counted, failed, alert), stale)
-
-
-HALF = 50
-"""The failure rate, in per cent, at which half of the locations decide."""
 
 
 def counts(report: Report, now: float, places: Container[str]) -> bool:

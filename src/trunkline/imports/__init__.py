@@ -21,8 +21,9 @@ from types import MappingProxyType
 
 from trunkline.documents.reading.decode import is_packed
 from trunkline.errors import LayerRefused
-from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress, Row
+from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress
 from trunkline.imports.text import sample
+from trunkline.lines.layer import Row
 
 
 @cache

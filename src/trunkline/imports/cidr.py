@@ -11,7 +11,7 @@ from pathlib import Path
 from unicodedata import normalize
 
 from trunkline.errors import LayerRefused
-from trunkline.imports.format import Format, ImportOptions, Progress, Row
+from trunkline.imports.format import Format, ImportOptions, Progress
 from trunkline.imports.text import (
     HostBits,
     first_line,
@@ -33,7 +33,7 @@ from trunkline.lines.catalogue import (
     find_line,
     read_rows,
 )
-from trunkline.lines.layer import NO_FACTS, Facts
+from trunkline.lines.layer import NO_FACTS, Facts, Row
 
 _IN_NETWORK = re.compile(r"\d|::")
 """Every network has a match, and the header of a table, such as `network,line`, has none."""
@@ -227,19 +227,9 @@ _STATEMENTS = {
 """First words of lines in which other words stand before and after the networks."""
 
 _EXCLUDING = {
-    "deny",
-    "no",
-    "not",
-    "del",
-    "delete",
-    "destroy",
-    "drop",
-    "reject",
-    "except",
-    "exclude",
-    "route",
-    "via",
-    "!",
+    *("deny", "drop", "reject", "del", "delete", "destroy"),  # actions
+    *("no", "not", "!", "except", "exclude"),  # negations
+    *("route", "via"),  # routing tables
 }
 """Words in lines whose networks are not part of the list."""
 

@@ -8,8 +8,6 @@ from pathlib import Path
 
 from trunkline.lines.layer import Row
 
-__all__ = ["MAX_ROWS", "Format", "ImportOptions", "Progress", "Row"]
-
 MAX_ROWS = 5_000_000
 """Limit for the rows of a file."""
 

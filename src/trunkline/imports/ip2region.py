@@ -24,9 +24,9 @@ from mmap import ACCESS_READ, mmap
 from pathlib import Path
 
 from trunkline.errors import LayerRefused
-from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress, Row
+from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress
 from trunkline.imports.names import SEPARATE_REGIONS, country_code, owner_facts, region_codes
-from trunkline.lines.layer import Facts, merge_adjacent
+from trunkline.lines.layer import Facts, Row, merge_adjacent
 
 _HEADER = struct.Struct("<HHIIIHH")
 _TEXTS = 256 + 256 * 256 * 8

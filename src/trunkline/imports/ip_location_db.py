@@ -13,10 +13,9 @@ from __future__ import annotations
 import csv
 from functools import lru_cache
 
-from trunkline.imports.format import Row
 from trunkline.imports.names import network_facts, region_codes
 from trunkline.imports.text import parse_numbers, parse_range, text_format
-from trunkline.lines.layer import Facts
+from trunkline.lines.layer import Facts, Row
 
 _DB_IP_CITY = 6
 """Fields after the addresses in the city database of DB-IP."""

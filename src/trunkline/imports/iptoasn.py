@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from functools import lru_cache
 
-from trunkline.imports.format import Row
 from trunkline.imports.names import country_code, network_facts
 from trunkline.imports.text import parse_range, text_format
-from trunkline.lines.layer import Facts
+from trunkline.lines.layer import Facts, Row
 
 
 def _row(text: str) -> Row | None:

@@ -25,10 +25,10 @@ from maxminddb.decoder import Decoder
 from maxminddb.errors import InvalidDatabaseError
 
 from trunkline.errors import LayerRefused
-from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress, Row
+from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress
 from trunkline.imports.names import network_facts, region_codes
 from trunkline.imports.text import printable
-from trunkline.lines.layer import NO_FACTS, Facts, merge_adjacent
+from trunkline.lines.layer import NO_FACTS, Facts, Row, merge_adjacent
 
 _METADATA_MARK = b"\xab\xcd\xefMaxMind.com"
 """Marks the beginning of the metadata, near the end of the file."""

@@ -17,7 +17,8 @@ from typing import Any, TypeVar
 
 from trunkline.documents.reading.decode import SURROGATE, decode_text, encoding_of, normalize_lines
 from trunkline.errors import LayerRefused
-from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress, Row
+from trunkline.imports.format import MAX_ROWS, Format, ImportOptions, Progress
+from trunkline.lines.layer import Row
 
 T = TypeVar("T")
 

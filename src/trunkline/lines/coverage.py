@@ -48,7 +48,7 @@ class Coverage:
 
 def coverage(table: LineTable) -> Coverage:
     """The coverage of all lines except `default` (0.4 s for 646,000 ranges)."""
-    v4, v6 = (_Half.of(half, table.classes) for half in table.client_classes.halves)
+    v4, v6 = (_Half(half, table.classes) for half in table.client_classes.halves)
     lines = {
         line: AddressCount(v4.sizes[line], networks_of_48_bits(v6.sizes[line]), v4.prefixes[line], v6.prefixes[line])
         for line in sorted((v4.sizes | v6.sizes).keys() - {DEFAULT})
@@ -57,39 +57,25 @@ def coverage(table: LineTable) -> Coverage:
     return Coverage(lines, *amounts)
 
 
-@dataclass(frozen=True, slots=True)
 class _Half:
     """One address family: addresses and prefixes per line, and the number of public and of unknown addresses."""
 
-    sizes: Counter[str]
-    prefixes: Counter[str]
-    public: int
-    unknown: int
-
-    @classmethod
-    def of(cls, ranges: Ranges, classes: Sequence[Labels]) -> _Half:
-        counted = _counted(ranges, len(classes))
-        sizes, prefixes = Counter[str](), Counter[str]()
-        for lines, (size, count) in zip(classes, counted, strict=True):
+    def __init__(self, ranges: Ranges, classes: Sequence[Labels]) -> None:
+        sizes, prefixes, first = [0] * len(classes), [0] * len(classes), 0
+        for after, client_class in zip(ranges.ends(), ranges.classes, strict=True):
+            sizes[client_class] += after - first
+            prefixes[client_class] += _prefixes(first, after)
+            first = after
+        self.sizes, self.prefixes = Counter[str](), Counter[str]()
+        for lines, size, count in zip(classes, sizes, prefixes, strict=True):
             if size:
-                sizes.update(dict.fromkeys(lines, size))
-                prefixes.update(dict.fromkeys(lines, count))
+                self.sizes.update(dict.fromkeys(lines, size))
+                self.prefixes.update(dict.fromkeys(lines, count))
         unknown = {number for number, lines in enumerate(classes) if lines == (DEFAULT,)}
         not_public = _not_public(ranges.bits)
-        public = (1 << ranges.bits) - sum(last + 1 - first for first, last in not_public)
+        self.public = (1 << ranges.bits) - sum(last + 1 - first for first, last in not_public)
         unknown_not_public = sum(_within(ranges, first, last, unknown) for first, last in not_public)
-        return cls(sizes, prefixes, public, sum(counted[number][0] for number in unknown) - unknown_not_public)
-
-
-def _counted(ranges: Ranges, classes: int) -> list[tuple[int, int]]:
-    """The addresses and the prefixes of each class."""
-    sizes, prefixes = [0] * classes, [0] * classes
-    first = 0
-    for after, client_class in zip(ranges.ends(), ranges.classes, strict=True):
-        sizes[client_class] += after - first
-        prefixes[client_class] += _prefixes(first, after)
-        first = after
-    return list(zip(sizes, prefixes, strict=True))
+        self.unknown = sum(sizes[number] for number in unknown) - unknown_not_public
 
 
 def _prefixes(first: int, after: int) -> int:

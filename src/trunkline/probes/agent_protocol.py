@@ -12,7 +12,7 @@ from typing import Annotated, Any, Literal
 from pydantic import AfterValidator, ConfigDict, Field, ValidationError
 
 from trunkline.documents.document import Name, Part
-from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.monitor import Monitor, Port
 from trunkline.health.observation import Report, Task
 from trunkline.health.tally import Tally
 from trunkline.probes.assignment import Assignment
@@ -24,8 +24,6 @@ MAX_REPORTS = 100_000
 
 LONGEST = 10_000_000_000
 """Maximum duration in seconds, about 300 years. It can still be added to a time without an overflow."""
-
-Port = Annotated[int, Field(strict=True, ge=1, le=65535)]
 
 MAX_TEXT = 10_000
 """Maximum number of characters of a reason, as text or as JSON."""

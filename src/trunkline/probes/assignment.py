@@ -40,11 +40,7 @@ def assignments_of(config: Config, place: str, names: Iterable[str] | None = Non
 
 def assignment_of(task: Task, config: Config, place: str) -> Assignment | None:
     """How this location runs a task; None if the task does not exist or only other locations run it."""
-    address = config.addresses.get(task.address)
-    if address is None or task not in tasks_of(address, config):
-        return None
-    monitor = config.monitors[task.monitor]
-    return Assignment(monitor, address.endpoint) if runs_at(monitor, place) else None
+    return assignments_of(config, place, [task.address]).get(task)
 
 
 def runs_at(monitor: Monitor, place: str) -> bool:

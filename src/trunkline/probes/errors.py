@@ -48,27 +48,16 @@ _ERRORS = {
 }
 
 _LOCAL_ERRORS = {
-    errno.EMFILE: "no_descriptors",
-    errno.ENFILE: "no_descriptors_here",
-    errno.ENOBUFS: "no_buffers",
-    errno.ENOMEM: "no_memory",
-    errno.EADDRNOTAVAIL: "no_free_port",
-    errno.EAGAIN: "no_free_udp_port",
-    errno.EAFNOSUPPORT: "no_address_family",
-    errno.EPERM: "not_permitted",
+    errno.EMFILE: ("no_descriptors", LocalCause.DESCRIPTORS),
+    errno.ENFILE: ("no_descriptors_here", LocalCause.DESCRIPTORS),
+    errno.ENOBUFS: ("no_buffers", LocalCause.MEMORY),
+    errno.ENOMEM: ("no_memory", LocalCause.MEMORY),
+    errno.EADDRNOTAVAIL: ("no_free_port", LocalCause.PORTS),
+    errno.EAGAIN: ("no_free_udp_port", LocalCause.PORTS),
+    errno.EAFNOSUPPORT: ("no_address_family", LocalCause.NO_ROUTE),
+    errno.EPERM: ("not_permitted", LocalCause.NO_ROUTE),
 }
-
-_CAUSES = {
-    errno.EMFILE: LocalCause.DESCRIPTORS,
-    errno.ENFILE: LocalCause.DESCRIPTORS,
-    errno.ENOBUFS: LocalCause.MEMORY,
-    errno.ENOMEM: LocalCause.MEMORY,
-    errno.EADDRNOTAVAIL: LocalCause.PORTS,
-    errno.EAGAIN: LocalCause.PORTS,
-    errno.EAFNOSUPPORT: LocalCause.NO_ROUTE,
-    errno.EPERM: LocalCause.NO_ROUTE,
-}
-"""The causes of these errors. Those without a route affect some addresses, the others every check."""
+"""The reason and cause of errors of this machine. Those without a route affect some addresses, others every check."""
 
 NAME_UNKNOWN = frozenset(
     getattr(socket, name) for name in ("EAI_NONAME", "EAI_NODATA", "EAI_ADDRFAMILY") if hasattr(socket, name)
@@ -138,7 +127,8 @@ def _reason(cause: BaseException) -> Reason | None:
         case socket.gaierror():
             raise CannotProbe(Reason("resolver_failed", error=cause.strerror)) from cause
         case OSError() if cause.errno in _LOCAL_ERRORS:
-            raise CannotProbe(Reason(_LOCAL_ERRORS[cause.errno]), _CAUSES.get(cause.errno, "")) from cause
+            code, local_cause = _LOCAL_ERRORS[cause.errno]
+            raise CannotProbe(Reason(code), local_cause) from cause
         case OSError() if cause.errno is not None:
             return Reason(_ERRORS[cause.errno]) if cause.errno in _ERRORS else text(os.strerror(cause.errno).lower())
         case ConnectionError():  # raised by asyncio, without errno

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import partial
 from time import monotonic
 from urllib.parse import SplitResult, quote, unquote, urljoin, urlsplit
@@ -48,12 +48,8 @@ class _Hop:
     host: str
     name: str
     port: int
-    target: str
-    method: str
-    tls: TlsOptions | None
     address: str | None
-    headers: Mapping[str, str] = field(default_factory=dict)
-    body: bytes = b""
+    ask: HttpRequest
 
 
 async def request(ask: HttpRequest, target: Target) -> HttpReply:
@@ -69,9 +65,9 @@ async def request(ask: HttpRequest, target: Target) -> HttpReply:
     first = hop = _first(ask, target, await target.address())
     for _ in range(1 + ask.redirects):
         try:
-            reply = await _send(hop, ask, target, began)
+            reply = await _send(hop, target, began)
         except Unprocessed:  # repeating it is safe (RFC 9113 section 8.7)
-            reply = await _send(hop, ask, target, began)
+            reply = await _send(hop, target, began)
         if not ask.redirects or not _is_redirect(reply):
             return reply
         hop = _next(hop, first, reply)
@@ -97,18 +93,19 @@ def headers_from(environment: Mapping[str, str], variables: Mapping[str, str]) -
     return headers
 
 
-async def _send(hop: _Hop, ask: HttpRequest, target: Target, began: float) -> HttpReply:
+async def _send(hop: _Hop, target: Target, began: float) -> HttpReply:
+    ask = hop.ask
     connection = await _connect(hop, target, "h2" if ask.http2 else "http/1.1")
     try:
         if ask.http2:
             from trunkline.probes import http2  # few monitors use it
 
-            headers = [(":scheme", hop.scheme), (":authority", hop.host), *hop.headers.items()]
-            reply = await http2.exchange(connection, hop.method, hop.target, headers, hop.body, ask, began)
+            headers = [(":scheme", hop.scheme), (":authority", hop.host), *ask.headers.items()]
+            reply = await http2.exchange(connection, ask, headers, began)
         else:
-            headers = [("Host", hop.host), *_with_defaults(hop.headers, decode=ask.read > 0).items()]
-            reply = await http1.exchange(connection, hop.method, hop.target, headers, hop.body, ask, began)
-        if hop.tls is not None and hop.tls.read_expiry:
+            headers = [("Host", hop.host), *_with_defaults(ask.headers, decode=ask.read > 0).items()]
+            reply = await http1.exchange(connection, ask, headers, began)
+        if ask.tls is not None and ask.tls.read_expiry:
             return replace(reply, certificate_left=certificate_left(connection))
         return reply
     finally:
@@ -119,23 +116,19 @@ async def _connect(hop: _Hop, target: Target, alpn: str) -> Connection:
     """The connection to the first address of the host that accepts one."""
     addresses = [hop.address] if hop.address else await target.addresses_of(hop.name)
     if len(addresses) == 1:
-        return await connect(addresses[0], hop.port, hop.tls, hop.name, alpn)
+        return await connect(addresses[0], hop.port, hop.ask.tls, hop.name, alpn)
 
     async def attempt(address: str, waited: float) -> Connection | Exception:
         try:
-            return await connect(address, hop.port, hop.tls, hop.name, alpn)
+            return await connect(address, hop.port, hop.ask.tls, hop.name, alpn)
         except Exception as error:
             return error
 
-    found = await try_in_turn(addresses, attempt, _is_connected, CONNECT_DELAY, _close)
+    found = await try_in_turn(addresses, attempt, lambda one: isinstance(one, Connection), CONNECT_DELAY, _close)
     *_, last = found.values()
     if isinstance(last, Connection):
         return last
     raise ExceptionGroup("no address works", [one for one in found.values() if isinstance(one, Exception)])
-
-
-def _is_connected(found: Connection | Exception) -> bool:
-    return isinstance(found, Connection)
 
 
 def _close(found: Connection | Exception) -> None:
@@ -166,7 +159,7 @@ def _first(ask: HttpRequest, target: Target, address: str) -> _Hop:
         host += "" if target.port == DEFAULT_PORT[scheme] else f":{target.port}"
     else:
         name = urlsplit(f"//{host}").hostname or name
-    return _Hop(scheme, host, name, target.port, ask.target, ask.method, ask.tls, address, ask.headers, ask.body)
+    return _Hop(scheme, host, name, target.port, address, ask)
 
 
 def _next(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
@@ -178,7 +171,7 @@ def _next(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
     """
     location = quote(reply.headers["location"].encode("latin-1"), safe=_SAFE)
     try:
-        url = urlsplit(urljoin(f"{hop.scheme}://{hop.host}{hop.target}", location))
+        url = urlsplit(urljoin(f"{hop.scheme}://{hop.host}{hop.ask.target}", location))
         default = DEFAULT_PORT[url.scheme]
         host, name = _host_of(url)
         is_same_server = url.scheme == hop.scheme and host == hop.host
@@ -188,20 +181,18 @@ def _next(hop: _Hop, first: _Hop, reply: HttpReply) -> _Hop:
     if not name:
         raise BadReply(Reason("redirect_without_host"))
     is_first_host = name == first.name
-    trusted = is_first_host and hop.headers is first.headers and (url.scheme == "https" or hop.scheme == "http")
-    becomes_get = hop.method == "POST" if reply.status in (301, 302) else reply.status == 303 and hop.method != "HEAD"
-    return _Hop(
-        scheme=url.scheme,
-        host=host,
-        name=name,
-        port=port,
+    trusted = is_first_host and hop.ask.headers is first.ask.headers and (url.scheme == "https" or hop.scheme == "http")
+    method = hop.ask.method
+    becomes_get = method == "POST" if reply.status in (301, 302) else reply.status == 303 and method != "HEAD"
+    ask = replace(
+        hop.ask,
         target=(url.path or "/") + (f"?{url.query}" if url.query else ""),
-        method="GET" if becomes_get else hop.method,
-        tls=(first.tls or TlsOptions()) if url.scheme == "https" else None,
-        address=first.address if is_first_host else None,
-        headers=first.headers if trusted else {},
-        body=hop.body if trusted and not becomes_get else b"",
+        method="GET" if becomes_get else method,
+        tls=(first.ask.tls or TlsOptions()) if url.scheme == "https" else None,
+        headers=first.ask.headers if trusted else {},
+        body=hop.ask.body if trusted and not becomes_get else b"",
     )
+    return _Hop(url.scheme, host, name, port, first.address if is_first_host else None, ask)
 
 
 def _host_of(url: SplitResult) -> tuple[str, str]:

@@ -33,25 +33,17 @@ _GZIP, _ZLIB, _RAW = 31, 15, -15
 """The formats as values of zlib's parameter wbits."""
 
 
-async def exchange(
-    connection: Connection,
-    method: str,
-    target: str,
-    headers: list[tuple[str, str]],
-    body: bytes,
-    ask: HttpRequest,
-    began: float,
-) -> HttpReply:
+async def exchange(connection: Connection, ask: HttpRequest, headers: list[tuple[str, str]], began: float) -> HttpReply:
     """The final response, with the first `ask.read` bytes of its decoded body, or fewer if they are enough. The latency
     is from `began` to the headers.
 
     Raises h11.LocalProtocolError if the request is invalid, BadReply if the response is. If this is cancelled after the
     headers have arrived, the cause of the CancelledError is Unfinished.
     """
-    if body or method in ("POST", "PUT"):
-        headers = [*headers, ("Content-Length", str(len(body)))]
-    connection.write(_head(method, target, tuple(headers)) + body)
-    reply = _Reply(method, ask.read)
+    if ask.body or ask.method in ("POST", "PUT"):
+        headers = [*headers, ("Content-Length", str(len(ask.body)))]
+    connection.write(_head(ask.method, ask.target, tuple(headers)) + ask.body)
+    reply = _Reply(ask.method, ask.read)
     try:
         while not reply.is_whole:
             reply.take(await connection.read())

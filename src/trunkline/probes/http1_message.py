@@ -7,46 +7,36 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from typing import NamedTuple, Protocol
+from typing import NamedTuple
 
 from trunkline.probes.errors import BadReply
 from trunkline.reasons.reason import Reason
 
 _STATUS_LINE = re.compile(r"HTTP/(?:1\.[01]|2(?:\.0)?) +([1-9][0-9]{2})(?![0-9])", re.IGNORECASE)
 
-
 _LENGTH = re.compile(r"\s*\+?([0-9]+)")
-
 
 _BLANK_LINE = re.compile(rb"\n\r{0,2}\n")
 
-
 _BLANK_LINE_SIZE = 4
-
 
 _FOLDED = (" ", "\t")
 """Lines that begin so continue the one before them (RFC 9112 section 5.2)."""
 
-
 _LISTS = ("content-length", "transfer-encoding")
 """Headers that frame the body. If they are repeated, all their values count (RFC 9110 section 5.3)."""
-
 
 MOST_SHOWN = 50
 """Maximum number of characters of a response that a reason quotes."""
 
-
 TLS_RECORDS = (b"\x15\x03", b"\x16\x03")
 """An alert, and a handshake (RFC 8446 section 5.1)."""
-
 
 _SIZE_LINE = re.compile(rb"(?:\r?\n)?([0-9A-Fa-f]{1,16})[ \t]*(?:;[^\n]*)?\r*\n")
 """The size of a chunk in hexadecimal digits, and extensions. The line end after the chunk before it comes first."""
 
-
 LONGEST_SIZE_LINE = 16_384
 """Maximum number of bytes of the line with the size of a chunk, including its extensions."""
-
 
 NO_BODY = (204, 304)
 
@@ -102,9 +92,7 @@ def _headers(lines: Iterable[str]) -> dict[str, str]:
             if name:
                 headers[name] = f"{headers[name]} {line.strip()}"
         elif line.strip():
-            raise BadReply(
-                Reason("not_http", error=Reason("header_without_colon", given=repr(line.strip()[:MOST_SHOWN])))
-            )
+            raise _not_http("header_without_colon", repr(line.strip()[:MOST_SHOWN]))
     return headers
 
 
@@ -117,26 +105,18 @@ def _length(written: str | None) -> int | None:
     found = [_LENGTH.match(one) for one in written.split(",")]
     lengths = {int(one[1]) for one in found if one}
     if None in found:
-        raise BadReply(Reason("not_http", error=Reason("invalid_length", given=repr(written[:MOST_SHOWN]))))
+        raise _not_http("invalid_length", repr(written[:MOST_SHOWN]))
     if len(lengths) > 1:
-        raise BadReply(Reason("not_http", error=Reason("different_lengths", given=written[:MOST_SHOWN])))
+        raise _not_http("different_lengths", written[:MOST_SHOWN])
     return lengths.pop()
 
 
-class Body(Protocol):
-    """The body of one response. `is_whole`: it has ended. `needs_end`: if the connection is closed before, it is cut
-    short."""
+def body_of(head: Head, method: str) -> _Sized | _Chunked:
+    """The body of a response to a request with that method.
 
-    is_whole: bool
-    needs_end: bool
-
-    def take(self, data: bytes) -> bytes:
-        """The part of the body in the next data from the server. Raises BadReply if its framing is invalid."""
-        ...
-
-
-def body_of(head: Head, method: str) -> Body:
-    """The body of a response to a request with that method."""
+    `take` returns its part of the next data from the server, and raises BadReply if the framing is invalid. `is_whole`:
+    it has ended. `needs_end`: if the connection is closed before, it is cut short.
+    """
     if method == "HEAD" or head.status in NO_BODY:
         return _Sized(0)
     return _Chunked() if head.chunked else _Sized(head.length)
@@ -186,6 +166,8 @@ def _require_size_line(data: bytes) -> None:
     """Raises BadReply if no such line can begin so."""
     line = data.lstrip(b"\r\n")
     if b"\n" in line or len(data) > LONGEST_SIZE_LINE:
-        raise BadReply(
-            Reason("not_http", error=Reason("invalid_chunk_size", given=repr(line.rstrip()[:MOST_SHOWN])[1:]))
-        )
+        raise _not_http("invalid_chunk_size", repr(line.rstrip()[:MOST_SHOWN])[1:])
+
+
+def _not_http(code: str, given: str) -> BadReply:
+    return BadReply(Reason("not_http", error=Reason(code, given=given)))

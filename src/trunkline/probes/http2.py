@@ -34,24 +34,16 @@ SETTINGS, GOAWAY = 4, 7
 """Frame types."""
 
 
-async def exchange(
-    connection: Connection,
-    method: str,
-    target: str,
-    headers: list[tuple[str, str]],
-    body: bytes,
-    ask: HttpRequest,
-    began: float,
-) -> HttpReply:
+async def exchange(connection: Connection, ask: HttpRequest, headers: list[tuple[str, str]], began: float) -> HttpReply:
     """The whole response including trailers, or its beginning as soon as the body has `ask.read` bytes.
 
     The body of the request must fit into one frame (16 KiB). Raises BadReply if the response is invalid, and
     Unprocessed if the request can be repeated.
     """
     http = _client()
-    http.send_headers(STREAM, [(":method", method), (":path", target), *headers], end_stream=not body)
-    if body:
-        http.send_data(STREAM, body, end_stream=True)
+    http.send_headers(STREAM, [(":method", ask.method), (":path", ask.target), *headers], end_stream=not ask.body)
+    if ask.body:
+        http.send_data(STREAM, ask.body, end_stream=True)
     reply, frames = _Reply(ask.read, began), _Frames()
     while not reply.complete:
         connection.write(http.data_to_send())

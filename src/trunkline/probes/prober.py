@@ -20,7 +20,6 @@ import structlog
 from trunkline.documents.ip_text import join_host_port
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.monitors.requests import (
-    CheckResult,
     HttpReply,
     HttpRequest,
     PingRequest,
@@ -43,10 +42,22 @@ from trunkline.probes.local_cause import LocalCause
 from trunkline.probes.target import Target, family_of, try_in_turn
 from trunkline.probes.time_limit import TimeLimit
 from trunkline.probes.transports import connect, echo, exchange
-from trunkline.reasons.reason import Reason, reason_of, several, text
+from trunkline.reasons.reason import Reason, reason_of, several
 from trunkline.runtime.destinations import DEFAULT, Destinations
 
-__all__ = ["CannotProbe", "NetworkProber", "Prober"]
+log: Any = structlog.get_logger("trunkline")
+
+GAP = 1.0
+"""Minimum seconds between two tests of the references. All checks that fail in between share the next one."""
+
+TIMEOUT = 1.0
+"""Seconds within which a reference has to respond."""
+
+PACKETS = 2
+"""Number of packets of a ping. One reply is enough."""
+
+_DISCARD = 9
+"""Any port works, because nothing is sent."""
 
 
 class Prober(Protocol):
@@ -59,10 +70,6 @@ class Prober(Protocol):
         this machine is the cause of a failure. All other failures are returned as an Observation.
         """
         ...
-
-
-_DISCARD = 9
-"""Any port works, because nothing is sent."""
 
 
 class NetworkProber:
@@ -181,14 +188,14 @@ async def _check(monitor: Monitor, target: Target, limit: TimeLimit, within: flo
     """
     match ask := monitor.request(secrets.randbits(16)):
         case PingRequest():
-            echoed = await echo(ask, target, within)
+            echoed = await echo(ask.packets, target, within)
             finding, latency = ask.judge(echoed), echoed.latency
         case UdpRequest():
             datagram = await exchange(ask.payload, target, within)
             finding, latency = ask.judge(datagram), datagram.latency
         case TcpRequest():
             async with limit:
-                connected = await connect(ask, target)
+                connected = await connect(target)
             finding, latency = ask.judge(connected), connected.latency
         case HttpRequest():
             reply = await _response(ask, target, limit)
@@ -223,18 +230,6 @@ def require_route(address: str) -> None:
         if error.errno != errno.EADDRNOTAVAIL:  # this machine has no source address for that route
             describe_error(error)  # raises CannotProbe if the error is not about routes
         raise CannotProbe(Reason("no_route", address=str(address)), LocalCause.NO_ROUTE) from error
-
-
-log: Any = structlog.get_logger("trunkline")
-
-GAP = 1.0
-"""Minimum seconds between two tests of the references. All checks that fail in between share the next one."""
-
-TIMEOUT = 1.0
-"""Seconds within which a reference has to respond."""
-
-PACKETS = 2
-"""Number of packets of a ping. One reply is enough."""
 
 
 class Reference(NamedTuple):
@@ -305,13 +300,9 @@ async def _test(reference: Reference) -> bool:
     target = Target(reference.address, reference.port or 0)
     try:
         if reference.port is None:
-            return bool((await echo(PingRequest(_accept, PACKETS), target, TIMEOUT)).round_trips)
+            return bool((await echo(PACKETS, target, TIMEOUT)).round_trips)
         async with TimeLimit(TIMEOUT):
-            await connect(TcpRequest(_accept), target)
+            await connect(target)
     except OSError as error:
         return not is_unreachable(error)
     return True
-
-
-def _accept(reply: object) -> CheckResult:
-    return CheckResult(True, text(""))

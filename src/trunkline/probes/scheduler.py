@@ -15,11 +15,12 @@ from typing import Any
 import structlog
 
 from trunkline.documents.monitors.monitor import Monitor
+from trunkline.errors import CannotProbe
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.tally import Rules, Tally
 from trunkline.probes.assignment import Assignment
 from trunkline.probes.check_queue import CheckQueue, Tick, Turn, phase
-from trunkline.probes.prober import CannotProbe, Prober
+from trunkline.probes.prober import Prober
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.checks import TaskState
 

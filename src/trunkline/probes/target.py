@@ -7,10 +7,10 @@ import socket
 from collections.abc import Callable, Coroutine, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
-from ipaddress import ip_address
 from time import monotonic
 from typing import Any, TypeVar
 
+from trunkline.documents.ip_text import is_address
 from trunkline.errors import CannotProbe
 from trunkline.probes.resolver import resolver
 from trunkline.reasons.reason import Reason
@@ -18,6 +18,8 @@ from trunkline.runtime.destinations import DEFAULT, Destinations
 
 MOST_ADDRESSES = 16
 """Maximum number of addresses of a name that are tried. A redirect can lead to a name with any number of them."""
+
+_is_address = lru_cache(65_536)(is_address)
 
 _FAMILY = {None: socket.AF_UNSPEC, "IPv4": socket.AF_INET, "IPv6": socket.AF_INET6}
 
@@ -58,15 +60,6 @@ class Target:
         if permitted := [address for address in found if not denied(address)]:
             return permitted[:MOST_ADDRESSES]
         raise CannotProbe(Reason("destination_denied", address=found[0], network=str(denied(found[0]))))
-
-
-@lru_cache(65_536)
-def _is_address(host: str) -> bool:
-    try:
-        ip_address(host)
-    except ValueError:
-        return False
-    return True
 
 
 def family_of(address: str) -> socket.AddressFamily:

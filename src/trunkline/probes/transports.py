@@ -14,7 +14,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from time import monotonic
 
-from trunkline.documents.monitors.requests import PingReply, PingRequest, TcpReply, TcpRequest, UdpReply
+from trunkline.documents.monitors.requests import PingReply, TcpReply, UdpReply
 from trunkline.errors import CannotProbe
 from trunkline.probes.errors import describe_error
 from trunkline.probes.local_cause import require_unreserved
@@ -23,38 +23,30 @@ from trunkline.probes.time_limit import TimeLimit
 from trunkline.reasons.reason import Reason
 
 _PROTOCOL = {socket.AF_INET: socket.IPPROTO_ICMP, socket.AF_INET6: socket.IPPROTO_ICMPV6}
-
-
 _REQUEST = {socket.AF_INET: 8, socket.AF_INET6: 128}
-
-
 _REPLY = {socket.AF_INET: 0, socket.AF_INET6: 129}
-
 
 SPACING = 0.1
 """Maximum seconds between packets. It is less if needed to send the last one within half of the timeout."""
-
 
 MAX_SIZE = 65_535
 """Maximum size of a datagram in bytes."""
 
 
-async def echo(ask: PingRequest, target: Target, within: float) -> PingReply:
+async def echo(packets: int, target: Target, within: float) -> PingReply:
     """Sends all packets. Those without a reply after `within` seconds are lost.
 
     Raises CannotProbe if this process is not permitted to ping, OSError if there is no route to the host, and
     TimeoutError if the endpoint's name is not resolved in time.
     """
     limit = TimeLimit(within)
-    echoed = await _echo(ask, target, limit, within)
-    if (
-        len(echoed.round_trips) < ask.packets and limit.paused
-    ):  # replies may have been lost while this machine was suspended
-        echoed = await _echo(ask, target, TimeLimit(within), within)
+    echoed = await _echo(packets, target, limit, within)
+    if len(echoed.round_trips) < packets and limit.paused:  # replies may be lost while this machine is suspended
+        echoed = await _echo(packets, target, TimeLimit(within), within)
     return echoed
 
 
-async def _echo(ask: PingRequest, target: Target, limit: TimeLimit, within: float) -> PingReply:
+async def _echo(packets: int, target: Target, limit: TimeLimit, within: float) -> PingReply:
     ping = None
     try:
         async with limit:
@@ -64,9 +56,9 @@ async def _echo(ask: PingRequest, target: Target, limit: TimeLimit, within: floa
                 require_unreserved(icmp.fileno())
                 icmp.setblocking(False)
                 icmp.connect((address, 0))  # the kernel then drops packets of other hosts
-                ping = _Ping(icmp, family, ask.packets)
+                ping = _Ping(icmp, family, packets)
                 async with asyncio.TaskGroup() as group:
-                    group.create_task(ping.send_all(min(SPACING, within / 2 / ask.packets)))
+                    group.create_task(ping.send_all(min(SPACING, within / 2 / packets)))
                     await ping.receive_all()
     except TimeoutError:
         if ping is None:
@@ -180,7 +172,7 @@ async def _exchange(payload: bytes, target: Target, limit: TimeLimit) -> UdpRepl
     return UdpReply(None, None)
 
 
-async def connect(ask: TcpRequest, target: Target) -> TcpReply:
+async def connect(target: Target) -> TcpReply:
     """Measures the time to connect. Raises OSError if that fails. The caller sets the time limit."""
     loop = asyncio.get_running_loop()
     address = await target.address()

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import cache
 from string import Formatter
-from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from trunkline.reasons.english import TEMPLATES
 
@@ -18,6 +18,11 @@ if TYPE_CHECKING:
 
 MAX_DEPTH = 32
 """Maximum nesting of reasons and lists that is read. Reasons of the node itself have up to about 20 levels."""
+
+_OPTIONAL = re.compile(r"\[([^\]{]*\{.*?)\]", re.DOTALL)
+
+REMEDY = " | "
+"""In a template, what follows says how to correct a problem."""
 
 
 @dataclass(frozen=True, slots=True, init=False)
@@ -73,24 +78,6 @@ class Reason:
         return {"type": "object", "properties": {"code": code}, "required": ["code"], "additionalProperties": True}
 
 
-_OPTIONAL = re.compile(r"\[([^\]{]*\{.*?)\]", re.DOTALL)
-
-REMEDY = " | "
-"""In a template, what follows says how to correct a problem."""
-
-
-class Coded(Protocol):
-    """A code with parameters; see Reason."""
-
-    @property
-    def code(self) -> str:
-        """The key of the template."""
-
-    @property
-    def parameters(self) -> tuple[tuple[str, Any], ...]:
-        """The names and values for the template."""
-
-
 class Form(NamedTuple):
     """A template for a set of given parameters: two texts for str.format, and the style of some parameters."""
 
@@ -137,12 +124,12 @@ class Language:
     shown: Mapping[str, Callable[[Any], str]] = field(default_factory=dict)
     _forms: dict[tuple[str, ...], Form] = field(default_factory=dict, init=False)
 
-    def __call__(self, reason: Coded) -> str:
+    def __call__(self, reason: Reason) -> str:
         """The sentence for a reason. Raises KeyError if the code is unknown or a parameter is missing."""
         message, remedy = self.parts(reason)
         return self.templates["with_remedy"].format(message=message, remedy=remedy) if remedy else message
 
-    def parts(self, reason: Coded) -> tuple[str, str]:
+    def parts(self, reason: Reason) -> tuple[str, str]:
         """The sentence without its remedy, and the remedy. A parameter `remedy` replaces that of the template."""
         given = dict(reason.parameters)
         key = (reason.code, *given)

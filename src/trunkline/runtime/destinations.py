@@ -9,7 +9,7 @@ machine, are denied by default.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import lru_cache
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
@@ -33,6 +33,7 @@ GROUPS = {
 }
 """Names for networks. Linux connects to itself for 0.0.0.0 and ::."""
 
+_DENIED_NETWORKS = tuple(map(ip_network, DENIED_BY_DEFAULT))
 _NAT64 = ip_network("64:ff9b::/96")
 
 
@@ -60,20 +61,15 @@ DEFAULT = Destinations()
 """Without any start option."""
 
 
-@lru_cache(16)
-def _rules(destinations: Destinations) -> Sequence[tuple[Network, int]]:
-    """Each network with its rank. Even ranks deny; the higher one decides if the same network is there twice."""
-    ranked = enumerate((map(ip_network, DENIED_BY_DEFAULT), destinations.allowed, destinations.denied))
-    return tuple((network, rank) for rank, networks in ranked for network in networks)
-
-
 @lru_cache(65_536)
 def _network_that_denies(destinations: Destinations, address: str) -> Network | None:
     return next(filter(None, (_denial(destinations, form) for form in _forms(ip_address(address)))), None)
 
 
 def _denial(destinations: Destinations, address: IPv4Address | IPv6Address) -> Network | None:
-    matching = [(network.prefixlen, rank, network) for network, rank in _rules(destinations) if address in network]
+    """Even ranks deny; the higher one decides if the same network is there twice."""
+    ranked = enumerate((_DENIED_NETWORKS, destinations.allowed, destinations.denied))
+    matching = [(one.prefixlen, rank, one) for rank, networks in ranked for one in networks if address in one]
     _, rank, network = max(matching, key=lambda one: one[:2], default=(0, 1, None))
     return network if rank % 2 == 0 else None
 

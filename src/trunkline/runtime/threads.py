@@ -131,9 +131,7 @@ async def in_background(work: Callable[P, T], *args: P.args, **kwargs: P.kwargs)
     """As asyncio.to_thread, but after operations and other background work have ended, or after a limited time. For
     work that nobody waits for, such as saving files."""
     turns = _turns()
-    with suppress(TimeoutError):
-        async with asyncio.timeout(LONGEST_WAIT):
-            await turns.idle.wait()
+    await is_set_within(turns.idle, LONGEST_WAIT)
     has_turn = False
     with suppress(TimeoutError):
         async with asyncio.timeout(LONGEST_TURN):

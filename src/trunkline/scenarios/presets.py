@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import chain
-from typing import Any, ClassVar, Self
+from typing import Any, ClassVar
 
-from pydantic import Field, model_validator
+from pydantic import Field
 
 from trunkline.documents.document import Weight
 from trunkline.documents.reading.read import read_document
@@ -24,9 +24,6 @@ from trunkline.scenarios.scenario import (
 
 CARRIERS: Mapping[str, str] = {"mobile": "Mobile", "telecom": "Telecom", "unicom": "Unicom"}
 """Line code → name of its pool."""
-
-
-GLOBAL = "Global"
 
 
 class HealthCheckOnly(ServerScenario):
@@ -78,11 +75,6 @@ class ActiveActive(ServerScenario):
         (("127.1.1.1",), ("127.2.2.2",)), description="addresses of each data centre"
     )
     weights: tuple[Weight, ...] = Field((), description="weight of each data centre; default: equal weights")
-
-    @model_validator(mode="after")
-    def _weights_match_data_centres(self) -> Self:
-        weights_for(len(self.centres), self.weights)
-        return self
 
     def pools(self) -> Iterable[PoolPlan]:
         """DC-1, DC-2, …"""
@@ -146,9 +138,6 @@ class ActiveStandbyMultiIsp(ServerScenario):
             yield global_pool(found.values(), suffix)
 
 
-POLICY = "weight"
-
-
 class ActiveActiveMultiIsp(ServerScenario):
     """One pool per line, in which data centres are chosen by weight."""
 
@@ -171,23 +160,14 @@ class ActiveActiveMultiIsp(ServerScenario):
     )
     weights: tuple[Weight, ...] = Field((), description="weight of each data centre; default: equal weights")
 
-    @model_validator(mode="after")
-    def _weights_match_data_centres(self) -> Self:
-        weights_for(self.centre_count, self.weights)
-        return self
-
-    @property
-    def centre_count(self) -> int:
-        """The number of data centres."""
-        return max(len(getattr(self, line)) for line in CARRIERS)
-
     def pools(self) -> Iterable[PoolPlan]:
         """Mobile, Telecom, Unicom and Global."""
         found = {line: self._servers(title, getattr(self, line)) for line, title in CARRIERS.items()}
-        return [*carrier_pools(found, policy=POLICY), global_pool(found.values(), policy=POLICY)]
+        return [*carrier_pools(found, policy="weight"), global_pool(found.values(), policy="weight")]
 
     def _servers(self, title: str, centres: Sequence[Endpoints]) -> Sequence[Server]:
-        shares = enumerate(zip(centres, weights_for(self.centre_count, self.weights), strict=False), start=1)
+        weights = weights_for(max(len(getattr(self, line)) for line in CARRIERS), self.weights)
+        shares = enumerate(zip(centres, weights, strict=False), start=1)
         return [one for at, (ends, weight) in shares for one in numbered_servers(f"{title} DC-{at}", ends, weight)]
 
 
@@ -214,26 +194,25 @@ def read_scenario(code: str, data: Any) -> Scenario:
 
 def next_steps(scenario: Scenario, *, new_zone: bool) -> tuple[str, ...]:
     """One sentence per step. `new_zone`: the scenario has created its zone."""
-    return tuple(_steps(scenario, new_zone))
-
-
-def _steps(scenario: Scenario, new_zone: bool) -> Iterator[str]:
-    key, name = scenario.key, scenario.name
+    key, steps = scenario.key, []
     if isinstance(scenario, Custom):
-        yield f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them"
+        steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
     if not scenario.enable:
-        yield f"{key} is disabled: `trunkline enable {key}` enables it"
+        steps.append(f"{key} is disabled: `trunkline enable {key}` enables it")
     if new_zone:
         servers = ", ".join(scenario.zone_nameservers)
-        yield f"the zone {scenario.zone} is new: delegate it to {servers} in the parent zone"
+        steps.append(f"the zone {scenario.zone} is new: delegate it to {servers} in the parent zone")
         if missing := scenario.nameservers_without_address:
             names = ", ".join(missing)
-            yield f"add A records for {names} to the zone {scenario.zone}: resolvers answer SERVFAIL without them"
-    target = name.replace("*", "any", 1)
-    yield (
+            steps.append(
+                f"add A records for {names} to the zone {scenario.zone}: resolvers answer SERVFAIL without them"
+            )
+    target = scenario.name.replace("*", "any", 1)
+    steps.append(
         f"to use it for a name that is hosted elsewhere, add a record there: www.shop.example. CNAME {target}. "
         "(the apex of a zone cannot have a CNAME: host that zone here, and use its name for the access domain)"
     )
+    return tuple(steps)
 
 
 def carrier_pools(
@@ -246,4 +225,4 @@ def carrier_pools(
 def global_pool(servers: Iterable[Sequence[Server]], suffix: str = "", policy: str = "sequence") -> PoolPlan:
     """The pool for the line default, with the servers of all carriers. With the policy sequence the first available
     server is used."""
-    return PoolPlan(f"{GLOBAL}{suffix}", list(chain.from_iterable(servers)), policy, {"lines": ["default"]})
+    return PoolPlan(f"Global{suffix}", list(chain.from_iterable(servers)), policy, {"lines": ["default"]})

@@ -59,7 +59,8 @@ class Scenario(Part):
         if not isinstance(given, Mapping):
             return given
         if not any(field in given for field in ("name", *cls.servers)):
-            return {"zone": EXAMPLE_ZONE, **_example_addresses(given), **given}
+            this_machine = {} if given.get("nameservers") else {"nameserver_addresses": ("127.0.0.1",)}
+            return {"zone": EXAMPLE_ZONE, **this_machine, **given}
         given_fields = [field for field in ("name", *cls.servers) if given.get(field)]
         if "name" not in given_fields:
             raise ValueError("name is missing: it is required if you give addresses")
@@ -113,13 +114,13 @@ class Scenario(Part):
         """All documents of the scenario; raises DocumentError for a parameter that is not valid in its document."""
         return (*self._zone(), *self.backend_documents(), self._access_domain())
 
-    @abstractmethod
     def backend_documents(self) -> tuple[Document, ...]:
         """The monitor, addresses and pools."""
+        return ()
 
-    @abstractmethod
     def access_domain_fields(self) -> Mapping[str, Any]:
         """The policy and pools of the access domain."""
+        return {}
 
     def _zone(self) -> tuple[Document, ...]:
         if not self.zone:
@@ -214,7 +215,7 @@ class ServerScenario(Scenario):
 
     @abstractmethod
     def pools(self) -> Iterable[PoolPlan]:
-        """The pools in their order. Those without servers are not created."""
+        """The pools in their order. Those without servers are not created. A ValueError refuses the parameters."""
 
     def access_domain_fields(self) -> Mapping[str, Any]:
         """The policy, and a reference to each pool."""
@@ -223,17 +224,16 @@ class ServerScenario(Scenario):
 
     def backend_documents(self) -> tuple[Document, ...]:
         """The monitor, each endpoint as one address, and the pools."""
-        names = self._names_by_endpoint()
+        names: dict[str, str] = {}
+        for server in (server for group in self.pools() for server in group.servers):
+            names.setdefault(server.endpoint, self._named(server.title))
         monitor = self._named("check")
         addresses = (
             build_document("addresses", name=name, endpoint=endpoint, monitors=[monitor], **self.address_fields)
             for endpoint, name in names.items()
         )
-        return (
-            self._monitor(monitor),
-            *addresses,
-            *(self._pool(name, group, names) for name, group in self._named_pools()),
-        )
+        pools = (self._pool(name, group, names) for name, group in self._named_pools())
+        return (self._monitor(monitor), *addresses, *pools)
 
     def _non_empty_pools(self) -> list[PoolPlan]:
         return [group for group in self.pools() if group.servers]
@@ -242,13 +242,6 @@ class ServerScenario(Scenario):
         """The name and plan of each pool."""
         groups = self._non_empty_pools()
         return zip(self.pool_names or [self._named(group.title) for group in groups], groups, strict=True)
-
-    def _names_by_endpoint(self) -> dict[str, str]:
-        names: dict[str, str] = {}
-        for group in self._non_empty_pools():
-            for server in group.servers:
-                names.setdefault(server.endpoint, self._named(server.title))
-        return names
 
     def _monitor(self, name: str) -> Document:
         fields = ("port", "path", "host", "timeout", "evaluation_count")
@@ -287,11 +280,6 @@ def weights_for(number: int, weights: Sequence[Weight]) -> Sequence[Weight]:
     return weights or (1,) * number
 
 
-def _example_addresses(given: Mapping[str, Any]) -> dict[str, Any]:
-    """The name server of the example is this machine. It is not used if the user gives name servers."""
-    return {} if given.get("nameservers") else {"nameserver_addresses": ("127.0.0.1",)}
-
-
 def build_document(section: str, **fields: Any) -> Document:
     """Creates a document of that section; raises DocumentError with its name and the invalid field."""
     model = SECTIONS[section]
@@ -308,14 +296,6 @@ class Custom(Scenario):
 
     code: ClassVar[str] = "custom"
     summary: ClassVar[str] = "an access domain without pools, for a configuration of your own"
-
-    def backend_documents(self) -> tuple[Document, ...]:
-        """None."""
-        return ()
-
-    def access_domain_fields(self) -> Mapping[str, Any]:
-        """The defaults."""
-        return {}
 
 
 def schema_of(model: type[Scenario]) -> dict[str, Any]:

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import chain
-from types import MappingProxyType
 from typing import NamedTuple
 
 from dns.rdatatype import RdataType
@@ -20,15 +19,10 @@ from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.ranges import Labels
 from trunkline.reasons.reason import Reason, steps
 from trunkline.results.answers import AnswerChange
-from trunkline.snapshot.compile import AnswerKey, Choices, Compiled, Compiler, answer_key
+from trunkline.snapshot.compile import AnswerKey, Compiled, Compiler, answer_key
 from trunkline.snapshot.views import View
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import configured_lines
-
-NONE: Choices = MappingProxyType({})
-"""For names that are not steered."""
-
-ZONE_RECORDS = Reason("zone_records")
 
 
 class FirstChanges(NamedTuple):
@@ -147,7 +141,7 @@ class _Sides:
 
     def _choice_pairs(self, key: str) -> list[tuple[ViewChoice, ViewChoice]]:
         """If the views changed, the client classes show which old view belongs to which new one."""
-        old, new = (compiled.choices.get(key, NONE) for _, compiled in (self.before, self.after))
+        old, new = (compiled.choices.get(key, {}) for _, compiled in (self.before, self.after))
         if old and new and (old.keys() != new.keys() or self.before[0] is not self.after[0]):
             pairs = self._views_of_classes(key)
             return [((one, old[one]), (other, new[other])) for one, other in pairs if one in old and other in new]
@@ -189,9 +183,7 @@ def _why_none(key: str, compiled: Compiled) -> Reason:
     domain = compiled.config.access_domains.get(key)
     if domain is None:
         return Reason("deleted")
-    if not domain.enabled:
-        return steps(DISABLED, ZONE_RECORDS)
-    return steps(NO_ENABLED_ADDRESS, ZONE_RECORDS)
+    return steps(NO_ENABLED_ADDRESS if domain.enabled else DISABLED, Reason("zone_records"))
 
 
 class ZoneAnswers:

@@ -30,15 +30,7 @@ from trunkline.lines.coverage import Coverage, coverage
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limits_of, request_kinds, server_options_of
-from trunkline.snapshot.snapshot import (
-    Answer,
-    Group,
-    Plan,
-    Snapshot,
-    Steered,
-    SteeredKey,
-    ZoneRecords,
-)
+from trunkline.snapshot.snapshot import Answer, Group, Plan, Snapshot, Steered, SteeredKey, ZoneRecords
 from trunkline.snapshot.views import View, Views
 from trunkline.snapshot.zone import compile_zone, with_serial
 from trunkline.steering.choice import Choice, ChosenPool, Draw
@@ -160,7 +152,7 @@ class Compiler:
                 failures[domain.kind, key] = internal_error(error)
                 if known and not has_new_table:
                     continue
-                found = self._failed()
+                found = _same_for_all(self.views(frozenset()), Draw.FAIL)  # resolvers then query another server
             choices[key] = found.choices
             entry = Steered(*name, domain.ttl, found.plan, found.answers)
             if has_new_table or entry != known:
@@ -200,14 +192,7 @@ class Compiler:
         """
         views = self.views(configured_lines(domain, config))
         choices = choose_for_each(domain, views.distinct, config, availability)
-        if not choices:
-            return Served({}, views.plan([0] * len(views.distinct)), (Answer(Draw.ALL, ()),))
-        return _served(views, choices, domain)
-
-    def _failed(self) -> Served:
-        """For an access domain without former answers: SERVFAIL, so that resolvers query another server."""
-        views = self.views(frozenset())
-        return Served({}, views.plan([0] * len(views.distinct)), (Answer(Draw.FAIL, ()),))
+        return _served(views, choices, domain) if choices else _same_for_all(views, Draw.ALL)
 
     def _compile_zones(
         self, config: Config, copied: Mapping[str, int], failures: dict[Key, Reason]
@@ -250,6 +235,11 @@ def answer_key(domain: AccessDomain, config: Config) -> AnswerKey:
     """All that the answers of an access domain depend on, except pools and health: equal keys mean equal answers."""
     remembered = config.last_good.get(domain.key) if domain.all_down == "last_good" else None
     return domain.settings, active_member(domain, config), remembered.addresses if remembered else None
+
+
+def _same_for_all(views: Views, draw: Draw) -> Served:
+    """Without any choice: the zone's own records, or SERVFAIL."""
+    return Served({}, views.plan([0] * len(views.distinct)), (Answer(draw, ()),))
 
 
 def _served(views: Views, choices: Choices, domain: AccessDomain) -> Served:

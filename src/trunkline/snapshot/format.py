@@ -24,7 +24,6 @@ from trunkline.snapshot.snapshot import (
     Group,
     Limits,
     Plan,
-    RecordSet,
     ServerOptions,
     Snapshot,
     ZoneKey,
@@ -110,7 +109,7 @@ def _steps(change: Change) -> Iterable[bytes | memoryview]:
         yield b"\x04" + _short(name) + _U16.pack(type_)
     yield from _all_steered(change)
     if change.server_options is not None:
-        yield _conduct(change.server_options)
+        yield _options(change.server_options)
     if change.limits is not None:
         yield _limits(change.limits)
 
@@ -146,7 +145,7 @@ def _names(names: ChangedNames) -> Iterable[bytes]:
     for name, sets in sorted(names.items()):
         yield _short(name) + _U16.pack(len(sets))
         for records in sets:
-            yield _record_set(records)
+            yield _SET.pack(records.type, records.ttl, len(records.rdatas)) + _rdatas(records.rdatas)
 
 
 def _zone_key(key: ZoneKey) -> bytes:
@@ -155,26 +154,16 @@ def _zone_key(key: ZoneKey) -> bytes:
     return _U16.pack(key.tag) + key.private + key.public
 
 
-def _record_set(records: RecordSet) -> bytes:
-    return _SET.pack(records.type, records.ttl, len(records.rdatas)) + _rdatas(records.rdatas)
-
-
 def _all_steered(change: Change) -> Iterable[bytes]:
     """First changed plans, then changed entries. Each plan is written once, before the entries that refer to it."""
-    plan_changes, put = (
-        sorted(change.plan_changes.items()),
-        [change.steered[name] for name in sorted_in_steps(change.steered)],
-    )
+    plan_changes = sorted(change.plan_changes.items())
+    put = [change.steered[name] for name in sorted_in_steps(change.steered)]
     plans = [*(plan for _, plan in plan_changes), *(entry.plan for entry in put)]
     # Hashing a plan is slow, because it has many classes. Most entries have the same object.
     distinct = {id(plan): plan for plan in plans}
-    if len(distinct) < 2:
-        number = dict.fromkeys(distinct, 0)
-        yield from map(_plan, distinct.values())
-    else:
-        numbers = {plan: number for number, plan in enumerate(dict.fromkeys(distinct.values()))}
-        yield from map(_plan, numbers)
-        number = {known: numbers[plan] for known, plan in distinct.items()}
+    numbers: dict[Plan, int] = {}
+    number = {known: numbers.setdefault(plan, len(numbers)) for known, plan in distinct.items()}
+    yield from map(_plan, numbers)
     for (name, type_), plan in plan_changes:
         yield b"\x09" + _short(name) + _FOLLOWING.pack(type_, number[id(plan)])
     answers: dict[int, bytes] = {}  # many entries have the same object
@@ -220,7 +209,7 @@ def _rdatas(rdatas: tuple[bytes, ...]) -> bytes:
     return b"".join([_U16.pack(len(rdata)) + rdata for rdata in rdatas])
 
 
-def _conduct(options: ServerOptions) -> bytes:
+def _options(options: ServerOptions) -> bytes:
     if any(len(secret) != SECRET_LENGTH for secret in options.secrets):
         raise SnapshotUnreadable(f"a cookie secret has {SECRET_LENGTH} bytes")
     head = _OPTIONS.pack(7, options.extended_errors, options.tcp_idle, options.query_log, len(options.secrets))
@@ -230,16 +219,10 @@ def _conduct(options: ServerOptions) -> bytes:
 
 
 def _limits(limits: Limits) -> bytes:
-    numbers = (
-        limits.identical,
-        limits.all,
-        limits.slip,
-        limits.connections,
-        limits.connections_per_network,
-        limits.query_timeout,
-    )
+    udp = limits.identical, limits.all, limits.slip
+    tcp = limits.connections, limits.connections_per_network, limits.query_timeout
     networks = [struct.pack("<BB", length, len(first)) + first for first, length in limits.exempt]
-    return _LIMITS.pack(8, *numbers, len(networks)) + b"".join(networks)
+    return _LIMITS.pack(8, *udp, *tcp, len(networks)) + b"".join(networks)
 
 
 def _short(text: bytes) -> bytes:

@@ -7,7 +7,7 @@ itself only if it has no pool; otherwise its addresses or pools are.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from heapq import nsmallest
@@ -33,6 +33,21 @@ from trunkline.snapshot.compile import AnswerKey, Choices, Compiled, answer_key
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose_for_each
 
+MOST_EXAMPLES, MOST_CHANGES = 5, 10
+"""Maximum number of access domains and of changes that are listed for each incident."""
+
+MOST_GROUPS = 1000
+"""Number of groups of access domains with the same settings that are examined, the largest first: to determine what
+clients would get otherwise takes about 0.4 ms for each. In the other groups, all access domains that use the address
+count as affected."""
+
+MOST_SHOWN = 3
+"""Maximum number of changes, lines and addresses in a sentence."""
+
+ANY = "any"
+
+UP = Status(Health.OK, True, Reason("all_addresses_available"))
+
 
 @dataclass(frozen=True, slots=True)
 class _Cause:
@@ -50,10 +65,10 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
     config = compiled.config
     addresses = dict(_address_causes(config, availability, held))
     pools = dict(_pool_causes(config))
-    effects = EffectFinder(compiled, availability, addresses.keys()).effects(pools)
+    of_addresses, of_pools = EffectFinder(compiled, availability, addresses.keys()).effects(pools)
     found = [
-        *(_incident("address", name, cause, effects.addresses[name], config) for name, cause in addresses.items()),
-        *(_incident("pool", name, cause, effects.pools[name], config) for name, cause in pools.items()),
+        *(_incident("address", name, cause, of_addresses[name], config) for name, cause in addresses.items()),
+        *(_incident("pool", name, cause, of_pools[name], config) for name, cause in pools.items()),
         *_domains_without_pools(compiled),
     ]
     return tuple(sorted(found, key=_urgency))
@@ -125,39 +140,37 @@ def _incident(kind: str, name: str, cause: _Cause, effect: Effect, config: Confi
         effect_reason=reason,
         access_domains=effect.access_domains,
         unavailable=effect.unavailable,
-        examples=effect.examples,
+        examples=tuple(effect.examples),
         changes=effect.changes,
     )
 
 
-MOST_EXAMPLES, MOST_CHANGES = 5, 10
-"""Maximum number of access domains and of changes that are listed for each incident."""
-
-MOST_GROUPS = 1000
-"""Number of groups of access domains with the same settings that are examined, the largest first: to determine what
-clients would get otherwise takes about 0.4 ms for each. In the other groups, all access domains that use the address
-count as affected."""
-
-MOST_SHOWN = 3
-"""Maximum number of changes, lines and addresses in a sentence."""
-
-ANY = "any"
-
-UP = Status(Health.OK, True, Reason("all_addresses_available"))
-
-
-@dataclass(frozen=True, slots=True)
+@dataclass
 class Effect:
-    """The effect of one cause; see Incident. `more` is the number of changes that are not listed. `unexamined` access
-    domains are in none of the changes: see MOST_GROUPS."""
+    """Adds up the effect of one cause; see Incident. `counts` has the number of access domains with each change.
+    `unexamined` access domains are in none of them: see MOST_GROUPS."""
 
     access_domains: int = 0
     unavailable: int = 0
-    examples: tuple[str, ...] = ()
-    changes: tuple[AnswerEffect, ...] = ()
-    more: int = 0
+    examples: Sequence[str] = ()
+    counts: Counter[_Change] = field(default_factory=Counter)
     unexamined: int = 0
     is_used: bool = True
+
+    def add(self, group: _Group, changes: Iterable[_Change], *, available: bool, examined: bool = True) -> None:
+        """Counts a group of access domains that are affected."""
+        count = len(group.keys)
+        self.access_domains += count
+        self.unavailable += 0 if available else count
+        self.unexamined += 0 if examined else count
+        self.examples = nsmallest(MOST_EXAMPLES, [*self.examples, *group.examples])
+        self.counts.update(dict.fromkeys(changes, count))
+
+    @property
+    def changes(self) -> tuple[AnswerEffect, ...]:
+        """The most frequent changes."""
+        ordered = sorted(self.counts.items(), key=lambda one: (-one[1], one[0]))
+        return tuple(AnswerEffect(*change, count) for change, count in ordered[:MOST_CHANGES])
 
     @property
     def reason(self) -> Reason:
@@ -166,7 +179,7 @@ class Effect:
             return Reason("effect_none" if self.is_used else "effect_unused")
         examined = self.access_domains - self.unexamined
         shown = tuple(_change_reason(one, examined) for one in self.changes[:MOST_SHOWN])
-        count, changes, more = self.access_domains, shown or None, len(self.changes) - len(shown) + self.more or None
+        count, changes, more = self.access_domains, shown or None, len(self.counts) - len(shown) or None
         if self.unavailable == count:
             return Reason("effect_unavailable", count=count, changes=changes, more=more)
         return Reason("effect", count=count, unavailable=self.unavailable or None, changes=changes, more=more)
@@ -191,7 +204,7 @@ class _Change(NamedTuple):
     after: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class _Group:
     """Access domains with the same settings, and so with the same answers. `domain` is one of them."""
 
@@ -199,40 +212,9 @@ class _Group:
     choices: Choices
     keys: list[str]
 
-
-@dataclass
-class _Total:
-    """Adds up the effect of one cause."""
-
-    access_domains: int = 0
-    unavailable: int = 0
-    examples: list[str] = field(default_factory=list)
-    changes: Counter[_Change] = field(default_factory=Counter)
-    unexamined: int = 0
-
-    def add(
-        self, group: _Group, examples: list[str], changes: Iterable[_Change], *, available: bool, examined: bool = True
-    ) -> None:
-        count = len(group.keys)
-        self.unexamined += 0 if examined else count
-        self.access_domains += count
-        self.unavailable += 0 if available else count
-        self.examples = nsmallest(MOST_EXAMPLES, [*self.examples, *examples])
-        self.changes.update(dict.fromkeys(changes, count))
-
-    def effect(self, *, is_used: bool) -> Effect:
-        ordered = sorted(self.changes.items(), key=lambda one: (-one[1], one[0]))
-        changes = tuple(AnswerEffect(*change, count) for change, count in ordered[:MOST_CHANGES])
-        more = len(ordered) - len(changes)
-        examples = tuple(self.examples)
-        return Effect(self.access_domains, self.unavailable, examples, changes, more, self.unexamined, is_used)
-
-
-class Effects(NamedTuple):
-    """The effect of each address and each pool, by name."""
-
-    addresses: Mapping[str, Effect]
-    pools: Mapping[str, Effect]
+    @cached_property
+    def examples(self) -> list[str]:
+        return nsmallest(MOST_EXAMPLES, self.keys)
 
 
 class EffectFinder:
@@ -243,22 +225,20 @@ class EffectFinder:
         self._compiled, self._config, self._down = compiled, compiled.config, frozenset(down)
         self._availability = availability
 
-    def effects(self, empty_pools: Collection[str]) -> Effects:
+    def effects(self, empty_pools: Collection[str]) -> tuple[dict[str, Effect], dict[str, Effect]]:
         """The effect of each address that is down, and of each pool without anything to answer with."""
         config, empty = self._config, frozenset(empty_pools)
-        addresses, pools = {name: _Total() for name in self._down}, {name: _Total() for name in empty}
+        addresses = {name: Effect(is_used=self._is_used(name)) for name in self._down}
+        pools = {name: Effect() for name in empty}
         concerned = {pool for name in self._down for pool in config.pools_of_address.get(name, ())}
         for number, group in enumerate(self._groups(concerned | empty)):
             is_available = any(self._availability.pools[ref.pool].available for ref in group.domain.pools)
-            examples, examined = nsmallest(MOST_EXAMPLES, group.keys), number < MOST_GROUPS
+            examined = number < MOST_GROUPS
             for name, changes in self._changes(group, is_available, is_detailed=examined).items():
-                addresses[name].add(group, examples, changes, available=is_available, examined=examined)
+                addresses[name].add(group, changes, available=is_available, examined=examined)
             for name in empty.intersection(ref.pool for ref in group.domain.pools):
-                pools[name].add(group, examples, (), available=is_available)
-        return Effects(
-            {name: total.effect(is_used=self._is_used(name)) for name, total in addresses.items()},
-            {name: total.effect(is_used=True) for name, total in pools.items()},
-        )
+                pools[name].add(group, (), available=is_available)
+        return addresses, pools
 
     def _is_used(self, address: str) -> bool:
         pools = self._config.pools_of_address.get(address, ())

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
-from functools import reduce
-from operator import or_
 
 from trunkline.documents.config import Config
 from trunkline.documents.line import parse_prefix
@@ -26,18 +24,16 @@ NO_IDENTITY = ServerIdentity()
 """A node without a name."""
 
 
-_USED_BY: Mapping[RequestKinds, Callable[[Zone], object]] = {
-    RequestKinds.NOTIFY: lambda zone: zone.primaries,
-    RequestKinds.UPDATE: lambda zone: zone.updates,
-    RequestKinds.TRANSFER: lambda zone: zone.secondaries or zone.updates,
-}
-"""The zones for which Python answers a kind of requests."""
-
-
 def request_kinds(zones: Mapping[str, Zone]) -> RequestKinds:
-    """The requests that some zone uses."""
-    used = (kind for kind, is_used_by in _USED_BY.items() if any(map(is_used_by, zones.values())))
-    return reduce(or_, used, RequestKinds.NONE)
+    """The requests that some zone uses, and that Python answers."""
+    used = RequestKinds.NONE
+    if any(zone.primaries for zone in zones.values()):
+        used |= RequestKinds.NOTIFY
+    if any(zone.secondaries for zone in zones.values()):
+        used |= RequestKinds.TRANSFER
+    if any(zone.updates for zone in zones.values()):
+        used |= RequestKinds.UPDATE | RequestKinds.TRANSFER
+    return used
 
 
 def server_options_of(config: Config, identity: ServerIdentity, requests: RequestKinds) -> ServerOptions:

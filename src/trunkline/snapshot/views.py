@@ -25,10 +25,7 @@ class Views:
     @classmethod
     def of(cls, table: LineTable, configured: frozenset[str]) -> Views:
         """Removes all lines that are not configured from each class. Classes with the same result share a view."""
-        numbers: dict[View, int] = {}
-        known = configured.__contains__
-        of_class = tuple([numbers.setdefault(tuple(filter(known, lines)), len(numbers)) for lines in table.classes])
-        return cls(tuple(numbers), of_class)
+        return cls(table.classes, tuple(range(len(table.classes)))).under(configured)
 
     def under(self, fewer: frozenset[str]) -> Views:
         """The views for a subset of the configured lines. Faster than `of`, as there are fewer views than classes."""

@@ -89,7 +89,8 @@ def _of_access_domains(zone: Zone, config: Config) -> Iterator[tuple[bytes, Reco
     sets: list[tuple[bytes, RecordSet]] = []
     for domain in here:
         if domain.settings not in known:
-            choice = choose(domain, _default_lines(domain, plain), plain, availability)
+            lines = (DEFAULT,) if DEFAULT in configured_lines(domain, plain) else ()
+            choice = choose(domain, lines, plain, availability)
             known[domain.settings] = _record_set(domain, choice) if choice else None
         if records := known[domain.settings]:
             sets.append((text_to_wire(domain.name), records))
@@ -108,10 +109,6 @@ def _all_up(domains: Iterable[AccessDomain], config: Config) -> Availability:
     names = {ref.address for pool in pools.values() for ref in pool.addresses}
     addresses = {name: address_status(config.addresses[name], config, {}) for name in names}
     return Availability(addresses, {name: pool_status(pool, config, addresses) for name, pool in pools.items()})
-
-
-def _default_lines(domain: AccessDomain, config: Config) -> tuple[str, ...]:
-    return (DEFAULT,) if DEFAULT in configured_lines(domain, config) else ()
 
 
 def _record_set(domain: AccessDomain, choice: Choice) -> RecordSet | None:

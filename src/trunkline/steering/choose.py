@@ -21,7 +21,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import list_name
 from trunkline.documents.pool import Pool
-from trunkline.documents.reference import AddressReference, PoolReference, Share
+from trunkline.documents.reference import Share
 from trunkline.health.availability import Availability, Status, can_serve
 from trunkline.lines.catalogue import ancestors, canonical
 from trunkline.policies import find_policy
@@ -77,14 +77,12 @@ def choose_for_each(
 
 def pool_members(domain: AccessDomain, config: Config, statuses: Mapping[str, Status]) -> list[Member]:
     """The enabled pools of an access domain that have an enabled address, ordered by serial and name."""
-    refs = (ref for ref in domain.pools if can_serve(config.pools[ref.pool], config))
-    return _sorted(_member(ref, ref.pool, "pool", statuses) for ref in refs)
+    return _members("pool", (ref for ref in domain.pools if can_serve(config.pools[ref.pool], config)), statuses)
 
 
 def address_members(pool: Pool, config: Config, statuses: Mapping[str, Status]) -> list[Member]:
     """The enabled addresses of a pool, ordered by serial and name."""
-    refs = (ref for ref in pool.addresses if config.addresses[ref.address].enabled)
-    return _sorted(_member(ref, ref.address, "address", statuses) for ref in refs)
+    return _members("address", (ref for ref in pool.addresses if config.addresses[ref.address].enabled), statuses)
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,9 +106,8 @@ class CandidateList:
     def pick(self, line: str | None, config: Config, *, parent_lines: bool) -> Picked:
         """Chooses members for clients whose best line is `line`. `parent_lines`: wider lines may be used instead."""
         wider = ancestors(line) if line and parent_lines else ()
-        return find_policy(self.owner.policy).pick(
-            self.members, PolicyInput(line, active_member(self.owner, config), wider)
-        )
+        given = PolicyInput(line, active_member(self.owner, config), wider)
+        return find_policy(self.owner.policy).pick(self.members, given)
 
 
 def active_member(owner: Owner, config: Config) -> str | None:
@@ -170,7 +167,8 @@ def _choose_fallback(domain: AccessDomain, members: Members, views: Iterable[Lin
             return dict.fromkeys(map(tuple, views), given_records(domain))
         case "last_good" if earlier := as_last_available(domain, config):
             choices = _choose_available(domain, pool_members(domain, config, earlier.pools), views, config, earlier)
-            return {lines: _as_last_available(choice) for lines, choice in choices.items()}
+            why = NOTHING_AVAILABLE, Reason("last_available")
+            return {lines: replace(one, rule="last_good", steps=(*why, *one.steps)) for lines, one in choices.items()}
     return dict.fromkeys(map(tuple, views), all_addresses(domain, members, config))
 
 
@@ -206,20 +204,10 @@ def _choose_addresses(
     return ChosenPool(pool.name, pool.weight, picked.draw, chosen, picked.steps, picked.served, picked.rule)
 
 
-def _as_last_available(choice: Choice) -> Choice:
-    return replace(choice, rule="last_good", steps=(NOTHING_AVAILABLE, Reason("last_available"), *choice.steps))
-
-
-def _member(
-    ref: PoolReference | AddressReference,
-    name: str,
-    kind: Literal["pool", "address"],
-    statuses: Mapping[str, Status],
-) -> Member:
-    status = statuses[name]
-    down = None if status.available else status.reason
-    return Member(name, ref.serial, ref.weight, frozenset(map(canonical, ref.lines)), down, kind)
-
-
-def _sorted(members: Iterable[Member]) -> list[Member]:
+def _members(kind: Literal["pool", "address"], refs: Iterable[Share], statuses: Mapping[str, Status]) -> list[Member]:
+    members = []
+    for ref in refs:
+        name = getattr(ref, kind)
+        down = None if statuses[name].available else statuses[name].reason
+        members.append(Member(name, ref.serial, ref.weight, frozenset(map(canonical, ref.lines)), down, kind))
     return sorted(members, key=lambda member: (member.serial, member.name))

@@ -69,12 +69,8 @@ def _available_addresses(domain: AccessDomain, config: Config, availability: Ava
     pools = pool_members(domain, config, availability.pools)
     if not any(pool.available for pool in pools):
         return ()
-    members = (member for pool in pools for member in _addresses_of(pool.name, config, availability))
-    return tuple(sorted({member.name for member in members if member.available}))
-
-
-def _addresses_of(pool: str, config: Config, availability: Availability) -> list[Member]:
-    return address_members(config.pools[pool], config, availability.addresses)
+    lists = (address_members(config.pools[pool.name], config, availability.addresses) for pool in pools)
+    return tuple(sorted({member.name for members in lists for member in members if member.available}))
 
 
 def _obsolete(config: Config) -> Iterator[Key]:
