@@ -16,8 +16,8 @@ from trunkline.api.headers import IdempotencyKey
 from trunkline.api.router import JSON, Schemas, V1Router
 from trunkline.control.roles import ADMINS, ALL, VIEWERS
 from trunkline.control.tokens import create_token, list_tokens, revoke_token
+from trunkline.documents.check import invisible_characters
 from trunkline.documents.document import Name, Part
-from trunkline.documents.new_names import invisible_characters
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.token import Role
 from trunkline.errors import DocumentError, Problem

@@ -10,10 +10,9 @@ from trunkline.cli.errors import escape
 from trunkline.cli.files import documents_of, located, read_paths, reading_warnings
 from trunkline.cli.output import count
 from trunkline.cli.session import print_json
-from trunkline.documents.check import check
+from trunkline.documents.check import check, refused_names
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.documents.new_names import refused_names
 from trunkline.documents.reading.text_length import texts_too_long
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.secondary_zone import has_only_settings

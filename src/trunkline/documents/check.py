@@ -1,13 +1,18 @@
-"""Checks that documents fit together: references exist, types match, and no name is used twice."""
+"""Checks that documents fit together: references exist, types match, and no name is used twice.
+
+Some names are refused in new documents only: stores of older versions may contain them, and stay readable.
+"""
 
 from __future__ import annotations
 
+import re
 import shlex
-from collections.abc import Collection, Container, Iterable, Iterator, Sequence
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain, OncePerSettings, SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import ContactGroup
+from trunkline.documents.dns_name import TYPOGRAPHIC_QUOTES, host_in_url
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import (
     FieldProblem,
@@ -18,6 +23,7 @@ from trunkline.documents.field_problem import (
     missing,
 )
 from trunkline.documents.index import in_order
+from trunkline.documents.ip_text import is_address
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Override, Pool
@@ -40,6 +46,15 @@ CHECK_ALL = (Zone.kind, CustomLine.kind, Settings.kind, ContactGroup.kind)
 """A change of these kinds can affect any document. Access domains do not name their zone, limits apply to all, and
 references to custom lines and contact groups are not indexed."""
 
+_INVISIBLE = re.compile("[\x00-\x1f\x7f-\x9f\u00ad\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff]")
+"""Control, invisible and bidirectional characters. Joiners (U+200C, U+200D) are allowed, because some scripts need
+them."""
+
+_IN_QUOTES = re.compile(f"{TYPOGRAPHIC_QUOTES.pattern}(.+){TYPOGRAPHIC_QUOTES.pattern}")
+
+_USUAL = re.compile(r"(?:\*\.)?[a-z0-9_.-]*[a-z]")
+"""Most domain names, which are not refused: no URL, address or other wildcard ends like this."""
+
 
 def check(config: Config, known_lines: Container[str], changed: Iterable[Key] | None = None) -> list[Problem]:
     """Every problem between the documents of a config. `known_lines` are the codes of the system lines, which are
@@ -56,6 +71,29 @@ def check(config: Config, known_lines: Container[str], changed: Iterable[Key] | 
                 found = found.with_suggestion()
             problems.append(found.at(f"{document.kind} {document.key}"))
     return problems
+
+
+def refused_names(documents: Iterable[Document], before: Mapping[tuple[str, str], Document]) -> list[Problem]:
+    """Problems in the names of new documents, and in query names of monitors that were changed."""
+    problems: list[Problem] = []
+    for document in documents:
+        old = before.get((document.kind, document.key)) if before else None
+        is_usual = document.__class__ is AccessDomain and _USUAL.fullmatch(document.name)
+        found = [] if old or is_usual else [("name", reason) for reason in _name_problems(document)]
+        query_name = getattr(document, "query_name", None) if document.kind == Monitor.kind else None
+        if query_name and query_name != getattr(old, "query_name", None):
+            found += (("query_name", reason) for reason in _not_a_domain_name(query_name))
+        if found:
+            problems += (Problem(f"{document.kind} {document.key}", field, reason) for field, reason in found)
+    return problems
+
+
+def invisible_characters(name: str) -> Iterator[Reason]:
+    """Refuses invisible characters, because users could not type the name."""
+    if found := _INVISIBLE.search(name):
+        reason = Reason("invisible_character", given=repr(name), character=f"U+{ord(found[0]):04X}")
+        plain = _INVISIBLE.sub("", name)
+        yield reason.with_remedy(Reason("write", name=plain)) if plain else reason
 
 
 def _problems_of(
@@ -212,3 +250,22 @@ def _neighbours(document: Document) -> Iterator[Key]:
         case AccessDomain():
             yield from ((Pool.kind, ref.pool) for ref in document.pools)
             yield from ((AccessDomain.kind, f"{document.name}/{type_}") for type_ in ANSWERS_WITH)
+
+
+def _name_problems(document: Document) -> Iterator[Reason]:
+    if not isinstance(document, AccessDomain | Zone):
+        yield from invisible_characters(document.name)
+        if found := _IN_QUOTES.fullmatch(document.name):
+            yield Reason("name_in_quotes", given=document.name, remedy=Reason("write", name=found[1]))
+        return
+    yield from _not_a_domain_name(document.name)
+    if isinstance(document, AccessDomain) and "*" in document.name.removeprefix("*."):
+        yield Reason("misplaced_wildcard", name=document.name)
+
+
+def _not_a_domain_name(name: str) -> Iterator[Reason]:
+    name = name.removesuffix(".")
+    if is_address(name):
+        yield Reason("address_as_name", name=name)
+    elif name and (host := host_in_url(name)):
+        yield Reason("not_a_domain_name", given=name, remedy=Reason("write", name=host))

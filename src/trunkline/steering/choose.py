@@ -22,13 +22,12 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
-from trunkline.health.availability import Availability, Status, can_serve
+from trunkline.health.availability import Availability, Health, Status, can_serve, pool_status
 from trunkline.lines.catalogue import ancestors, canonical
 from trunkline.policies import find_policy
-from trunkline.policies.policy import Member, Members, Picked, PolicyInput
+from trunkline.policies.policy import Member, Members, Picked, PolicyInput, selected
 from trunkline.reasons.reason import Reason
-from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool
-from trunkline.steering.fallback import NOTHING_AVAILABLE, all_addresses, as_last_available, fail, given_records
+from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool, Draw
 
 Lines = Sequence[str]
 """The lines of a client, the most specific first."""
@@ -39,6 +38,10 @@ Choices = dict[tuple[str, ...], Choice]
 
 Owner = AccessDomain | Pool
 """The document that contains a list: an access domain lists pools, a pool lists addresses."""
+
+WAS_UP = Status(Health.OK, True, Reason("available_last"))
+WAS_DOWN = Status(Health.EXCEPTIONAL, False, Reason("down_last"))
+NOTHING_AVAILABLE = Reason("nothing_available")
 
 
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
@@ -159,17 +162,18 @@ def _choose_available(
 
 
 def _choose_fallback(domain: AccessDomain, members: Members, views: Iterable[Lines], config: Config) -> Choices:
-    """The choice when nothing is available: see AccessDomain.all_down. The default is all addresses of one pool."""
+    """The choice when nothing is available: see AccessDomain.all_down. The default is all addresses of one pool, by
+    the rules F2 and F3 of docs/steering.md."""
     match domain.all_down:
         case "servfail":
-            return dict.fromkeys(map(tuple, views), fail())
+            return dict.fromkeys(map(tuple, views), _fail())
         case "records":
-            return dict.fromkeys(map(tuple, views), given_records(domain))
-        case "last_good" if earlier := as_last_available(domain, config):
+            return dict.fromkeys(map(tuple, views), _given_records(domain))
+        case "last_good" if earlier := _as_last_available(domain, config):
             choices = _choose_available(domain, pool_members(domain, config, earlier.pools), views, config, earlier)
             why = NOTHING_AVAILABLE, Reason("last_available")
             return {lines: replace(one, rule="last_good", steps=(*why, *one.steps)) for lines, one in choices.items()}
-    return dict.fromkeys(map(tuple, views), all_addresses(domain, members, config))
+    return dict.fromkeys(map(tuple, views), _all_addresses(domain, members, config))
 
 
 def _choose(
@@ -211,3 +215,62 @@ def _members(kind: Literal["pool", "address"], refs: Iterable[Share], statuses: 
         down = None if statuses[name].available else statuses[name].reason
         members.append(Member(name, ref.serial, ref.weight, frozenset(map(canonical, ref.lines)), down, kind))
     return sorted(members, key=lambda member: (member.serial, member.name))
+
+
+def _all_addresses(domain: AccessDomain, members: Members, config: Config) -> Choice:
+    """All addresses of one pool in rotation, regardless of their health, because some may still work.
+
+    `members` are the pools with an enabled address, ordered by serial. If the policy uses lines, the first pool on the
+    default line answers (F2). Otherwise, or if there is none, the first pool answers (F3).
+    """
+    default = [member for member in members if "default" in member.lines]
+    nearest = find_policy(domain.policy).by_line
+    member, rule = (default[0], "F2") if nearest and default else (members[0], "F3")
+    which = (Reason("default_line"), selected(member)) if rule == "F2" else (Reason("first_pool", name=member.name),)
+    addresses = _all_of(member.name, config)
+    enabled = sum(config.addresses[ref.address].enabled for ref in config.pools[member.name].addresses)
+    all_of_them = Reason("all_addresses" if len(addresses) == enabled else "all_addresses_but_forced")
+    pool = ChosenPool(member.name, member.weight, Draw.ROTATE, addresses, (all_of_them,))
+    return Choice(Draw.ALL, (pool,), None, rule, (NOTHING_AVAILABLE, *which))
+
+
+def _as_last_available(domain: AccessDomain, config: Config) -> Availability | None:
+    """The availability when an address was last available; None if it is not stored, or none of these addresses may
+    serve now."""
+    stored = config.last_good.get(domain.key)
+    if stored is None:
+        return None
+    good = {name for name in stored.addresses if name in config.addresses and _may_serve(name, config)}
+    pools = [config.pools[ref.pool] for ref in domain.pools]
+    names = {ref.address for pool in pools for ref in pool.addresses}
+    addresses = {name: WAS_UP if name in good else WAS_DOWN for name in names}
+    earlier = Availability(addresses, {pool.name: pool_status(pool, config, addresses) for pool in pools})
+    return earlier if any(status.available for status in earlier.pools.values()) else None
+
+
+def _given_records(domain: AccessDomain) -> Choice:
+    """The records in `all_down_records`."""
+    addresses = tuple(ChosenAddress("", record, 1) for record in domain.all_down_records)
+    steps = NOTHING_AVAILABLE, Reason("given_records")
+    return Choice(Draw.ALL, (ChosenPool("", 1, Draw.ROTATE, addresses, ()),), None, "given_records", steps)
+
+
+def _fail() -> Choice:
+    """SERVFAIL. Resolvers then try another name server, or answer with stale data (RFC 8767)."""
+    return Choice(Draw.FAIL, (), None, "servfail", (NOTHING_AVAILABLE, Reason("servfail")))
+
+
+def _all_of(name: str, config: Config) -> tuple[ChosenAddress, ...]:
+    """The enabled addresses of a pool, without those that an operator forced down, unless there are no others."""
+    refs = sorted(config.pools[name].addresses, key=lambda ref: (ref.serial, ref.address))
+    enabled = [ref for ref in refs if config.addresses[ref.address].enabled]
+    wanted = [ref for ref in enabled if _may_serve(ref.address, config)] or enabled
+    return tuple(ChosenAddress(ref.address, config.addresses[ref.address].endpoint, ref.weight) for ref in wanted)
+
+
+def _may_serve(name: str, config: Config) -> bool:
+    """Whether an address is enabled and not forced down by an operator."""
+    address, override = config.addresses[name], config.overrides.get(name)
+    if not address.enabled or override:
+        return address.enabled and override is not None and override.state == "up"
+    return address.mode == "auto" or address.manual_status == "available"

@@ -12,13 +12,12 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.check import check
+from trunkline.documents.check import check, refused_names
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.new_names import refused_names
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reading.text_length import texts_too_long
 from trunkline.documents.settings import Settings
