@@ -93,7 +93,5 @@ def _update_referrers(before: Referrers, updates: Iterable[tuple[Collection[str]
     for target in {**removed, **added}:
         kept, gone = before.get(target, ()), removed.get(target)
         found[target] = (*([one for one in kept if one not in gone] if gone else kept), *added.get(target, ()))
-    without = [target for target, referrers in found.items() if not referrers]
-    for target in without:
-        del found[target]
-    return with_changes(before, found, without)
+    put = {target: referrers for target, referrers in found.items() if referrers}
+    return with_changes(before, put, found.keys() - put.keys())

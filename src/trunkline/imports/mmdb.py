@@ -42,7 +42,12 @@ def read_mmdb(path: Path, options: ImportOptions, progress: Progress) -> Iterato
     """The networks with facts; equal neighbours are joined."""
     try:
         with path.open("rb") as file, mmap(file.fileno(), 0, access=ACCESS_READ) as content:
-            yield from merge_adjacent(_rows(_tree(path, content), progress, cities=options.cities))
+            tree = _tree(path, content)
+            records = _Records(tree, cities=options.cities)
+            rows = ((bits, first, last, records.facts(where)) for bits, first, last, where in leaves(tree, progress))
+            yield from merge_adjacent(rows)
+            if records.unused_fields:
+                raise ValueError(f"its records have no carriers or countries, only {records.unused_fields}")
             progress(len(content), len(content))
     except (InvalidDatabaseError, ValueError) as error:
         why = str(error).replace(str(path), path.name)
@@ -62,14 +67,6 @@ def _tree(path: Path, content: mmap) -> Tree:
             return Tree(content, bits, metadata.node_count, metadata.record_size)
     except (TypeError, LookupError, OverflowError) as error:
         raise ValueError("its metadata are invalid") from error
-
-
-def _rows(tree: Tree, progress: Progress, *, cities: bool) -> Iterator[Row]:
-    records = _Records(tree, cities=cities)
-    for bits, first, last, where in leaves(tree, progress):
-        yield bits, first, last, records.facts(where)
-    if records.unused_fields:
-        raise ValueError(f"its records have no carriers or countries, only {records.unused_fields}")
 
 
 class _Records:

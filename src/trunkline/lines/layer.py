@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from dataclasses import asdict, dataclass, field, fields
+from dataclasses import asdict, dataclass, field, fields, replace
 from heapq import heappop, heappush
 from typing import Any
 
@@ -137,13 +137,9 @@ def keep_fields(layer: Layer, only: Collection[str]) -> Layer:
     """The layer with only these fields. `evidence` stays where other facts remain, and AS numbers stay with
     carriers."""
     kept = frozenset(only) | ({"evidence", "asn"} if "carrier" in only else {"evidence"})
-    facts = (_with_only(one, kept) for one in layer.facts)
-    return Layer(layer.name, tuple(facts), layer.v4, layer.v6, layer.source)
-
-
-def _with_only(facts: Facts, kept: frozenset[str]) -> Facts:
-    rest = Facts(**{name: getattr(facts, name) for name in Facts.__slots__ if name in kept})
-    return rest if any(getattr(rest, name) for name in LINE_FIELDS) else NO_FACTS
+    rests = (Facts(**{name: getattr(one, name) for name in Facts.__slots__ if name in kept}) for one in layer.facts)
+    facts = (rest if any(getattr(rest, name) for name in LINE_FIELDS) else NO_FACTS for rest in rests)
+    return replace(layer, facts=tuple(facts))
 
 
 class _Rows:

@@ -8,11 +8,9 @@ import re
 import socket
 import ssl
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 
 import h11
 
-from trunkline.documents.monitors.requests import HttpReply
 from trunkline.errors import CannotProbe
 from trunkline.probes.local_cause import LocalCause
 from trunkline.reasons.reason import Reason, reason_of, text
@@ -68,7 +66,8 @@ They do not show whether the resolver itself or the DNS servers of the name are 
 _UNREACHABLE = (errno.ENETUNREACH, errno.EHOSTUNREACH, errno.ENETDOWN, errno.EHOSTDOWN, errno.EACCES, errno.EINVAL)
 """The system's errors if there is no route, or if a router reported that."""
 
-_BREAKS = (ConnectionResetError, ConnectionAbortedError, BrokenPipeError, ssl.SSLEOFError, HungUp)
+BREAKS = (ConnectionResetError, ConnectionAbortedError, BrokenPipeError, ssl.SSLEOFError, HungUp)
+"""The exceptions if an established connection was lost."""
 
 _HANDSHAKE = {
     "WRONG_VERSION_NUMBER": "port_without_tls",
@@ -104,16 +103,9 @@ def describe_error(error: Exception) -> Reason:
     return text(f"{type(error).__name__}: {error}")
 
 
-def response_before_timeout(error: TimeoutError) -> HttpReply | None:
-    """What had arrived of a response, if its headers were complete."""
-    found = next((cause for cause in _causes(error) if isinstance(cause, Unfinished)), None)
-    return replace(found.args[0], is_late=True) if found else None
-
-
-def reason_of_timeout(error: TimeoutError) -> Exception | None:
-    """The exception in the chain of causes that says what the check was waiting for, if there is one."""
-    known = (cause for cause in _causes(error) if isinstance(cause, CannotProbe | BadReply))
-    return next(known, None)
+def find_cause(error: BaseException, *kinds: type[Exception]) -> Exception | None:
+    """The first exception of such a kind in the chain of causes. Those of a timeout say what it interrupted."""
+    return next((cause for cause in _causes(error) if isinstance(cause, kinds)), None)
 
 
 def _reason(cause: BaseException) -> Reason | None:
@@ -149,11 +141,6 @@ def is_unreachable(error: BaseException) -> bool:
 def has_no_source(error: BaseException) -> bool:
     """Whether this machine had no free port or no source address. The system has the same error for both."""
     return any(_number(one) == errno.EADDRNOTAVAIL for one in _causes(error))
-
-
-def is_broken_off(error: BaseException) -> bool:
-    """Whether an established connection was lost."""
-    return any(isinstance(one, _BREAKS) for one in _causes(error))
 
 
 def _number(error: BaseException) -> int | None:

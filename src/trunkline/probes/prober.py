@@ -13,7 +13,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from time import monotonic
-from typing import Any, NamedTuple, Protocol
+from typing import Any, NamedTuple, Protocol, cast
 
 import structlog
 
@@ -29,13 +29,14 @@ from trunkline.documents.monitors.requests import (
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
 from trunkline.probes.errors import (
+    BREAKS,
+    BadReply,
     NoAnswer,
+    Unfinished,
     describe_error,
+    find_cause,
     has_no_source,
-    is_broken_off,
     is_unreachable,
-    reason_of_timeout,
-    response_before_timeout,
 )
 from trunkline.probes.http import request
 from trunkline.probes.local_cause import LocalCause
@@ -165,14 +166,14 @@ async def _check_address(monitor: Monitor, target: Target, within: float) -> _Fo
     except CannotProbe:
         raise
     except TimeoutError as error:
-        if reason := reason_of_timeout(error):
+        if reason := find_cause(error, CannotProbe, BadReply):
             return _Found(Observation(False, describe_error(reason)))
         found = Reason("no_answer", seconds=monitor.timeout)
     except Exception as error:
         if has_no_source(error):
             require_route(await target.address())
         found = describe_error(error)
-        if limit.paused and is_broken_off(error):
+        if limit.paused and find_cause(error, *BREAKS):
             raise CannotProbe(Reason("process_paused", cause=found)) from error
         if not is_unreachable(error):
             return _Found(Observation(False, found))
@@ -213,8 +214,8 @@ async def _response(ask: HttpRequest, target: Target, limit: TimeLimit) -> HttpR
         async with limit:
             return await request(ask, target)
     except TimeoutError as error:
-        if reply := response_before_timeout(error):
-            return reply
+        if unfinished := find_cause(error, Unfinished):
+            return replace(cast(HttpReply, unfinished.args[0]), is_late=True)
         raise
 
 

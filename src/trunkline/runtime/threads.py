@@ -11,6 +11,7 @@ import sys
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from functools import partial
 from typing import ParamSpec, TypeVar
 from weakref import WeakKeyDictionary
 
@@ -49,22 +50,17 @@ def in_daemon_thread(call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) ->
     loop = asyncio.get_running_loop()
     future: asyncio.Future[T] = loop.create_future()
 
-    def settle(result: T | None, error: BaseException | None) -> None:
-        if future.done():  # it was cancelled
-            return
-        if error is None:
-            future.set_result(result)  # type: ignore[arg-type]  # None only if the call returned it
-        else:
-            future.set_exception(error)
+    def settle(outcome: Callable[[], None]) -> None:
+        if not future.cancelled():
+            outcome()
 
     def run() -> None:
-        result, error = None, None
         try:
-            result = call(*args, **kwargs)
-        except BaseException as raised:
-            error = raised
+            outcome = partial(future.set_result, call(*args, **kwargs))
+        except BaseException as error:
+            outcome = partial(future.set_exception, error)
         with suppress(RuntimeError):  # the event loop is closed
-            loop.call_soon_threadsafe(settle, result, error)
+            loop.call_soon_threadsafe(settle, outcome)
 
     try:
         threading.Thread(target=run, name=f"daemon {getattr(call, '__name__', 'call')}", daemon=True).start()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Any, ClassVar
 
@@ -103,7 +103,7 @@ class MultiIsp(ServerScenario):
     def pools(self) -> Iterable[PoolPlan]:
         """Mobile, Telecom, Unicom and Global."""
         found = {line: numbered_servers(title, getattr(self, line)) for line, title in CARRIERS.items()}
-        return [*carrier_pools(found), global_pool(found.values())]
+        return _pools_by_line(found)
 
 
 CENTRES = ("primary", "standby")
@@ -134,8 +134,7 @@ class ActiveStandbyMultiIsp(ServerScenario):
                 line: numbered_servers(f"{title}{suffix}", getattr(self, f"{centre}_{line}"))
                 for line, title in CARRIERS.items()
             }
-            yield from carrier_pools(found, suffix)
-            yield global_pool(found.values(), suffix)
+            yield from _pools_by_line(found, suffix)
 
 
 class ActiveActiveMultiIsp(ServerScenario):
@@ -163,7 +162,7 @@ class ActiveActiveMultiIsp(ServerScenario):
     def pools(self) -> Iterable[PoolPlan]:
         """Mobile, Telecom, Unicom and Global."""
         found = {line: self._servers(title, getattr(self, line)) for line, title in CARRIERS.items()}
-        return [*carrier_pools(found, policy="weight"), global_pool(found.values(), policy="weight")]
+        return _pools_by_line(found, policy="weight")
 
     def _servers(self, title: str, centres: Sequence[Endpoints]) -> Sequence[Server]:
         weights = weights_for(max(len(getattr(self, line)) for line in CARRIERS), self.weights)
@@ -215,14 +214,9 @@ def next_steps(scenario: Scenario, *, new_zone: bool) -> tuple[str, ...]:
     return tuple(steps)
 
 
-def carrier_pools(
-    servers: Mapping[str, Sequence[Server]], suffix: str = "", policy: str = "round_robin"
-) -> list[PoolPlan]:
-    """One pool for the line of each carrier."""
-    return [PoolPlan(f"{CARRIERS[line]}{suffix}", found, policy, {"lines": [line]}) for line, found in servers.items()]
-
-
-def global_pool(servers: Iterable[Sequence[Server]], suffix: str = "", policy: str = "sequence") -> PoolPlan:
-    """The pool for the line default, with the servers of all carriers. With the policy sequence the first available
-    server is used."""
-    return PoolPlan(f"Global{suffix}", list(chain.from_iterable(servers)), policy, {"lines": ["default"]})
+def _pools_by_line(servers: Mapping[str, Sequence[Server]], suffix: str = "", policy: str = "") -> Iterator[PoolPlan]:
+    """One pool for the line of each carrier, and one for the line default with the servers of all. Without a policy,
+    the former use all their servers, and the latter the first available one."""
+    for line, found in servers.items():
+        yield PoolPlan(f"{CARRIERS[line]}{suffix}", found, policy or "round_robin", {"lines": [line]})
+    yield PoolPlan(f"Global{suffix}", [*chain(*servers.values())], policy or "sequence", {"lines": ["default"]})

@@ -165,15 +165,17 @@ def _choose_fallback(domain: AccessDomain, members: Members, views: Iterable[Lin
     """The choice when nothing is available: see AccessDomain.all_down. The default is all addresses of one pool, by
     the rules F2 and F3 of docs/steering.md."""
     match domain.all_down:
-        case "servfail":
-            return dict.fromkeys(map(tuple, views), _fail())
+        case "servfail":  # resolvers then try another name server, or answer with stale data (RFC 8767)
+            choice = Choice(Draw.FAIL, (), None, "servfail", (NOTHING_AVAILABLE, Reason("servfail")))
         case "records":
-            return dict.fromkeys(map(tuple, views), _given_records(domain))
+            choice = _given_records(domain)
         case "last_good" if earlier := _as_last_available(domain, config):
             choices = _choose_available(domain, pool_members(domain, config, earlier.pools), views, config, earlier)
             why = NOTHING_AVAILABLE, Reason("last_available")
             return {lines: replace(one, rule="last_good", steps=(*why, *one.steps)) for lines, one in choices.items()}
-    return dict.fromkeys(map(tuple, views), _all_addresses(domain, members, config))
+        case _:
+            choice = _all_addresses(domain, members, config)
+    return dict.fromkeys(map(tuple, views), choice)
 
 
 def _choose(
@@ -253,11 +255,6 @@ def _given_records(domain: AccessDomain) -> Choice:
     addresses = tuple(ChosenAddress("", record, 1) for record in domain.all_down_records)
     steps = NOTHING_AVAILABLE, Reason("given_records")
     return Choice(Draw.ALL, (ChosenPool("", 1, Draw.ROTATE, addresses, ()),), None, "given_records", steps)
-
-
-def _fail() -> Choice:
-    """SERVFAIL. Resolvers then try another name server, or answer with stale data (RFC 8767)."""
-    return Choice(Draw.FAIL, (), None, "servfail", (NOTHING_AVAILABLE, Reason("servfail")))
 
 
 def _all_of(name: str, config: Config) -> tuple[ChosenAddress, ...]:

@@ -101,10 +101,6 @@ class HttpReply:
     is_late: bool = False
 
 
-def _never(reply: HttpReply) -> bool:
-    return False
-
-
 @dataclass(frozen=True, slots=True)
 class HttpRequest(Request[HttpReply]):
     """One HTTP request that follows up to `redirects` redirects.
@@ -122,7 +118,7 @@ class HttpRequest(Request[HttpReply]):
     header_env: Mapping[str, str] = field(default_factory=dict)
     body: bytes = b""
     read: int = 0
-    enough: Callable[[HttpReply], bool] = _never
+    enough: Callable[[HttpReply], bool] = lambda reply: False
     redirects: int = 0
     tls: TlsOptions | None = None
     http2: bool = False

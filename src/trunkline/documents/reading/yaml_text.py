@@ -9,7 +9,7 @@ binding crashes with 100,000 brackets.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
@@ -265,8 +265,7 @@ class _Builder:
     def _merge(self, values: dict[str, Any], line: int) -> None:
         """`<<: *other` adds fields that are not set; with a list, earlier entries take precedence."""
         merged = values.pop("<<")
-        others: Iterable[Any] = merged if isinstance(merged, list) else [merged]
-        for other in others:
+        for other in merged if isinstance(merged, list) else [merged]:
             if not isinstance(other, dict):
                 raise self._refuse(line, Reason("yaml_merge"), field="<<")
             for key, value in other.items():
