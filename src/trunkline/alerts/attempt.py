@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable
 
-from trunkline.alerts.channels import title_of, url_of
+from trunkline.alerts.channels import missing_url, title_of, url_of
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import cut, fitted
 from trunkline.documents.contact_group import Channel, ContactGroup
@@ -73,13 +73,11 @@ async def send_test(group: ContactGroup, *, limit: float = TIMEOUT, send: Send =
     def write(limit: TextLimit) -> Message:
         return fitted("a test", limit, lambda fits: cut(text, fits))
 
-    return tuple(await asyncio.gather(*(_attempt(group, channel, write, limit, send) for channel in group.channels)))
+    async def result(channel: Channel) -> DeliveryResult:
+        url, title = url_of(channel), title_of(channel)
+        if url is None:
+            return DeliveryResult(0, group.name, title, False, 0, missing_url(channel))
+        error = await error_within(limit, begin(send, url, write, None))
+        return DeliveryResult(0, group.name, title, error is None, 1, error or "sent")
 
-
-async def _attempt(group: ContactGroup, channel: Channel, write: Write, limit: float, send: Send) -> DeliveryResult:
-    url, title = url_of(channel), title_of(channel)
-    if url is None:
-        error = f"the environment variable {channel.url_env} is not set"
-        return DeliveryResult(0, group.name, title, False, 0, error)
-    reason = await error_within(limit, begin(send, url, write, None))
-    return DeliveryResult(0, group.name, title, reason is None, 1, reason or "sent")
+    return tuple(await asyncio.gather(*map(result, group.channels)))

@@ -48,6 +48,11 @@ def url_of(channel: Channel) -> str | None:
     return channel.url or os.environ.get(channel.url_env) or None
 
 
+def missing_url(channel: Channel) -> str:
+    """Why a channel has no URL."""
+    return f"the environment variable {channel.url_env} is not set"
+
+
 def title_of(channel: Channel) -> str:
     """The channel's name in logs: its title, the variable that contains its URL, or the scheme; no other part of the
     URL."""

@@ -15,7 +15,7 @@ from typing import Any
 import structlog
 
 from trunkline.alerts.attempt import TIMEOUT, Send, begin, error_within, send
-from trunkline.alerts.channels import title_of, url_of
+from trunkline.alerts.channels import missing_url, title_of, url_of
 from trunkline.alerts.text import BAD, Alert, message_of_all
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.results.logs import DeliveryResult
@@ -92,11 +92,14 @@ class Delivery:
         An attempt that takes too long is not repeated, because it may still succeed, and people would get the alert
         twice: waiting for it again counts as the next attempt.
         """
-        if box.missing:
-            return box.missing, box.take_all()
+        if box.url is None:
+            return missing_url(box.channel), box.take_all()
         if box.attempt is None:
             async with self._next_to_start:
-                box.attempt = self._begin(box, box.take_all())
+                sent = box.take_all()
+                alerts = [pending.alert for pending in sent]
+                good = not any(alert.event in BAD for alert in alerts)
+                box.attempt = begin(self._send, box.url, partial(message_of_all, alerts), good), sent
                 await asyncio.wait({box.attempt[0]}, timeout=HEAD_START)
         future, sent = box.attempt
         error = await error_within(self._limit, future)
@@ -108,11 +111,6 @@ class Delivery:
         if box.attempt is None:
             box.put_back(rest)
         return error, settled
-
-    def _begin(self, box: Outbox, sent: list[PendingAlert]) -> tuple[asyncio.Future[str | None], list[PendingAlert]]:
-        alerts = [pending.alert for pending in sent]
-        good = not any(alert.event in BAD for alert in alerts)
-        return begin(self._send, box.url or "", partial(message_of_all, alerts), good), sent
 
     async def _report_all(self, settled: Sequence[PendingAlert], error: str | None) -> None:
         for title, outcome in ((pending.alert.title, one) for pending in settled for one in pending.outcomes(error)):
@@ -144,15 +142,10 @@ class Outbox:
     """Alerts in the order in which they came, and the running attempt with the alerts in it."""
 
     def __init__(self, channel: Channel) -> None:
-        self.url, self.title, self._variable = url_of(channel), title_of(channel), channel.url_env
+        self.channel, self.url, self.title = channel, url_of(channel), title_of(channel)
         self.attempt: tuple[asyncio.Future[str | None], list[PendingAlert]] | None = None
         self._waiting: dict[int, PendingAlert] = {}
         self._given_up: list[PendingAlert] = []
-
-    @property
-    def missing(self) -> str | None:
-        """Why there is no URL to send to, or None."""
-        return None if self.url else f"the environment variable {self._variable} is not set"
 
     def put(self, alert: Alert, group: str, title: str) -> None:
         """Adds an alert; for several groups it waits only once."""

@@ -10,7 +10,7 @@ from typing import Annotated, Any
 from fastapi import Query, Request, Response
 
 from trunkline.api.access import ThisNode
-from trunkline.api.bodies import matches_etag, not_modified, respond
+from trunkline.api.bodies import UNCHANGED, matches_etag, not_modified, respond
 from trunkline.api.router import V1Router
 from trunkline.control.agents import checks
 from trunkline.control.object_status import changed_statuses
@@ -43,10 +43,8 @@ MAX_SERIES = 100
 _ETAG = re.compile(r'(?:W/)?"(?P<process>[0-9a-f]+)-(?P<count>[0-9]{1,18})"')
 """An ETag of this route."""
 
-_UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Nothing has changed since If-None-Match"}}
 
-
-@router.add("GET /changes", VIEWERS, "Wait for a change", response_model=Changes, responses=_UNCHANGED)
+@router.add("GET /changes", VIEWERS, "Wait for a change", response_model=Changes, responses=UNCHANGED)
 async def read_changes(
     request: Request,
     node: ThisNode,

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import asyncio
 from hashlib import sha256
-from typing import Annotated, Any
+from typing import Annotated
 
 from fastapi import Depends, Query, Request, Response
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.activity import Wait, until_shutdown
-from trunkline.api.bodies import encode, json_response, matches_etag, not_modified, read_json
+from trunkline.api.bodies import UNCHANGED, encode, json_response, matches_etag, not_modified, read_json
 from trunkline.api.pagination import Page, list_of, page
 from trunkline.api.router import JSON, Schemas, V1Router
 from trunkline.control.agents import accept_reports, assignments_for, location_statuses, note_contact, with_reports
@@ -22,8 +22,6 @@ from trunkline.results.checks import AcceptedReports, LocationStatus
 
 router = V1Router("agents")
 
-_UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Not changed since If-None-Match"}}
-
 
 def _body() -> Schemas:
     """The schema of the body for OpenAPI, without references: FastAPI only defines those of responses."""
@@ -32,7 +30,7 @@ def _body() -> Schemas:
     return {JSON: schema}
 
 
-@router.add("GET /assignments", AGENTS, "The checks of a location", response_model=Assignments, responses=_UNCHANGED)
+@router.add("GET /assignments", AGENTS, "The checks of a location", response_model=Assignments, responses=UNCHANGED)
 async def read_assignments(
     request: Request,
     node: ThisNode,

@@ -29,6 +29,9 @@ SMALL_BODY = 8192
 ZONE_FILE = "text/dns"
 """The media type of a zone file (RFC 4027)."""
 
+UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Not changed since If-None-Match"}}
+"""The response `not_modified`, for OpenAPI."""
+
 _SURROGATE = re.compile(r"\\u[dD][89a-fA-F]")
 """An escaped surrogate; two in a row may be a valid character."""
 
@@ -73,12 +76,6 @@ async def read_json(request: Request) -> Any:
     return parse_json(body) if len(body) <= SMALL_BODY else await asyncio.to_thread(parse_json, body)
 
 
-async def read_text(request: Request, *, keep_bytes: bool = False) -> str:
-    """The body as text; `keep_bytes` is for formats in which a byte may mean itself (`documents/reading/decode.py`)."""
-    body = await read_bytes(request)
-    return await asyncio.to_thread(decode_text, body, keep_bytes=True) if keep_bytes else decode(body)
-
-
 def is_zone_file(request: Request) -> bool:
     """Whether the body is a zone file instead of JSON."""
     return request.headers.get("content-type", "").partition(";")[0].strip().lower() == ZONE_FILE
@@ -86,7 +83,7 @@ def is_zone_file(request: Request) -> bool:
 
 async def zone_from_file(request: Request, node: Node, name: str) -> tuple[Document, tuple[Problem, ...]]:
     """The zone in the body, and warnings. Fields that a zone file cannot contain keep their current values."""
-    text = await read_text(request, keep_bytes=True)
+    text = await asyncio.to_thread(decode_text, await read_bytes(request), keep_bytes=True)
     found = await asyncio.to_thread(read_zone_file, text, name, "zone file")
     present = node.config.zones.get(name)
     zone = await asyncio.to_thread(keep_fields, found.zone, present) if present else found.zone

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
 from ipaddress import ip_address
@@ -111,16 +111,6 @@ def translate_errors(app: FastAPI) -> None:
     app.add_exception_handler(Exception, _internal_error)
 
 
-def problems_of(errors: Iterable[Any], place: str = "") -> tuple[Problem, ...]:
-    """Pydantic's errors as problems; the first step of their path is the place, unless it is given."""
-    return tuple(_problem(tuple(str(step) for step in error["loc"]), error, place) for error in errors)
-
-
-def _problem(path: tuple[str, ...], error: Any, place: str) -> Problem:
-    where, *field = (place, *path) if place else path or ("",)
-    return Problem(where, shown_path(field), value_error(error))
-
-
 async def _known_error(request: Request, error: Exception) -> Response:
     assert isinstance(error, TrunklineError)
     if isinstance(error, Unauthorized | Forbidden):
@@ -140,7 +130,13 @@ def _sentence(error: TrunklineError) -> str:
 
 async def _invalid_parameters(request: Request, error: Exception) -> Response:
     assert isinstance(error, RequestValidationError)
-    return await _known_error(request, DocumentError(problems_of(error.errors())))
+    return await _known_error(request, DocumentError([*map(_problem, error.errors())]))
+
+
+def _problem(error: Any) -> Problem:
+    """One of Pydantic's errors; the first step of its path is the place, such as "query"."""
+    place, *field = [str(step) for step in error["loc"]] or [""]
+    return Problem(place, shown_path(field), value_error(error))
 
 
 async def _routing_error(request: Request, error: Exception) -> Response:

@@ -13,7 +13,7 @@ from typing import Annotated, Literal
 from fastapi import Depends, Query, Request
 
 from trunkline.api.access import CallerName, ThisNode, Why
-from trunkline.api.bodies import read_text
+from trunkline.api.bodies import decode, read_bytes
 from trunkline.api.router import Schemas, V1Router
 from trunkline.control.line_table.jobs import roll_back_table, start, start_with_file, status_of, status_with_impact
 from trunkline.control.line_table.status import compare_resolvers, find_client_lines, table_coverage, table_status
@@ -81,7 +81,7 @@ async def test_known_resolvers(node: ThisNode) -> tuple[TestedResolver, ...]:
 @router.add("POST /line_table/test", VIEWERS, "Test the line table with your own resolvers", body=_csv)
 async def test_resolvers(request: Request, node: ThisNode) -> tuple[TestedResolver, ...]:
     """The body is CSV with a header: address, line (empty: no carrier's) and optionally name."""
-    text = await read_text(request)
+    text = decode(await read_bytes(request))
     return await asyncio.to_thread(lambda: compare_resolvers(node, read_resolvers(text, "body")))
 
 

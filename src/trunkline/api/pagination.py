@@ -17,7 +17,7 @@ from weakref import ref
 
 from fastapi import Query, Request, Response
 
-from trunkline.api.bodies import json_response, matches_etag, not_modified
+from trunkline.api.bodies import UNCHANGED, json_response, matches_etag, not_modified
 from trunkline.runtime.memory import Latest
 
 MAX_LIMIT = 1000
@@ -41,7 +41,7 @@ LIST_RESPONSES: dict[int | str, dict[str, Any]] = {
             "ETag": {"description": "sent back as If-None-Match, 304 if nothing changed", "schema": {"type": "string"}},
         }
     },
-    304: {"description": "Not changed since If-None-Match"},
+    **UNCHANGED,
 }
 """The headers of every list, for OpenAPI."""
 

@@ -12,6 +12,7 @@ from fastapi import Depends, Request, Response
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import (
+    UNCHANGED,
     ZONE_FILE,
     encode,
     is_zone_file,
@@ -24,7 +25,7 @@ from trunkline.api.bodies import (
 )
 from trunkline.api.filters import FILTERS, Filter, matching_keys
 from trunkline.api.headers import Sent, WriteRequest, expected_revision
-from trunkline.api.pagination import LIST_RESPONSES, Page, SelectedKeys, list_of, page
+from trunkline.api.pagination import Page, SelectedKeys, list_of, page
 from trunkline.api.router import JSON, Schemas, V1Router, schema_reference
 from trunkline.control.documents.apply import delete, put, with_author
 from trunkline.control.documents.exclusive import prepared
@@ -224,10 +225,10 @@ def _add_resource(section: str, model: type[Document]) -> None:
         options |= {"response_model": shape, "tags": [section], "openapi_extra": {"parameters": _parameters(path)}}
         router.add(f"{method} {path}", roles, summary, **options)(work)
 
-    unchanged, created = {304: LIST_RESPONSES[304]}, {201: {"model": ApplyResult, "description": "Created"}}
-    add("GET", one, resource.read, f"Read one {title}", responses=unchanged)
+    created = {201: {"model": ApplyResult, "description": "Created"}}
+    add("GET", one, resource.read, f"Read one {title}", responses=UNCHANGED)
     if model is AccessDomain:
-        add("GET", f"/{section}/{name}", resource.read, f"Read the one {title} of that name", responses=unchanged)
+        add("GET", f"/{section}/{name}", resource.read, f"Read the one {title} of that name", responses=UNCHANGED)
     add("PUT", one, resource.put, f"Create or replace one {title}", body=lambda: _body(model), responses=created)
     add("PATCH", one, resource.patch, f"Change some fields of one {title}", body=_patch_body)
     add("DELETE", one, resource.delete, f"Delete one {title}")

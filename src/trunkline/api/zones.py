@@ -15,11 +15,10 @@ from trunkline.control.diagnostics.delegation import check_delegation
 from trunkline.control.diagnostics.parent_zone import Lookup, check_parent_ds
 from trunkline.control.dnssec import retire_old_key, roll_key, signing_status
 from trunkline.control.documents.apply import delete_dynamic_records
+from trunkline.control.lookup import read_parameter
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.control.secondary.fetch import retransfer
 from trunkline.documents.ip_text import read_address
-from trunkline.errors import DocumentError, Problem
-from trunkline.reasons.reason import reason_of
 from trunkline.results.diagnostics import Delegation, ParentDs
 from trunkline.results.documents import ApplyResult, Retransferred
 from trunkline.results.security import KeyAdded, Retired, ZoneSigningStatus
@@ -35,7 +34,7 @@ async def _lookup(
     ] = None,
     port: Annotated[int, Query(ge=1, le=65535, description="the port of all these servers")] = 53,
 ) -> Lookup:
-    return Lookup(_query_address("resolver", resolver), _query_address("parent", parent), port)
+    return Lookup(_address("resolver", resolver), _address("parent", parent), port)
 
 
 Servers = Annotated[Lookup, Depends(_lookup)]
@@ -99,9 +98,5 @@ async def delete(
     return await delete_dynamic_records(sent.node, name, type_, by=sent.caller, why=sent.why, token=sent.token)
 
 
-def _query_address(field: str, text: str | None) -> str | None:
-    """An IP address in a query parameter; raises DocumentError."""
-    try:
-        return None if text is None else str(read_address(text))
-    except ValueError as error:
-        raise DocumentError([Problem("query", field, reason_of(error))]) from None
+def _address(parameter: str, text: str | None) -> str | None:
+    return None if text is None else str(read_parameter(parameter, read_address, text))

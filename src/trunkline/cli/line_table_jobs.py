@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import gzip
 import shutil
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date
 from enum import StrEnum
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Annotated
@@ -54,7 +55,7 @@ FIELDS = {
     Embedded.PROVINCE: ["province"],
 }
 
-File = Annotated[Path, typer.Argument(exists=True, dir_okay=False, readable=True, help="The file.")]
+File = Annotated[Path, typer.Argument(exists=True, dir_okay=False, help="The file.")]
 Format = Annotated[
     str, typer.Option("--format", "--as", help="cidr, csv, iptoasn, mmdb or xdb; default: detected from the content.")
 ]
@@ -82,14 +83,14 @@ def import_file(
     For example: trunkline lines import ip2region.xdb --format xdb --name provinces
     """
     query = {"name": name or line_table.layer_name(file), "format": format_, "line": line, "only": only or []}
-    _import(session, file, query | _common(dry_run, force, reason))
+    _follow(session, partial(line_table.import_file, session.client, file, query | _common(dry_run, force, reason)))
 
 
 def update(
     session: Session,
     what: Annotated[Embedded, typer.Option(help="The built-in layer to replace.")] = Embedded.ASN,
     from_file: Annotated[
-        Path | None, typer.Option(exists=True, dir_okay=False, readable=True, help="Use this file, without a download.")
+        Path | None, typer.Option(exists=True, dir_okay=False, help="Use this file, without a download.")
     ] = None,
     from_url: Annotated[
         str,
@@ -111,7 +112,7 @@ def update(
     with TemporaryDirectory() as folder:
         with progress_bar() as progress:
             file = from_file or download(url, Path(folder), progress)
-        _import(session, _unpacked(file, Path(folder)), query)
+        _follow(session, partial(line_table.import_file, session.client, _unpacked(file, Path(folder)), query))
 
 
 def remove(
@@ -182,19 +183,14 @@ def _common(dry_run: bool, force: bool, reason: str) -> dict[str, Json]:
     return {"plan": dry_run, "anyway": force, "why": reason}
 
 
-def _import(session: Session, file: Path, query: dict[str, Json]) -> None:
-    with progress_bar() as progress:
-        result = line_table.import_file(session.client, file, query, progress)
-    _print_job(session, result)
-
-
 def _run(session: Session, method: str, path: str, query: dict[str, Json]) -> None:
+    _follow(session, partial(line_table.run_job, session.client, method, path, query))
+
+
+def _follow(session: Session, job: Callable[[line_table.Progress], JobStatus]) -> None:
+    """Shows the progress of a job, and then its result."""
     with progress_bar() as progress:
-        result = line_table.run_job(session.client, method, path, query, progress)
-    _print_job(session, result)
-
-
-def _print_job(session: Session, result: JobStatus) -> None:
+        result = job(progress)
     session.print(result, _render_job(result))
     if result.state == "refused" or (result.plan and result.faults):
         raise typer.Exit(TEST_FAILED)

@@ -206,9 +206,8 @@ class Client(HttpConnection):
         self, addresses: Sequence[str] = (), pools: Sequence[str] = (), lines: Sequence[str] = ()
     ) -> Simulation:
         """Which answers would change if these failed. Nothing is changed."""
-        return self.read(
-            Simulation, "GET", "/v1/simulate", {"address": [*addresses], "pool": [*pools], "line": [*lines]}
-        )
+        query = {"address": [*addresses], "pool": [*pools], "line": [*lines]}
+        return self.read(Simulation, "GET", "/v1/simulate", query)
 
     def references(self, kind: str, key: str) -> References:
         """The documents that refer to this one, directly or through others; raises NotFound."""
@@ -327,9 +326,8 @@ class Client(HttpConnection):
     ) -> tuple[HistoryEntry, ...]:
         """All writes, newest first. `before` is a revision, `since` and `until` are seconds since the epoch, `by` is
         the name of a token. `changes` limits those of each write, and leaves out fields that did not change."""
-        return self.read(
-            tuple[HistoryEntry, ...], "GET", "/v1/history", {"kind": kind, "key": key, "limit": limit, **filters}
-        )
+        query = {"kind": kind, "key": key, "limit": limit, **filters}
+        return self.read(tuple[HistoryEntry, ...], "GET", "/v1/history", query)
 
     def log(self, shape: type[T], *, limit: int = 100, **filters: Json) -> Sequence[T]:
         """The log with entries of this type, such as LoggedAlert, newest first; filters are `key`, `since` …"""
@@ -378,15 +376,10 @@ class Client(HttpConnection):
     def test_resolvers(self, rows: str | None = None) -> tuple[TestedResolver, ...]:
         """Whether resolvers are on the lines of their carriers: well-known ones, or those in a CSV text with the
         columns address, line and name."""
+        shape, path = tuple[TestedResolver, ...], "/v1/line_table/test"
         if rows is None:
-            return self.read(tuple[TestedResolver, ...], "GET", "/v1/line_table/test")
-        return self.read(
-            tuple[TestedResolver, ...],
-            "POST",
-            "/v1/line_table/test",
-            content=rows.encode(),
-            headers={"Content-Type": "text/csv"},
-        )
+            return self.read(shape, "GET", path)
+        return self.read(shape, "POST", path, content=rows.encode(), headers={"Content-Type": "text/csv"})
 
     def me(self) -> Holder:
         """Name, role and expiry of the client's own token."""

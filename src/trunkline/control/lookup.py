@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from difflib import get_close_matches
+from typing import TypeVar
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
 from trunkline.documents.config import Config, Key
@@ -13,8 +14,18 @@ from trunkline.documents.endpoint import normalize_endpoint
 from trunkline.documents.pool import Address, Pool
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.lines.catalogue import canonical, catalogue, published_codes
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.documents import References, Referrer
+
+T = TypeVar("T")
+
+
+def read_parameter(name: str, read: Callable[[str], T], text: str) -> T:
+    """The value of a query parameter; raises DocumentError if `read` raises ValueError."""
+    try:
+        return read(text)
+    except ValueError as error:
+        raise DocumentError([Problem("query", name, reason_of(error))]) from None
 
 
 def find_key(config: Config, kind: str, text: str) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass
 from ipaddress import ip_address, summarize_address_range
 
@@ -22,15 +21,15 @@ from trunkline.control.diagnostics.decision import (
     why_unsteered,
 )
 from trunkline.control.documents.rollback import config_at, revision_at
+from trunkline.control.lookup import read_parameter
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import host_in_url, normalize_name
 from trunkline.documents.ip_text import read_address
 from trunkline.documents.zones.record_data import data_text
-from trunkline.errors import DocumentError, Problem
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.table import Match
 from trunkline.node.node import Node
-from trunkline.reasons.reason import Reason, reason_of
+from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import Explanation
 from trunkline.steering.choice import ZONE_RECORDS, Draw
 
@@ -58,7 +57,7 @@ def explain(node: Node, name: str, client: str, type_: str = "A") -> Explanation
 
     Raises DocumentError for an invalid name, type or address, NotReady before the node answers.
     """
-    client = client_address(client)
+    client = str(read_parameter("from", read_address, client))
     name, type_ = normalize_query(name, type_)
     return _explain(DecisionState.now(node), type_, client, query_engine(node, name, type_, client))
 
@@ -69,7 +68,7 @@ async def explain_at(node: Node, name: str, client: str, type_: str, at: float) 
     The line table is the current one, with the custom lines of that time. Raises NotFound if the logs do not go back
     that far.
     """
-    client = client_address(client)
+    client = str(read_parameter("from", read_address, client))
     name, type_ = normalize_query(name, type_)
     config = await config_at(node, await revision_at(node, at))
     table = apply_custom_lines(node.table, config.lines.values())
@@ -149,17 +148,9 @@ def client_query(name: str, type_: str, client: str) -> dns.message.Message:
     return dns.message.make_query(dns.name.from_text(name), type_, use_edns=0, payload=PAYLOAD, options=[subnet])
 
 
-def client_address(text: str) -> str:
-    """The client's address in normal form; raises DocumentError."""
-    return _read("from", lambda text: str(read_address(text)), text)
-
-
 def normalize_query(name: str, type_: str) -> tuple[str, str]:
     """The name and type in normal form; raises DocumentError with the invalid parameter."""
-    return (
-        _read("name", _query_name, name),
-        _read("type", lambda text: dns.rdatatype.from_text(text).name, type_),
-    )
+    return read_parameter("name", _query_name, name), read_parameter("type", _query_type, type_)
 
 
 def _query_name(text: str) -> str:
@@ -172,12 +163,11 @@ def _query_name(text: str) -> str:
     return name
 
 
-def _read(field: str, reader: Callable[[str], str], text: str) -> str:
+def _query_type(text: str) -> str:
     try:
-        return reader(text)
-    except (ValueError, dns.rdatatype.UnknownRdatatype) as error:
-        reason = reason_of(error) if isinstance(error, ValueError) else Reason("no_record_type", given=repr(text))
-        raise DocumentError([Problem("query", field, reason)]) from None
+        return dns.rdatatype.from_text(text).name
+    except dns.rdatatype.UnknownRdatatype:
+        raise ValueError(Reason("no_record_type", given=repr(text))) from None
 
 
 def read_response(name: str, response: dns.message.Message) -> DnsAnswer:

@@ -6,9 +6,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 
-from trunkline.control.lookup import line_code
+from trunkline.control.lookup import line_code, read_parameter
 from trunkline.documents.config import Config
-from trunkline.errors import DocumentError, Problem
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, find_line
 from trunkline.lines.compose import SPECIAL, LayerMatch, explain_layers
 from trunkline.lines.coverage import AddressCount
@@ -18,7 +17,6 @@ from trunkline.lines.layer import LINE_FIELDS, Facts, Layer, Source
 from trunkline.lines.networks import IPAddress, parse_address, parse_network, to_address
 from trunkline.lines.table import LineTable
 from trunkline.node.node import Node
-from trunkline.reasons.reason import reason_of
 from trunkline.results.line_table import (
     ClientLines,
     LayerStatus,
@@ -67,10 +65,7 @@ def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
 
 def find_client_lines(node: Node, address: str) -> ClientLines:
     """The lines of an address, and how they came about; raises DocumentError if it is invalid."""
-    try:
-        client = parse_address(address)
-    except ValueError as error:
-        raise DocumentError([Problem("query", "address", reason_of(error))]) from None
+    client = read_parameter("address", parse_address, address)
     match, layers = table_in_use(node).find(client), node.line_tables.current.layers
     matches, facts = explain_layers(layers, client)
     known = _fields(facts)
