@@ -12,9 +12,7 @@ import pytest
 
 from given import monitor
 from trunkline.agents import agent as agent_module
-from trunkline.agents import node_link
-from trunkline.agents.agent import Agent
-from trunkline.agents.node_link import NodeLink
+from trunkline.agents.agent import Agent, NodeLink
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import NotFound, TrunklineError, Unauthorized, Unreachable
 from trunkline.health.observation import Observation, Task
@@ -104,9 +102,8 @@ async def running_agent(
 
 @pytest.fixture(autouse=True)
 def without_delays(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(node_link, "GAP", 0.01)
-    for module in (agent_module, node_link):
-        monkeypatch.setattr(module, "RETRY", 0.01)
+    monkeypatch.setattr(agent_module, "GAP", 0.01)
+    monkeypatch.setattr(agent_module, "RETRY", 0.01)
 
 
 async def test_runs_assigned_checks_and_reports_results() -> None:

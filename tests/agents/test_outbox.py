@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from given import monitor
-from trunkline.agents.node_link import Outbox
+from trunkline.agents.agent import Outbox
 from trunkline.health.observation import Report, Task
 from trunkline.probes.agent_protocol import CheckReport, decode_assignments, encode_assignments
 from trunkline.probes.assignment import Assignment

@@ -1,4 +1,4 @@
-"""Commands that show answers: probe, explain."""
+"""Commands that explain and change nothing: probe, explain, simulate, references."""
 
 from __future__ import annotations
 
@@ -10,12 +10,16 @@ import typer
 from rich.text import Text
 from rich.tree import Tree
 
-from trunkline.cli.kinds import names_of
+from trunkline.cli.changes import ListAll, changed_answers, groups_of, names_text
+from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, names_of, read_kind
 from trunkline.cli.options import TIME_EXAMPLES, read_optional_time
 from trunkline.cli.output import (
+    MAX_ROWS,
     Output,
+    count,
     display_key,
     ditto,
+    document_title,
     format_seconds,
     format_time,
     grid,
@@ -24,10 +28,18 @@ from trunkline.cli.output import (
     table,
 )
 from trunkline.cli.session import Session
-from trunkline.results.diagnostics import Considered, Explanation, ProbeRow
+from trunkline.results.diagnostics import Considered, Explanation, ProbeRow, Simulation
 
 Name = Annotated[str, typer.Argument(help="Domain name.", autocompletion=names_of("access_domain"))]
 Type = Annotated[str, typer.Option("--type", help="Record type.")]
+Addresses = Annotated[
+    list[str] | None,
+    typer.Option("--address", help="This address; can be repeated.", autocompletion=names_of("address")),
+]
+Pools = Annotated[
+    list[str] | None, typer.Option("--pool", help="All addresses of this pool.", autocompletion=names_of("pool"))
+]
+Lines = Annotated[list[str] | None, typer.Option("--line", help="All addresses that serve this line or one below it.")]
 
 
 def probe(
@@ -131,3 +143,65 @@ def _answer(row: Explanation | ProbeRow) -> Text:
         return Text(", ".join(row.answer))
     messages = {"NOERROR": "no such record", "": "the records of the zone at that time"}
     return Text(messages.get(row.rcode, row.rcode), "yellow")
+
+
+def simulate(
+    session: Session, addresses: Addresses = None, pools: Pools = None, lines: Lines = None, list_all: ListAll = False
+) -> None:
+    """Show which answers would change if these addresses failed. Nothing is changed.
+
+    For example: trunkline simulate --line telecom --address server-mobile
+    """
+    result = session.client.simulate(addresses or (), pools or (), lines or ())
+    session.print(result, _render_simulation(result, list_all=list_all))
+
+
+def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
+    yield grid(_failures(result))
+    yield from changed_answers(result.answers, list_all=list_all)
+    rows = None if list_all else MAX_ROWS
+    for group in groups_of(result.own_lines_lost, list_all=list_all)[:rows]:
+        answer = f"{', '.join(group.row.after)} ({group.row.rule_name})"
+        text = f"{names_text(group)}: clients on {group.row.line} would lose their own line, and get {answer}"
+        yield Text(text, "yellow")
+    for fallback in groups_of(result.fallen_back, list_all=list_all)[:rows]:
+        answer = f"{', '.join(fallback.row.after) or 'nothing'} ({fallback.row.rule_name})"
+        yield Text(f"{names_text(fallback)} would have nothing available, and answer {answer}", "red")
+    yield ""
+    changes = count(len(result.answers), "steered answer")
+    yield Text(f"with revision {result.revision} and the present health, {changes} would change")
+
+
+def _failures(result: Simulation) -> Iterator[tuple[str, str | Text]]:
+    yield "addresses down", ", ".join(result.addresses_out) or Text("none", "dim")
+    if result.pools_out:
+        yield "pools down", Text(", ".join(result.pools_out), "red")
+    if result.kept_by_hand:
+        yield "forced up", ", ".join(result.kept_by_hand)
+    if result.unnoticed:
+        yield "undetected", Text(f"{', '.join(result.unnoticed)}: no monitor would notice", "yellow")
+    if result.brake:
+        yield "brake", Text(f"would hold all changes until somebody releases it: {result.brake}", "yellow")
+
+
+def references(
+    session: Session,
+    kind: Annotated[
+        str,
+        typer.Argument(
+            help="zone, monitor, address, pool, line, location or contact_group.", autocompletion=kinds_only
+        ),
+    ],
+    key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
+) -> None:
+    """Show which documents refer to this one, directly or through others, and so depend on it.
+
+    For example: trunkline references address server-mobile
+    """
+    kind = read_kind(kind)
+    result = session.client.references(kind, full_key(session.client, kind, key))
+    if not result.referrers:
+        session.print(result, [Text(f"nothing refers to {document_title(result.kind, result.key)}")])
+        return
+    rows = ((one.kind.replace("_", " "), one.key, one.through or Text("directly", "dim")) for one in result.referrers)
+    session.print(result, [table("kind", "name", "through", rows=rows)])

@@ -22,8 +22,8 @@ from trunkline.cli.kinds import (
 from trunkline.cli.nodes import NAMES as NODES
 from trunkline.cli.nodes import show_nodes
 from trunkline.cli.output import MAX_ROWS, Output, grid, state_text
-from trunkline.cli.references import document_counts
 from trunkline.cli.session import Session
+from trunkline.cli.status import document_counts
 from trunkline.cli.tables import TABLES, health_filter, results_by_location
 from trunkline.cli.watch import Watch, watch
 from trunkline.client import STATUS_TYPES, Client, Fetched, Json, StatusPage

@@ -1,17 +1,16 @@
-"""The command status: what is wrong now, in at most ten lines, and the state of the node."""
+"""The commands status, which says in at most ten lines what is wrong now, and summary."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Annotated
 
 import typer
 from rich.console import Console
 from rich.text import Text
 
-from trunkline.cli.output import count, document_title, state_text
-from trunkline.cli.references import document_counts
+from trunkline.cli.output import count, document_title, grid, singular, state_text
 from trunkline.cli.session import Session
 from trunkline.cli.watch import Watch, watch
 from trunkline.errors import NotReady
@@ -117,3 +116,23 @@ def _fitting(texts: Sequence[Text], room: int, terminal: Console) -> list[Text]:
 
 def _lines(texts: Sequence[Text], terminal: Console) -> int:
     return sum(len(text.wrap(terminal, terminal.width)) for text in texts)
+
+
+def summary(session: Session) -> None:
+    """Show the numbers of documents and health checks.
+
+    For example: trunkline summary --json
+    """
+    result = session.client.summary()
+    rows = [
+        ("documents", document_counts(result.documents) or "none"),
+        ("health tasks", f"{result.health_tasks:,} (one monitor of one address each)"),
+        ("probe tasks", f"{result.probe_tasks:,} (one health task at one location each)"),
+        ("revision", str(result.revision)),
+    ]
+    session.print(result, [grid(rows)])
+
+
+def document_counts(documents: Mapping[str, int]) -> str:
+    """1 zone, 2 pools; empty if there are no documents."""
+    return ", ".join(count(number, singular(section)) for section, number in documents.items() if number)

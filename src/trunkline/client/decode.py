@@ -7,17 +7,17 @@ states that this release does not know.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping
+from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import MISSING, Field, fields, is_dataclass
 from enum import StrEnum
 from functools import cache, lru_cache
+from itertools import chain, repeat
 from types import NoneType, UnionType
 from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
 
 from pydantic_core import SchemaValidator, core_schema, from_json, to_json
 from pydantic_core.core_schema import CoreSchema, ValidationInfo
 
-from trunkline.client.problems import read_problems
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason, read_reason
 
@@ -36,6 +36,14 @@ def decode(body: bytes, shape: type[T]) -> T:
 def rows_of(shape: type[T]) -> type[tuple[T, ...]]:
     """The type of a list with rows of this type."""
     return tuple[shape, ...]  # type: ignore[valid-type]  # mypy knows no variables in types
+
+
+def read_problems(written: Iterable[Any], reasons: Iterable[Any]) -> list[Problem]:
+    """Problems or warnings, whose reasons are in a list beside them. Nodes of earlier versions send no reasons."""
+    return [
+        Problem(one["place"], one["field"], read_reason(reason, one["message"], one["remedy"]))
+        for one, reason in zip(written, chain(reasons, repeat(None)), strict=False)
+    ]
 
 
 @cache

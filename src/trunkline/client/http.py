@@ -14,8 +14,7 @@ from uuid import uuid4
 import httpx
 from pydantic_core import from_json
 
-from trunkline.client.decode import decode
-from trunkline.client.problems import read_problems
+from trunkline.client.decode import decode, read_problems
 from trunkline.client.tls import tls_context
 from trunkline.errors import DocumentError, NotTrunkline, TrunklineError, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason, read_reason
