@@ -8,9 +8,9 @@ with Client("http://127.0.0.1:8300", token) as gtm:
 
 from trunkline.client.client import STATUS_TYPES as STATUS_TYPES
 from trunkline.client.client import Client as Client
-from trunkline.client.client import Fetched as Fetched
 from trunkline.client.client import StatusPage as StatusPage
-from trunkline.client.client import sections_of as sections_of
+from trunkline.client.documents import Fetched as Fetched
+from trunkline.client.documents import sections_of as sections_of
 from trunkline.client.http import ONCE as ONCE
 from trunkline.client.http import Json as Json
 from trunkline.client.rows import Rows as Rows

@@ -2,38 +2,25 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cache
 from typing import Any, Generic, TypeVar
-from urllib.parse import quote
 
 import httpx
-from pydantic_core import to_json
 
 from trunkline.client.decode import rows_of
-from trunkline.client.http import NOT_MODIFIED, HttpConnection, Json, body_of, idempotency_key
-from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.document import Document, Part
-from trunkline.documents.kinds import SECTION_OF, SECTIONS
-from trunkline.documents.reading.text_length import MAX_BODY
+from trunkline.client.documents import DocumentClient, path_of, segment
+from trunkline.client.http import NOT_MODIFIED, Json, body_of, idempotency_key
+from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.token import Role
-from trunkline.errors import DocumentError, NotTrunkline, Problem
-from trunkline.reasons.reason import Reason
 from trunkline.results.answers import Incidents, Traffic
 from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
 from trunkline.results.diagnostics import Delegation, Explanation, ParentDs, ProbeRow, Simulation
 from trunkline.results.documents import (
     ApplyResult,
-    HistoryEntry,
-    Plan,
-    Preset,
-    References,
     Released,
     Retransferred,
     Rolled,
-    ScenarioSetUp,
 )
 from trunkline.results.line_table import CatalogueLine, ClientLines, TableCoverage, TableStatus, TestedResolver
 from trunkline.results.logs import DeliveryResult, LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable
@@ -45,7 +32,6 @@ from trunkline.results.status import (
     Answering,
     BrakeStatus,
     Changes,
-    Dependencies,
     DomainStatus,
     MonitorStatus,
     NodeStatus,
@@ -56,21 +42,8 @@ from trunkline.results.status import (
 
 T = TypeVar("T")
 
-ZONE_FILE = "text/dns"
-
 TRANSFER_TIMEOUT = 600.0
 """Seconds that a client waits until a node has transferred a zone; for a large one that takes minutes."""
-
-_TAG = re.compile(r'(?:W/)?"(\d+)"')
-
-
-@dataclass(frozen=True, slots=True)
-class Fetched(Generic[T]):
-    """What was read, and its revision, for a later conditional write. Documents are JSON, so that they can be changed
-    and written again by a client of another release."""
-
-    body: T
-    revision: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,100 +76,8 @@ LOGS: Mapping[Any, str] = {
 """Types of log entries, and the logs that have them."""
 
 
-class Client(HttpConnection):
-    """The API of one node. Raises Unreachable if there is no response, and the node's own errors.
-
-    Every write takes `why`, the reason for the history. If `expected` is given, the write is made only if that is still
-    the present revision, and raises Conflict otherwise.
-    """
-
-    def list(self, kind: str, **filters: Json) -> Fetched[Sequence[Json]]:
-        """All documents of a kind, or those that match the filters: `contains`, `type`, `enabled` … (see OpenAPI).
-
-        The revision is that of the store when the first page was read; later pages may contain later writes.
-        """
-        pages = [*self.pages(f"/v1/{SECTION_OF[kind]}", filters)]
-        return Fetched([row for page in pages for row in body_of(page)], _fetched(pages[0]).revision)
-
-    def get(self, kind: str, key: str) -> Fetched[Json]:
-        """One document; raises NotFound."""
-        return _fetched(self.request("GET", _path(kind, key)))
-
-    def get_zone_file(self, name: str) -> str:
-        """A zone as a zone file; raises NotFound."""
-        return self.request("GET", _path("zone", name), headers={"Accept": ZONE_FILE}).text
-
-    def put(self, document: Document, *, why: str = "", expected: int | None = None) -> ApplyResult:
-        """Creates or replaces a document; `expected` is its revision, or 0 if it must not exist yet."""
-        path = _path(document.kind, document.key)
-        return self._change("PUT", path, why, expected, json=document.model_dump(mode="json"))
-
-    def put_zone_file(self, name: str, text: str, *, why: str = "", expected: int | None = None) -> ApplyResult:
-        """Creates or replaces a zone from a zone file."""
-        headers = {"Content-Type": ZONE_FILE}
-        return self._change("PUT", _path("zone", name), why, expected, headers=headers, content=text.encode())
-
-    def patch(
-        self, kind: str, key: str, changes: Mapping[str, Json], *, why: str = "", expected: int | None = None
-    ) -> ApplyResult:
-        """Changes some fields of a document; None resets a field to its default."""
-        return self._change("PATCH", _path(kind, key), why, expected, json=dict(changes))
-
-    def delete(self, kind: str, key: str, *, why: str = "", expected: int | None = None) -> ApplyResult:
-        """Deletes a document; raises NotFound, StillReferenced."""
-        return self._change("DELETE", _path(kind, key), why, expected)
-
-    def documents(self, *, secrets: bool = True) -> Fetched[Json]:
-        """All documents by section, at one revision of the store; without `secrets` with placeholders for them."""
-        return _fetched(self.request("GET", "/v1/documents", params={} if secrets else {"secrets": False}))
-
-    def rollback(self, revision: int, *, why: str = "", expected: int | None = None) -> ApplyResult:
-        """Restores all documents as they were at that revision, or none; `expected` is the revision of the store."""
-        return self.write(ApplyResult, "POST", "/v1/rollback", {"revision": revision, "why": why, "expected": expected})
-
-    def plan_rollback(self, revision: int) -> Plan:
-        """What a rollback would change, without a write."""
-        return self.read(Plan, "GET", "/v1/rollback", {"revision": revision})
-
-    def plan_deletion(self, kind: str, key: str) -> Plan:
-        """What the deletion of a document would change, without a write. Raises the errors of `delete`."""
-        return self.read(Plan, "GET", "/v1/deletion", {"kind": kind, "key": key})
-
-    def rename(
-        self, kind: str, key: str, new: str, *, why: str = "", expected: int | None = None, store: int | None = None
-    ) -> ApplyResult:
-        """Renames a document together with all references to it. `expected` is its revision, `store` that of the whole
-        store."""
-        query = {"kind": kind, "key": key, "to": new, "why": why, "expected": store}
-        return self.write(ApplyResult, "POST", "/v1/rename", query, headers=_condition(expected))
-
-    def plan_rename(self, kind: str, key: str, new: str) -> Plan:
-        """What a new name would change, without a write. Raises the errors of `rename`."""
-        return self.read(Plan, "GET", "/v1/rename", {"kind": kind, "key": key, "to": new})
-
-    def apply(
-        self, documents: Iterable[Document], *, why: str = "", prune: bool = False, expected: int | None = None
-    ) -> ApplyResult:
-        """Creates or replaces all of these documents, or none; `prune` deletes all others. `expected` is the revision
-        of the store."""
-        query = {"why": why, "prune": prune, "expected": expected}
-        return self.write(ApplyResult, "POST", "/v1/apply", query, **_json_content(sections_of(documents)))
-
-    def plan(self, documents: Iterable[Document], *, prune: bool = False) -> Plan:
-        """What `apply` would change, without a write."""
-        return self.read(Plan, "POST", "/v1/plan", {"prune": prune}, **_json_content(sections_of(documents)))
-
-    def scenarios(self) -> tuple[Preset, ...]:
-        """The preset scenarios: name, summary, and the JSON schema of the parameters."""
-        return self.read(tuple[Preset, ...], "GET", "/v1/scenarios")
-
-    def set_up(
-        self, scenario: str, parameters: Mapping[str, Json], *, why: str = "", dry_run: bool = False
-    ) -> ScenarioSetUp:
-        """Creates all documents of a preset scenario, or none; a dry run only returns them. Without parameters it is an
-        example."""
-        path = f"/v1/scenarios/{_quote(scenario)}"
-        return self.write(ScenarioSetUp, "POST", path, {"why": why, "dry_run": dry_run}, json=dict(parameters))
+class Client(DocumentClient):
+    """The API of one node. Raises Unreachable if there is no response, and the node's own errors."""
 
     def explain(self, name: str, client: str, type: str = "A", *, at: float | None = None) -> Explanation:
         """How the answer for a client is chosen, or was chosen `at` a time in seconds since the epoch."""
@@ -209,26 +90,17 @@ class Client(HttpConnection):
         query = {"address": [*addresses], "pool": [*pools], "line": [*lines]}
         return self.read(Simulation, "GET", "/v1/simulate", query)
 
-    def references(self, kind: str, key: str) -> References:
-        """The documents that refer to this one, directly or through others; raises NotFound."""
-        return self.read(References, "GET", "/v1/references", {"kind": kind, "key": key})
-
-    def dependencies(self, kind: str, keys: Sequence[str]) -> Fetched[Dependencies]:
-        """Those of these documents that exist, and everything that they use, by section, with their status."""
-        response = self.request("GET", "/v1/dependencies", params={"kind": kind, "key": [*keys]})
-        return Fetched(self.decode(response, Dependencies), _revision(response))
-
     def delegation(
         self, zone: str, *, resolver: str | None = None, parent: str | None = None, port: int | None = None
     ) -> Delegation:
         """The delegation of a zone at its parent, and the response of each of its name servers; raises NotFound."""
         query = {"resolver": resolver, "parent": parent, "port": port}
-        return self.read(Delegation, "GET", f"{_path('zone', zone)}/delegation", query)
+        return self.read(Delegation, "GET", f"{path_of('zone', zone)}/delegation", query)
 
     def retransfer(self, zone: str, *, why: str = "") -> Retransferred:
         """Transfers a zone from its primary servers again, in full. Raises NotFound, or DocumentError if that fails."""
         return self.read(
-            Retransferred, "POST", f"{_path('zone', zone)}/retransfer", {"why": why}, timeout=TRANSFER_TIMEOUT
+            Retransferred, "POST", f"{path_of('zone', zone)}/retransfer", {"why": why}, timeout=TRANSFER_TIMEOUT
         )
 
     def delete_dynamic_records(self, name: str, type: str = "", *, why: str = "") -> ApplyResult:
@@ -237,19 +109,19 @@ class Client(HttpConnection):
 
     def dnssec(self, zone: str) -> ZoneSigningStatus:
         """The keys of a signed zone, its DS record, and the next step; raises NotFound."""
-        return self.read(ZoneSigningStatus, "GET", f"{_path('zone', zone)}/dnssec")
+        return self.read(ZoneSigningStatus, "GET", f"{path_of('zone', zone)}/dnssec")
 
     def parent_ds(self, zone: str, **servers: str | int | None) -> ParentDs:
         """The DS records at the zone's parent; `resolver`, `parent` and `port` as for `delegation`."""
-        return self.read(ParentDs, "GET", f"{_path('zone', zone)}/dnssec/parent", servers)
+        return self.read(ParentDs, "GET", f"{path_of('zone', zone)}/dnssec/parent", servers)
 
     def roll_key(self, zone: str, *, why: str = "") -> KeyAdded:
         """Adds a new key to a signed zone."""
-        return self.write(KeyAdded, "POST", f"{_path('zone', zone)}/dnssec/roll", {"why": why})
+        return self.write(KeyAdded, "POST", f"{path_of('zone', zone)}/dnssec/roll", {"why": why})
 
     def retire_key(self, zone: str, *, why: str = "", **servers: str | int | None) -> Retired:
         """Lets the old key be deleted when no cache needs it. Raises DocumentError while the parent does."""
-        return self.write(Retired, "POST", f"{_path('zone', zone)}/dnssec/retire", {"why": why, **servers})
+        return self.write(Retired, "POST", f"{path_of('zone', zone)}/dnssec/retire", {"why": why, **servers})
 
     def probe(self, name: str, type: str = "A", lines: Sequence[str] = ()) -> tuple[ProbeRow, ...]:
         """The answer on each line, as the node's DNS port returns it."""
@@ -273,7 +145,7 @@ class Client(HttpConnection):
 
     def remove_node(self, name: str) -> RemovedNode:
         """Removes a node that no longer exists."""
-        return self.read(RemovedNode, "DELETE", f"/v1/nodes/{_quote(name)}")
+        return self.read(RemovedNode, "DELETE", f"/v1/nodes/{segment(name)}")
 
     def promote_node(self, name: str = "", *, force: bool = False) -> Promoted:
         """Makes a node the primary, by default the one that this client is connected to."""
@@ -321,14 +193,6 @@ class Client(HttpConnection):
         """The same in pages, for `Rows`, which decodes only the rows that changed."""
         return self.pages(_STATUS_PATHS[shape], filters)
 
-    def history(
-        self, kind: str | None = None, key: str | None = None, *, limit: int = 100, **filters: Json
-    ) -> tuple[HistoryEntry, ...]:
-        """All writes, newest first. `before` is a revision, `since` and `until` are seconds since the epoch, `by` is
-        the name of a token. `changes` limits those of each write, and leaves out fields that did not change."""
-        query = {"kind": kind, "key": key, "limit": limit, **filters}
-        return self.read(tuple[HistoryEntry, ...], "GET", "/v1/history", query)
-
     def log(self, shape: type[T], *, limit: int = 100, **filters: Json) -> Sequence[T]:
         """The log with entries of this type, such as LoggedAlert, newest first; filters are `key`, `since` …"""
         return self.read(rows_of(shape), "GET", f"/v1/logs/{LOGS[shape]}", {"limit": limit, **filters})
@@ -351,7 +215,7 @@ class Client(HttpConnection):
 
     def test_contact_group(self, name: str) -> tuple[DeliveryResult, ...]:
         """Sends a message to each channel of the group, and returns the results."""
-        return self.read(tuple[DeliveryResult, ...], "POST", f"{_path('contact_group', name)}/test")
+        return self.read(tuple[DeliveryResult, ...], "POST", f"{path_of('contact_group', name)}/test")
 
     def test_unsaved_contact_group(self, group: Mapping[str, Json]) -> tuple[DeliveryResult, ...]:
         """The same for a contact group that need not be saved."""
@@ -403,7 +267,7 @@ class Client(HttpConnection):
 
     def revoke_token(self, name: str) -> None:
         """Revokes a token; raises NotFound."""
-        self.request("DELETE", f"/v1/tokens/{_quote(name)}", headers=idempotency_key())
+        self.request("DELETE", f"/v1/tokens/{segment(name)}", headers=idempotency_key())
 
     def assignments(self, location: str, *, known: str = "", wait: float = 0.0) -> tuple[Json, str] | None:
         """The checks that a location is to run, and their ETag. With `known`, an earlier ETag, None if there was no
@@ -415,60 +279,3 @@ class Client(HttpConnection):
     def report(self, location: str, reports: Sequence[Json]) -> AcceptedReports:
         """Sends check results of a location; returns how many were accepted and how many ignored."""
         return self.read(AcceptedReports, "POST", "/v1/reports", json={"place": location, "reports": [*reports]})
-
-    def _change(self, method: str, path: str, why: str, expected: int | None, **options: Any) -> ApplyResult:
-        headers = {**options.pop("headers", {}), **_condition(expected)}
-        return self.write(ApplyResult, method, path, {"why": why}, headers=headers, **options)
-
-
-def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:
-    """Documents by section, as in a file or a request."""
-    sections: dict[str, list[Json]] = {section: [] for section in SECTIONS}
-    of_settings = cache(_body_of)
-    for document in documents:
-        if isinstance(document, AccessDomain):
-            name = {"name": document.name, "remark": document.remark} if document.remark else {"name": document.name}
-            body = name | of_settings(document.settings)
-        else:
-            body = _body_of(document)
-        sections[SECTION_OF[document.kind]].append(body)
-    return {section: bodies for section, bodies in sections.items() if bodies}
-
-
-def _body_of(part: Part) -> Json:
-    return part.model_dump(mode="json", exclude_defaults=True)
-
-
-def _json_content(body: Json) -> dict[str, Any]:
-    """The options of a request with a large body, which Pydantic writes faster than httpx. Raises DocumentError if no
-    node would accept it."""
-    content = to_json(body)
-    if len(content) > MAX_BODY:
-        raise DocumentError([Problem("", "", Reason("documents_too_large", limit=MAX_BODY >> 20))])
-    return {"content": content, "headers": {"Content-Type": "application/json"}}
-
-
-def _fetched(response: httpx.Response) -> Fetched[Json]:
-    return Fetched(body_of(response), _revision(response))
-
-
-def _revision(response: httpx.Response) -> int:
-    """A proxy that compresses responses makes their ETag weak (RFC 9110, section 8.8.1): the revision is the same."""
-    if tag := _TAG.fullmatch(response.headers.get("etag", "")):
-        return int(tag[1])
-    raise NotTrunkline(f"{response.request.url} returns no revision: is it a trunkline node?")
-
-
-def _path(kind: str, key: str) -> str:
-    return f"/v1/{SECTION_OF[kind]}/" + "/".join(map(_quote, key.split("/")))
-
-
-def _quote(text: str) -> str:
-    """One segment of a path. The segments "." and ".." are quoted too, because they have a meaning of their own."""
-    return quote(text, safe="") if text.strip(".") else text.replace(".", "%2E")
-
-
-def _condition(expected: int | None) -> dict[str, str]:
-    if expected is None:
-        return {}
-    return {"If-Match": f'"{expected}"'} if expected else {"If-None-Match": "*"}

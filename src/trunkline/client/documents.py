@@ -1,0 +1,218 @@
+"""The routes of the HTTP API that read and write documents."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache
+from typing import Any, Generic, TypeVar
+from urllib.parse import quote
+
+import httpx
+from pydantic_core import to_json
+
+from trunkline.client.http import HttpConnection, Json, body_of
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.document import Document, Part
+from trunkline.documents.kinds import SECTION_OF, SECTIONS
+from trunkline.documents.reading.text_length import MAX_BODY
+from trunkline.errors import DocumentError, NotTrunkline, Problem
+from trunkline.reasons.reason import Reason
+from trunkline.results.documents import (
+    ApplyResult,
+    HistoryEntry,
+    Plan,
+    Preset,
+    References,
+    ScenarioSetUp,
+)
+from trunkline.results.status import (
+    Dependencies,
+)
+
+T = TypeVar("T")
+
+ZONE_FILE = "text/dns"
+
+_TAG = re.compile(r'(?:W/)?"(\d+)"')
+
+
+@dataclass(frozen=True, slots=True)
+class Fetched(Generic[T]):
+    """What was read, and its revision, for a later conditional write. Documents are JSON, so that they can be changed
+    and written again by a client of another release."""
+
+    body: T
+    revision: int
+
+
+class DocumentClient(HttpConnection):
+    """The part of `Client` for documents and their history.
+
+    Every write takes `why`, the reason for the history. If `expected` is given, the write is made only if that is still
+    the present revision, and raises Conflict otherwise.
+    """
+
+    def list(self, kind: str, **filters: Json) -> Fetched[Sequence[Json]]:
+        """All documents of a kind, or those that match the filters: `contains`, `type`, `enabled` … (see OpenAPI).
+
+        The revision is that of the store when the first page was read; later pages may contain later writes.
+        """
+        pages = [*self.pages(f"/v1/{SECTION_OF[kind]}", filters)]
+        return Fetched([row for page in pages for row in body_of(page)], _fetched(pages[0]).revision)
+
+    def get(self, kind: str, key: str) -> Fetched[Json]:
+        """One document; raises NotFound."""
+        return _fetched(self.request("GET", path_of(kind, key)))
+
+    def get_zone_file(self, name: str) -> str:
+        """A zone as a zone file; raises NotFound."""
+        return self.request("GET", path_of("zone", name), headers={"Accept": ZONE_FILE}).text
+
+    def put(self, document: Document, *, why: str = "", expected: int | None = None) -> ApplyResult:
+        """Creates or replaces a document; `expected` is its revision, or 0 if it must not exist yet."""
+        path = path_of(document.kind, document.key)
+        return self._change("PUT", path, why, expected, json=document.model_dump(mode="json"))
+
+    def put_zone_file(self, name: str, text: str, *, why: str = "", expected: int | None = None) -> ApplyResult:
+        """Creates or replaces a zone from a zone file."""
+        headers = {"Content-Type": ZONE_FILE}
+        return self._change("PUT", path_of("zone", name), why, expected, headers=headers, content=text.encode())
+
+    def patch(
+        self, kind: str, key: str, changes: Mapping[str, Json], *, why: str = "", expected: int | None = None
+    ) -> ApplyResult:
+        """Changes some fields of a document; None resets a field to its default."""
+        return self._change("PATCH", path_of(kind, key), why, expected, json=dict(changes))
+
+    def delete(self, kind: str, key: str, *, why: str = "", expected: int | None = None) -> ApplyResult:
+        """Deletes a document; raises NotFound, StillReferenced."""
+        return self._change("DELETE", path_of(kind, key), why, expected)
+
+    def documents(self, *, secrets: bool = True) -> Fetched[Json]:
+        """All documents by section, at one revision of the store; without `secrets` with placeholders for them."""
+        return _fetched(self.request("GET", "/v1/documents", params={} if secrets else {"secrets": False}))
+
+    def rollback(self, revision: int, *, why: str = "", expected: int | None = None) -> ApplyResult:
+        """Restores all documents as they were at that revision, or none; `expected` is the revision of the store."""
+        return self.write(ApplyResult, "POST", "/v1/rollback", {"revision": revision, "why": why, "expected": expected})
+
+    def plan_rollback(self, revision: int) -> Plan:
+        """What a rollback would change, without a write."""
+        return self.read(Plan, "GET", "/v1/rollback", {"revision": revision})
+
+    def plan_deletion(self, kind: str, key: str) -> Plan:
+        """What the deletion of a document would change, without a write. Raises the errors of `delete`."""
+        return self.read(Plan, "GET", "/v1/deletion", {"kind": kind, "key": key})
+
+    def rename(
+        self, kind: str, key: str, new: str, *, why: str = "", expected: int | None = None, store: int | None = None
+    ) -> ApplyResult:
+        """Renames a document together with all references to it. `expected` is its revision, `store` that of the whole
+        store."""
+        query = {"kind": kind, "key": key, "to": new, "why": why, "expected": store}
+        return self.write(ApplyResult, "POST", "/v1/rename", query, headers=_condition(expected))
+
+    def plan_rename(self, kind: str, key: str, new: str) -> Plan:
+        """What a new name would change, without a write. Raises the errors of `rename`."""
+        return self.read(Plan, "GET", "/v1/rename", {"kind": kind, "key": key, "to": new})
+
+    def apply(
+        self, documents: Iterable[Document], *, why: str = "", prune: bool = False, expected: int | None = None
+    ) -> ApplyResult:
+        """Creates or replaces all of these documents, or none; `prune` deletes all others. `expected` is the revision
+        of the store."""
+        query = {"why": why, "prune": prune, "expected": expected}
+        return self.write(ApplyResult, "POST", "/v1/apply", query, **_json_content(sections_of(documents)))
+
+    def plan(self, documents: Iterable[Document], *, prune: bool = False) -> Plan:
+        """What `apply` would change, without a write."""
+        return self.read(Plan, "POST", "/v1/plan", {"prune": prune}, **_json_content(sections_of(documents)))
+
+    def scenarios(self) -> tuple[Preset, ...]:
+        """The preset scenarios: name, summary, and the JSON schema of the parameters."""
+        return self.read(tuple[Preset, ...], "GET", "/v1/scenarios")
+
+    def set_up(
+        self, scenario: str, parameters: Mapping[str, Json], *, why: str = "", dry_run: bool = False
+    ) -> ScenarioSetUp:
+        """Creates all documents of a preset scenario, or none; a dry run only returns them. Without parameters it is an
+        example."""
+        path = f"/v1/scenarios/{segment(scenario)}"
+        return self.write(ScenarioSetUp, "POST", path, {"why": why, "dry_run": dry_run}, json=dict(parameters))
+
+    def references(self, kind: str, key: str) -> References:
+        """The documents that refer to this one, directly or through others; raises NotFound."""
+        return self.read(References, "GET", "/v1/references", {"kind": kind, "key": key})
+
+    def dependencies(self, kind: str, keys: Sequence[str]) -> Fetched[Dependencies]:
+        """Those of these documents that exist, and everything that they use, by section, with their status."""
+        response = self.request("GET", "/v1/dependencies", params={"kind": kind, "key": [*keys]})
+        return Fetched(self.decode(response, Dependencies), _revision(response))
+
+    def history(
+        self, kind: str | None = None, key: str | None = None, *, limit: int = 100, **filters: Json
+    ) -> tuple[HistoryEntry, ...]:
+        """All writes, newest first. `before` is a revision, `since` and `until` are seconds since the epoch, `by` is
+        the name of a token. `changes` limits those of each write, and leaves out fields that did not change."""
+        query = {"kind": kind, "key": key, "limit": limit, **filters}
+        return self.read(tuple[HistoryEntry, ...], "GET", "/v1/history", query)
+
+    def _change(self, method: str, path: str, why: str, expected: int | None, **options: Any) -> ApplyResult:
+        headers = {**options.pop("headers", {}), **_condition(expected)}
+        return self.write(ApplyResult, method, path, {"why": why}, headers=headers, **options)
+
+
+def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:
+    """Documents by section, as in a file or a request."""
+    sections: dict[str, list[Json]] = {section: [] for section in SECTIONS}
+    of_settings = cache(_body_of)
+    for document in documents:
+        if isinstance(document, AccessDomain):
+            name = {"name": document.name, "remark": document.remark} if document.remark else {"name": document.name}
+            body = name | of_settings(document.settings)
+        else:
+            body = _body_of(document)
+        sections[SECTION_OF[document.kind]].append(body)
+    return {section: bodies for section, bodies in sections.items() if bodies}
+
+
+def _body_of(part: Part) -> Json:
+    return part.model_dump(mode="json", exclude_defaults=True)
+
+
+def _json_content(body: Json) -> dict[str, Any]:
+    """The options of a request with a large body, which Pydantic writes faster than httpx. Raises DocumentError if no
+    node would accept it."""
+    content = to_json(body)
+    if len(content) > MAX_BODY:
+        raise DocumentError([Problem("", "", Reason("documents_too_large", limit=MAX_BODY >> 20))])
+    return {"content": content, "headers": {"Content-Type": "application/json"}}
+
+
+def _fetched(response: httpx.Response) -> Fetched[Json]:
+    return Fetched(body_of(response), _revision(response))
+
+
+def _revision(response: httpx.Response) -> int:
+    """A proxy that compresses responses makes their ETag weak (RFC 9110, section 8.8.1): the revision is the same."""
+    if tag := _TAG.fullmatch(response.headers.get("etag", "")):
+        return int(tag[1])
+    raise NotTrunkline(f"{response.request.url} returns no revision: is it a trunkline node?")
+
+
+def path_of(kind: str, key: str) -> str:
+    """The path of a document."""
+    return f"/v1/{SECTION_OF[kind]}/" + "/".join(map(segment, key.split("/")))
+
+
+def segment(text: str) -> str:
+    """One segment of a path. The segments "." and ".." are quoted too, because they have a meaning of their own."""
+    return quote(text, safe="") if text.strip(".") else text.replace(".", "%2E")
+
+
+def _condition(expected: int | None) -> dict[str, str]:
+    if expected is None:
+        return {}
+    return {"If-Match": f'"{expected}"'} if expected else {"If-None-Match": "*"}
