@@ -26,7 +26,7 @@ from trunkline.api import (
     tokens,
     zones,
 )
-from trunkline.api.errors import AccessLog, document_errors, translate_errors
+from trunkline.api.errors import AccessLog, translate_errors
 from trunkline.api.metrics import Metrics
 from trunkline.api.pagination import RowCache, SelectedKeys
 from trunkline.control.secondary.announce import Announcements
@@ -99,7 +99,6 @@ def create_app(node: Node, process: str = "", destinations: Destinations = DEFAU
     app.state.incidents, app.state.selected_keys, app.state.domains_by_zone = IncidentReader(), SelectedKeys(), Latest()
     app.add_route(OPENAPI, read_description, include_in_schema=False)
     translate_errors(app)
-    document_errors(app)
     return app
 
 
@@ -115,7 +114,6 @@ def create_metrics_app(app: FastAPI) -> FastAPI:
     own.state.metrics_need_token = False
     app.state.metrics_need_token = True
     translate_errors(own)
-    document_errors(own)
     return own
 
 

@@ -15,7 +15,6 @@ import structlog
 from fastapi import FastAPI, Request
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import Response
-from pydantic import TypeAdapter
 from starlette.exceptions import HTTPException
 from starlette.requests import ClientDisconnect
 from starlette.routing import Match
@@ -85,21 +84,7 @@ ERROR_RESPONSES: dict[int | str, dict[str, Any]] = {
     **{status.value: {"description": error.__doc__, "content": _BODY} for error, status in STATUS.items()},
 }
 """The error responses for OpenAPI. If they were models, FastAPI would build them again for each status of each route,
-which takes seconds."""
-
-
-def document_errors(app: FastAPI) -> None:
-    """Adds the schema that ERROR_RESPONSES refers to."""
-    build = app.openapi
-
-    def openapi() -> dict[str, Any]:
-        schema = build()
-        if ErrorBody.__name__ not in schema["components"]["schemas"]:
-            shape = TypeAdapter(ErrorBody).json_schema(ref_template="#/components/schemas/{model}")
-            schema["components"]["schemas"] |= shape.pop("$defs", {}) | {ErrorBody.__name__: shape}
-        return schema
-
-    app.openapi = openapi  # type: ignore[method-assign]  # FastAPI's documented way
+which takes seconds. Only `/healthz/dns` names the model, which adds its schema."""
 
 
 def translate_errors(app: FastAPI) -> None:

@@ -10,9 +10,10 @@ from prometheus_client import CONTENT_TYPE_LATEST
 
 from trunkline.api.access import ThisNode, require_reader
 from trunkline.api.bodies import respond
-from trunkline.api.errors import ERROR_RESPONSES
+from trunkline.api.errors import ErrorBody
 from trunkline.control.diagnostics.probe import query_self
 from trunkline.control.status import problems
+from trunkline.errors import NotReady
 from trunkline.results.status import Alive, Answering, Ready
 
 router = APIRouter(tags=["health"])
@@ -24,7 +25,11 @@ async def read_life() -> Alive:
     return Alive(True)
 
 
-@router.get("/healthz/dns", responses={503: ERROR_RESPONSES[503]}, summary="Check the DNS answers")
+@router.get(
+    "/healthz/dns",
+    responses={503: {"model": ErrorBody, "description": NotReady.__doc__}},
+    summary="Check the DNS answers",
+)
 async def read_answering(node: ThisNode) -> Answering:
     """For anycast: 503 if a query to its own DNS port gets no answer, or a wrong one. A lost store does not count."""
     return Answering(await query_self(node))

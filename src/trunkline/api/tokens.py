@@ -54,10 +54,9 @@ async def read_me(caller: Caller) -> Holder:
 
 
 @router.add("POST /logins", VIEWERS, "Record a login to the console", status_code=204, response_class=Response)
-async def record_login(request: Request, caller: CallerName) -> Response:
+async def record_login(request: Request, caller: CallerName) -> None:
     """The console sends it, so that the node's log and metrics have its logins. Nothing else happens."""
     request.app.state.access_log.logged_in(client_address(request), caller)
-    return Response(status_code=204)
 
 
 @router.add("GET /tokens", VIEWERS, "List tokens, without their secrets")
@@ -85,10 +84,9 @@ async def make_token(
 
 
 @router.add("DELETE /tokens/{name}", ADMINS, "Revoke a token", status_code=204, response_class=Response)
-async def end_token(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKey, name: str) -> Response:
+async def end_token(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKey, name: str) -> None:
     """It is invalid from now on."""
     await revoke_token(node, name, by=caller, client_token=idempotency_key)
-    return Response(status_code=204)
 
 
 def _new_token(data: Any, locations: Container[str]) -> NewToken:

@@ -108,14 +108,11 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
         return error
     named = [kind.replace(" ", "_") for kind in re.split(", | or ", match[1])]
     kinds = WITH_NAMES_OF_THEIR_OWN if named == ["document"] else named
-    keys = [key for kind in kinds for key in _first_keys(client, kind)]
+    pages = {kind: client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}) for kind in kinds}
+    keys = [key_of(kind, body) for kind, page in pages.items() for body in page]
     by_name = {key if "/" in match[2] else key.partition("/")[0]: key for key in keys}
     close = get_close_matches(match[2], by_name, n=1)
     return NotFound(f"{error}: did you mean {by_name[close[0]]}?") if close else error
-
-
-def _first_keys(client: Client, kind: str) -> Iterator[str]:
-    return (key_of(kind, body) for body in client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}))
 
 
 def _existing(client: Client, kind: str, key: str) -> Iterator[str]:

@@ -85,16 +85,12 @@ def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> Outp
 def _change(change: RecordedChange, *, with_values: bool) -> Text:
     what = "created" if change.before is None else "deleted" if change.after is None else "changed"
     text = Text(f"{SIGNS[what]} {document_title(change.kind, change.key)}", STYLES[what])
-    if what == "changed":
-        details = _values(change) if with_values else [_fields(change.before or {}, change.after or {})]
-        text.append("".join(f"\n  {line}" for line in details), "dim")
+    if what == "changed" and with_values:
+        for one in body_changes(change.kind, change.before, change.after):
+            text.append(f"\n  {change_text(one.field, one.before, one.after)}", "dim")
+    elif what == "changed":
+        text.append(f"\n  {_fields(change.before or {}, change.after or {})}", "dim")
     return text
-
-
-def _values(change: RecordedChange) -> list[str]:
-    """Each changed field, with its value before and after."""
-    changes = body_changes(change.kind, change.before, change.after)
-    return [change_text(one.field, one.before, one.after) for one in changes]
 
 
 def _fields(before: Mapping[str, object], after: Mapping[str, object]) -> str:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from heapq import nsmallest
 from time import monotonic
 
@@ -61,14 +61,13 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
     if not node.ready:
         raise NotReady(node.because)
     lines = [line_code(node.publisher.compiled.config, line) for line in lines or ()]
-    wanted = list(lines or _default_lines(node, name, type_))
+    wanted = lines or _default_lines(node, name, type_)
     clients = await asyncio.to_thread(_clients, node.publisher.compiler, wanted)
     if lines and (without_clients := [line for line in lines if line not in clients]):
         raise NotFound(Reason("line_without_clients", line=without_clients[0]))
     port = await _query_port(node)
-    return tuple(
-        [await _probe_line(node, name, type_, line, clients[line], port) for line in wanted if line in clients]
-    )
+    rows = [await _probe_line(node, name, type_, line, clients[line], port) for line in wanted if line in clients]
+    return tuple(rows)
 
 
 def _clients(compiler: Compiler, lines: Iterable[str]) -> dict[str, str]:
@@ -99,7 +98,7 @@ def any_client_on(code: str, table: LineTable) -> str | None:
     return next(found, None)
 
 
-def _default_lines(node: Node, name: str, type_: str) -> Iterator[str]:
+def _default_lines(node: Node, name: str, type_: str) -> list[str]:
     """The lines to show by default, `default` last. The access domain may be the target of CNAMEs."""
     config = node.publisher.compiled.config
     names = query_engine(node, name, type_, UNKNOWN_CLIENT).names
@@ -108,9 +107,7 @@ def _default_lines(node: Node, name: str, type_: str) -> Iterator[str]:
     shares = [share for ref in refs for share in (ref, *config.pools[ref.pool].addresses)]
     configured = [line for share in shares for line in share.lines]
     level_1 = [line.code for line in catalogue().values() if line.parent == DEFAULT]
-    seen = dict.fromkeys([*config.lines, *configured, *level_1])
-    seen.pop(DEFAULT, None)
-    return iter([*seen, DEFAULT])
+    return [*dict.fromkeys(line for line in (*config.lines, *configured, *level_1) if line != DEFAULT), DEFAULT]
 
 
 async def _query_port(node: Node) -> float | str:

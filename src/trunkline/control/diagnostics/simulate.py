@@ -69,9 +69,11 @@ def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
     ]
     if problems:
         raise DocumentError(problems)
-    pools = [*failing.pools, *(pool for line in failing.lines for pool in _pools_on(line, config))]
-    in_pools = (ref.address for pool in pools for ref in config.pools[pool].addresses)
-    on_lines = (name for line in failing.lines for name in _addresses_on(line, config))
+    domains = config.access_domains.values()
+    pools = (ref.pool for line in failing.lines for one in domains for ref in one.pools if _serves(ref, line))
+    in_pools = (ref.address for pool in (*failing.pools, *pools) for ref in config.pools[pool].addresses)
+    members = [ref for pool in config.pools.values() for ref in pool.addresses]
+    on_lines = (ref.address for line in failing.lines for ref in members if _serves(ref, line))
     return tuple(dict.fromkeys([*failing.addresses, *in_pools, *on_lines]))
 
 
@@ -123,16 +125,6 @@ def _fallbacks(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterat
         then = next((one for one in choices.values() if one.rule in FALLBACK_RULES), None)
         if then and not any(one.rule == then.rule for one in before.choices[key].values()):
             yield Fallback(key, then.rule, then.rule_name, then.endpoints, str(then.reason), then.reason)
-
-
-def _pools_on(line: str, config: Config) -> Iterator[str]:
-    for domain in config.access_domains.values():
-        yield from (ref.pool for ref in domain.pools if _serves(ref, line))
-
-
-def _addresses_on(line: str, config: Config) -> Iterator[str]:
-    for pool in config.pools.values():
-        yield from (ref.address for ref in pool.addresses if _serves(ref, line))
 
 
 def _serves(share: Share, line: str) -> bool:
