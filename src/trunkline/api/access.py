@@ -19,15 +19,10 @@ from trunkline.results.security import Holder
 _bearer = HTTPBearer(auto_error=False, description="a token from `trunkline token create`")
 
 
-def node_of(request: Request) -> Node:
-    """The node that this application serves."""
+async def _this_node(request: Request) -> Node:
+    """The node that this application serves. Asynchronous, because FastAPI calls other functions in a thread."""
     node: Node = request.app.state.node
     return node
-
-
-async def _this_node(request: Request) -> Node:
-    """Asynchronous, because FastAPI calls other functions in a thread."""
-    return node_of(request)
 
 
 ThisNode = Annotated[Node, Depends(_this_node)]
@@ -45,10 +40,10 @@ async def authenticated_caller(
     return holder
 
 
-async def require_reader(request: Request) -> None:
+async def require_reader(request: Request, node: Node) -> None:
     """Raises Unauthorized or Forbidden unless the request has a token that may read. For routes whose need of a token
     depends on the start options."""
-    caller = await authenticated_caller(request, node_of(request), await _bearer(request))
+    caller = await authenticated_caller(request, node, await _bearer(request))
     if caller.role not in VIEWERS:
         raise refusal(caller, VIEWERS)
 

@@ -16,7 +16,7 @@ from trunkline.api.bodies import encode, json_response, respond, respond_in_part
 from trunkline.api.document_sections import read_sections
 from trunkline.api.headers import Sent, expected_revision
 from trunkline.api.resources import shown_to
-from trunkline.api.router import JSON, Revision, Schemas, V1Router, schema_reference
+from trunkline.api.router import JSON, Revision, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, with_author
 from trunkline.control.documents.exclusive import prepared
 from trunkline.control.documents.plan import plan, plan_deletion, plan_rename, plan_rollback
@@ -44,10 +44,7 @@ Documents: type[BaseModel] = create_model(
     **_SECTION_FIELDS,
 )
 
-
-def _body() -> Schemas:
-    return {JSON: schema_reference(Documents)}
-
+_BODY = {JSON: schema_reference(Documents)}
 
 Expected = Annotated[int | None, Query(ge=0, le=2**53 - 1, description="the revision that the store must be at")]
 To = Annotated[Revision, Query(alias="revision", description="the revision to restore")]
@@ -89,7 +86,7 @@ def _encode_documents(config: Config, caller: Holder, *, secrets: bool) -> memor
 
 
 @router.add(
-    "POST /apply", OPERATORS, "Create or replace documents, all or none", response_model=ApplyResult, body=_body
+    "POST /apply", OPERATORS, "Create or replace documents, all or none", response_model=ApplyResult, body=_BODY
 )
 async def apply_documents(sent: Sent, prune: Prune = False, expected: Expected = None) -> Response:
     """Documents that are not sent stay as they are, unless `prune` is set."""
@@ -102,7 +99,7 @@ async def apply_documents(sent: Sent, prune: Prune = False, expected: Expected =
         return await respond_in_parts(applied, etag=applied.revision)
 
 
-@router.add("POST /plan", VIEWERS, "Plan an apply: the changed documents and answers", response_model=Plan, body=_body)
+@router.add("POST /plan", VIEWERS, "Plan an apply: the changed documents and answers", response_model=Plan, body=_BODY)
 async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune: Prune = False) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     with operation():

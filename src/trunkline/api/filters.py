@@ -99,8 +99,11 @@ class AccessDomainFilter(Filter):
 
     def matches(self, document: AccessDomain, config: Config) -> bool:
         """Whether the document matches."""
-        is_in_zone = self.zone is None or _zone_name(document, config) == _normal_zone(self.zone)
-        return is_in_zone and Filter.matches(self, document, config)
+        if self.zone is not None:
+            zone = config.zone_of(document.name)
+            if zone is None or zone.name != _normal_zone(self.zone):
+                return False
+        return Filter.matches(self, document, config)
 
 
 @dataclass(frozen=True, slots=True)
@@ -164,8 +167,3 @@ def _normal_zone(zone: str) -> str:
         return normalize_name(zone)
     except ValueError:
         return zone
-
-
-def _zone_name(domain: AccessDomain, config: Config) -> str | None:
-    zone = config.zone_of(domain.name)
-    return zone.name if zone else None

@@ -61,6 +61,6 @@ async def read_metrics(
     alone."""
     state = request.app.state
     if state.metrics_need_token:
-        await require_reader(request)
+        await require_reader(request, state.node)
     body = await asyncio.to_thread(state.metrics.text, all_domains=all)
     return Response(body, headers={"Content-Type": CONTENT_TYPE_LATEST})

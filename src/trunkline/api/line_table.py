@@ -14,7 +14,7 @@ from fastapi import Depends, Query, Request
 
 from trunkline.api.access import CallerName, ThisNode, Why
 from trunkline.api.bodies import decode, read_bytes
-from trunkline.api.router import Schemas, V1Router
+from trunkline.api.router import V1Router
 from trunkline.control.line_table.jobs import roll_back_table, start, start_with_file, status_of, status_with_impact
 from trunkline.control.line_table.status import compare_resolvers, find_client_lines, table_coverage, table_status
 from trunkline.control.roles import OPERATORS, VIEWERS
@@ -26,6 +26,9 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.line_table import ClientLines, JobStatus, TableCoverage, TableStatus, TestedResolver, Used
 
 router = V1Router("line table")
+
+_CSV = {"text/csv": {"type": "string"}}
+_FILE = {"application/octet-stream": {"type": "string", "format": "binary"}}
 
 Name = Annotated[str, Query(max_length=40, description="the layer's name; an existing layer of that name is replaced")]
 Format = Annotated[str, Query(max_length=40, description="the file's format; default: detected from its content")]
@@ -40,14 +43,6 @@ Follows = Annotated[
 ]
 
 TableName = Literal["embedded", "current", "previous"]
-
-
-def _csv() -> Schemas:
-    return {"text/csv": {"type": "string"}}
-
-
-def _file() -> Schemas:
-    return {"application/octet-stream": {"type": "string", "format": "binary"}}
 
 
 @router.add("GET /line_table", VIEWERS, "The layers of the line table")
@@ -78,7 +73,7 @@ async def test_known_resolvers(node: ThisNode) -> tuple[TestedResolver, ...]:
     return compare_resolvers(node, known_resolvers())
 
 
-@router.add("POST /line_table/test", VIEWERS, "Test the line table with your own resolvers", body=_csv)
+@router.add("POST /line_table/test", VIEWERS, "Test the line table with your own resolvers", body=_CSV)
 async def test_resolvers(request: Request, node: ThisNode) -> tuple[TestedResolver, ...]:
     """The body is CSV with a header: address, line (empty: no carrier's) and optionally name."""
     text = decode(await read_bytes(request))
@@ -95,7 +90,7 @@ NewJob = Annotated[partial[JobRequest], Depends(_new_job)]
 """Creates a job with the parameters that all changes of the table have in common."""
 
 
-@router.add("POST /line_table/layers", OPERATORS, "Import a file", status_code=202, body=_file)
+@router.add("POST /line_table/layers", OPERATORS, "Import a file", status_code=202, body=_FILE)
 async def import_file(
     request: Request,
     node: ThisNode,
@@ -139,7 +134,7 @@ async def compare(node: ThisNode, caller: CallerName, old: TableName, new: Table
     return status_of(start(node, JobRequest("diff", old=old, new=new, by=caller)))
 
 
-@router.add("POST /line_table/agreement", VIEWERS, "Compare a file with the line table", status_code=202, body=_file)
+@router.add("POST /line_table/agreement", VIEWERS, "Compare a file with the line table", status_code=202, body=_FILE)
 async def agree(
     request: Request, node: ThisNode, caller: CallerName, format: Format = "", line: Line = "", file: File = ""
 ) -> JobStatus:

@@ -8,7 +8,7 @@ from trunkline.alerts.attempt import send_test
 from trunkline.api.access import CallerName, ThisNode, Why
 from trunkline.api.bodies import read_json
 from trunkline.api.headers import IdempotencyKey
-from trunkline.api.router import JSON, Schemas, V1Router, schema_reference
+from trunkline.api.router import JSON, V1Router, schema_reference
 from trunkline.control.internal_documents import cookie_status, release_brake, rotate_cookie_secret
 from trunkline.control.roles import ADMINS, OPERATORS, VIEWERS
 from trunkline.control.status import brake_status
@@ -48,11 +48,12 @@ async def roll(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyK
     return Rolled(await rotate_cookie_secret(node, by=caller, why=why, token=idempotency_key))
 
 
-def _body() -> Schemas:
-    return {JSON: schema_reference(ContactGroup)}
-
-
-@router.add("POST /contact_groups/test", ADMINS, "Send a test message to a contact group that is not saved", body=_body)
+@router.add(
+    "POST /contact_groups/test",
+    ADMINS,
+    "Send a test message to a contact group that is not saved",
+    body={JSON: schema_reference(ContactGroup)},
+)
 async def try_unsaved_contact_group(request: Request, node: ThisNode, caller: CallerName) -> tuple[DeliveryResult, ...]:
     """One attempt for each channel of the contact group in the body, and the results. Nothing is written."""
     group = read_document(ContactGroup, await read_json(request), lambda path: "contact group")

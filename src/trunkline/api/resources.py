@@ -26,7 +26,7 @@ from trunkline.api.bodies import (
 from trunkline.api.filters import FILTERS, Filter, matching_keys
 from trunkline.api.headers import Sent, WriteRequest, expected_revision
 from trunkline.api.pagination import Page, SelectedKeys, list_of, page
-from trunkline.api.router import JSON, Schemas, V1Router, schema_reference
+from trunkline.api.router import JSON, V1Router, schema_reference
 from trunkline.control.documents.apply import delete, put, with_author
 from trunkline.control.documents.exclusive import prepared
 from trunkline.control.lookup import find_key
@@ -225,26 +225,20 @@ def _add_resource(section: str, model: type[Document]) -> None:
         options |= {"response_model": shape, "tags": [section], "openapi_extra": {"parameters": _parameters(path)}}
         router.add(f"{method} {path}", roles, summary, **options)(work)
 
+    whole = {JSON: schema_reference(model), **({ZONE_FILE: {"type": "string"}} if model is Zone else {})}
+    patch = {"application/merge-patch+json": {"type": "object"}}
     created = {201: {"model": ApplyResult, "description": "Created"}}
     add("GET", one, resource.read, f"Read one {title}", responses=UNCHANGED)
     if model is AccessDomain:
         add("GET", f"/{section}/{name}", resource.read, f"Read the one {title} of that name", responses=UNCHANGED)
-    add("PUT", one, resource.put, f"Create or replace one {title}", body=lambda: _body(model), responses=created)
-    add("PATCH", one, resource.patch, f"Change some fields of one {title}", body=_patch_body)
+    add("PUT", one, resource.put, f"Create or replace one {title}", body=whole, responses=created)
+    add("PATCH", one, resource.patch, f"Change some fields of one {title}", body=patch)
     add("DELETE", one, resource.delete, f"Delete one {title}")
 
 
 def _parameters(path: str) -> list[dict[str, Any]]:
     parts = re.findall(r"{(\w+)(?::path)?}", path)
     return [{"name": part, "in": "path", "required": True, "schema": {"type": "string"}} for part in parts]
-
-
-def _patch_body() -> Schemas:
-    return {"application/merge-patch+json": {"type": "object"}}
-
-
-def _body(model: type[Document]) -> Schemas:
-    return {JSON: schema_reference(model), **({ZONE_FILE: {"type": "string"}} if model is Zone else {})}
 
 
 for _section, _model in SECTIONS.items():

@@ -33,6 +33,9 @@ JSON = "application/json"
 Schemas = Mapping[str, Any]
 """The JSON schema of a request body, by media type."""
 
+Body = Schemas | Callable[[], Schemas]
+"""A function if they take time to build: it is called only when OpenAPI is requested."""
+
 MAX_TIME = 253_402_300_799.0
 """The end of the year 9999, in seconds since the epoch."""
 
@@ -54,12 +57,12 @@ class V1Router(APIRouter):
         super().__init__(prefix=PREFIX, tags=[*tags], responses=ERROR_RESPONSES, route_class=LateRoute)
 
     def add(
-        self, route: str, roles: Set[Role], summary: str, body: Callable[[], Schemas] | None = None, **options: Any
+        self, route: str, roles: Set[Role], summary: str, body: Body | None = None, **options: Any
     ) -> Callable[[F], F]:
         """The decorator for a route such as "GET /status". `options` are those of FastAPI.
 
         The `roles` are checked before the body is read; `control/documents/commit.py` checks which documents they may
-        write. `body` describes the request for OpenAPI, and is called only when that is needed.
+        write. `body` describes the request for OpenAPI.
         """
 
         async def require_role(caller: Caller) -> None:
@@ -69,7 +72,7 @@ class V1Router(APIRouter):
         method, path = route.split()
         extra = options.pop("openapi_extra", {}) | {"x-roles": [role for role in Role if role in roles]}
         if body:
-            extra["requestBody"] = lambda: _request_body(body())
+            extra["requestBody"] = lambda: _request_body(body() if callable(body) else body)
         guards = [Depends(require_role), Depends(refuse_unknown)]
         return self.api_route(
             path, methods=[method], summary=summary, dependencies=guards, openapi_extra=extra, **options

@@ -9,7 +9,7 @@ from typing import Annotated
 
 from fastapi import Depends, Request, Response
 
-from trunkline.api.access import ThisNode, node_of
+from trunkline.api.access import ThisNode
 from trunkline.api.bodies import encode
 from trunkline.api.filters import FILTERS, Filter, StatusFilter, matching_keys
 from trunkline.api.pagination import Order, Page, RowCache, SelectedKeys, StatusPage, list_of, page
@@ -25,6 +25,7 @@ from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.zones.zone import Zone
+from trunkline.node.node import Node
 from trunkline.node.series_recorder import traffic
 from trunkline.results.answers import Traffic
 from trunkline.results.status import NodeStatus, Summary, ZoneStatus
@@ -97,7 +98,7 @@ def _add_list(model: type[Document]) -> None:
             basis = domain_dependencies(node, key) if model is AccessDomain else None
             return rows.row(key, basis, lambda: encode(read_one(node, key), shape))
 
-        keys = await _keys(request, kind, document_filter, status_filter, selection.order)
+        keys = await _keys(request, node, kind, document_filter, status_filter, selection.order)
         return page(request, selection, keys, row)
 
 
@@ -106,10 +107,9 @@ for _model in (Monitor, Address, Pool, AccessDomain):
 
 
 async def _keys(
-    request: Request, kind: str, document_filter: Filter, status_filter: StatusFilter, order: Order
+    request: Request, node: Node, kind: str, document_filter: Filter, status_filter: StatusFilter, order: Order
 ) -> Sequence[str]:
     """The keys of the rows that match."""
-    node = node_of(request)
     compiled = node.published.compiled
     config, every = compiled.config, compiled.config.sorted_keys(kind)
     filters = document_filter, status_filter

@@ -9,7 +9,7 @@ import typer
 from rich.text import Text
 
 from trunkline.cli.errors import print_error
-from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title, more, table
+from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title, first_names, more, table
 from trunkline.cli.session import Session
 from trunkline.client.answer_groups import AnswerGroup, R, answer_text, group_answers
 from trunkline.documents.differences import difference_lines
@@ -94,7 +94,7 @@ def changed_answers(answers: Sequence[AnswerChange], *, list_all: bool) -> Outpu
     for group in groups if list_all else groups[:MAX_ROWS]:
         texts = (answer_text(group.row, after=after) for after in (False, True))
         answers_then = (Text(text) if text else Text("no record", "dim") for text in texts)
-        rows.add_row(names_text(group), group.row.line, *answers_then, group.row.because)
+        rows.add_row(first_names(group.access_domains), group.row.line, *answers_then, group.row.because)
     yield ""
     yield rows
     if not list_all:
@@ -108,12 +108,6 @@ def groups_of(answers: Iterable[R], *, list_all: bool) -> Sequence[AnswerGroup[R
     if list_all:
         return [group for one in answers for group in group_answers([one]).groups]
     return group_answers(answers).groups
-
-
-def names_text(group: AnswerGroup[R]) -> str:
-    """The first access domain of a group, and the number of the others."""
-    others = len(group.access_domains) - 1
-    return group.access_domains[0] + (f" and {others:,} more" if others else "")
 
 
 def _document_changes(changes: Iterable[DocumentChange]) -> Iterator[Text]:

@@ -122,6 +122,7 @@ _PLAIN_MESSAGES = (
     (r"^Input should be less than or equal to (\S+)$", r"should be \1 or less"),
     (r"^Input ", ""),
 )
+"""Terms that only programmers know, and what replaces them."""
 
 
 class PlainCommand(TyperCommand):
@@ -132,15 +133,9 @@ class PlainCommand(TyperCommand):
         try:
             return super().parse_args(ctx, args)
         except typer.BadParameter as error:
-            error.message = plain_message(error.message or "")
+            for pattern, replacement in _PLAIN_MESSAGES:
+                error.message = re.sub(pattern, replacement, error.message or "")
             raise
-
-
-def plain_message(message: str) -> str:
-    """The message without terms that only programmers know."""
-    for pattern, replacement in _PLAIN_MESSAGES:
-        message = re.sub(pattern, replacement, message)
-    return message
 
 
 def group_of(about: str) -> typer.Typer:

@@ -16,7 +16,7 @@ from trunkline.cli.drain import Address, put_overrides
 from trunkline.cli.errors import TEST_FAILED, print_error
 from trunkline.cli.kinds import full_key
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
-from trunkline.cli.output import MAX_ROWS, Output, count, format_time, grid, table
+from trunkline.cli.output import MAX_ROWS, Output, count, first_names, format_time, grid, table
 from trunkline.cli.session import Session
 from trunkline.cli.watch import LONGEST_WAIT
 from trunkline.client import Client
@@ -230,7 +230,7 @@ def refusal(server: str, now: Situation, minimum: int) -> str | None:
     short = [key for key, others in now.addresses.items() if len((others & now.available) - {server}) < minimum]
     if short:
         rest = "no available address" if minimum == 1 else f"fewer than {minimum} available addresses"
-        return f"without {server} there would be {rest} for {_names(sorted(short), MAX_NAMES)}"
+        return f"without {server} there would be {rest} for {first_names(sorted(short), MAX_NAMES)}"
     return None
 
 
@@ -245,10 +245,6 @@ def changed_answers(before: Answers, now: Answers) -> tuple[Moved, ...]:
     keys = sorted(before.keys() | now.keys())
     moved = (Moved(*key, before.get(key, ()), now.get(key, ())) for key in keys)
     return tuple(one for one in moved if one.before != one.after)
-
-
-def _names(keys: list[str], most: int) -> str:
-    return ", ".join(keys[:most]) + (f" and {len(keys) - most:,} more" if len(keys) > most else "")
 
 
 def _render(report: Report) -> Output:
@@ -276,7 +272,7 @@ def _render(report: Report) -> Output:
 
 
 def _table(moved: Sequence[Moved]) -> RenderableType:
-    rows = [(*change, _names(names, 3)) for change, names in _grouped(moved).items()]
+    rows = [(*change, first_names(names, 3)) for change, names in _grouped(moved).items()]
     return table("line", "before", "after", "access domains", rows=rows[:MAX_ROWS])
 
 

@@ -10,7 +10,7 @@ import typer
 from rich.text import Text
 from rich.tree import Tree
 
-from trunkline.cli.changes import ListAll, changed_answers, groups_of, names_text
+from trunkline.cli.changes import ListAll, changed_answers, groups_of
 from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, names_of, read_kind
 from trunkline.cli.options import TIME_EXAMPLES, read_optional_time
 from trunkline.cli.output import (
@@ -20,6 +20,7 @@ from trunkline.cli.output import (
     display_key,
     ditto,
     document_title,
+    first_names,
     format_seconds,
     format_time,
     grid,
@@ -162,11 +163,11 @@ def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
     rows = None if list_all else MAX_ROWS
     for group in groups_of(result.own_lines_lost, list_all=list_all)[:rows]:
         answer = f"{', '.join(group.row.after)} ({group.row.rule_name})"
-        text = f"{names_text(group)}: clients on {group.row.line} would lose their own line, and get {answer}"
-        yield Text(text, "yellow")
+        text = f"clients on {group.row.line} would lose their own line, and get {answer}"
+        yield Text(f"{first_names(group.access_domains)}: {text}", "yellow")
     for fallback in groups_of(result.fallen_back, list_all=list_all)[:rows]:
         answer = f"{', '.join(fallback.row.after) or 'nothing'} ({fallback.row.rule_name})"
-        yield Text(f"{names_text(fallback)} would have nothing available, and answer {answer}", "red")
+        yield Text(f"{first_names(fallback.access_domains)} would have nothing available, and answer {answer}", "red")
     yield ""
     changes = count(len(result.answers), "steered answer")
     yield Text(f"with revision {result.revision} and the present health, {changes} would change")

@@ -224,14 +224,8 @@ def _narrower(rows: Sequence[CatalogueLine], line: CatalogueLine) -> Iterator[Ca
 
 def _tree(rows: Sequence[CatalogueLine], top: CatalogueLine) -> Tree:
     """A line with those below it."""
-    children: dict[str | None, list[CatalogueLine]] = {}
-    for row in rows:
-        children.setdefault(row.parent, []).append(row)
     tree = Tree(_label(top), guide_style="dim")
-    branches = [(tree, top.code)]
-    while branches:
-        branch, code = branches.pop()
-        branches += [(branch.add(_label(row)), row.code) for row in children.get(code, ())]
+    tree.children = [_tree(rows, row) for row in rows if row.parent == top.code]
     return tree
 
 

@@ -8,11 +8,21 @@ from typing import Annotated, TypeVar
 import typer
 from rich.text import Text
 
-from trunkline.cli.changes import SIGNS, ListAll, groups_of, names_text
+from trunkline.cli.changes import SIGNS, ListAll, groups_of
 from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
 from trunkline.cli.operations import sent_text
 from trunkline.cli.options import Since, Until, read_period
-from trunkline.cli.output import STYLES, Output, document_title, format_time, health_text, more, state_text, table
+from trunkline.cli.output import (
+    STYLES,
+    Output,
+    document_title,
+    first_names,
+    format_time,
+    health_text,
+    more,
+    state_text,
+    table,
+)
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Client
 from trunkline.client.answer_groups import AnswerGroup, group_answers
@@ -143,7 +153,7 @@ def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]]) -> Output:
         answers = (
             Text(", ".join(answer)) if answer else Text("not steered", "dim") for answer in (one.before, one.after)
         )
-        rows.add_row(format_time(one.at), names_text(group), one.line, *answers, one.because)
+        rows.add_row(format_time(one.at), first_names(group.access_domains), one.line, *answers, one.because)
     yield rows
 
 

@@ -33,9 +33,8 @@ _TYPES: Mapping[str, type[Any]] = {"string": str, "integer": int, "number": floa
 
 def _command(model: type[Scenario]) -> Command:
     properties = schema_of(model)["properties"]
-    schemas = {
-        name: properties[name] for name in sorted(properties, key=lambda name: name not in model.__annotations__)
-    }
+    names = sorted(properties, key=lambda name: name not in model.__annotations__)
+    schemas = {name: _without_null(properties[name]) for name in names}
 
     def command(session: Session, reason: str, dry_run: bool, **options: Any) -> None:
         given = {name: _read(value, schemas[name]) for name, value in options.items() if value is not None}
@@ -47,7 +46,7 @@ def _command(model: type[Scenario]) -> Command:
             session.print(result, _render(result))
 
     example = f"For example: trunkline scenario {model.command()} --dry-run"
-    command.__doc__ = f"{model.summary[0].upper()}{model.summary[1:]}.\n\n{inspect.getdoc(model)}\n\n{example}"
+    command.__doc__ = f"{_sentence(model.summary)}\n\n{inspect.getdoc(model)}\n\n{example}"
     parameters = [_parameter("session", Session), *(_option(name, schema) for name, schema in schemas.items())]
     parameters += [_parameter("dry_run", DryRun, False), _parameter("reason", Reason, "")]
     command.__signature__ = inspect.Signature(parameters)  # type: ignore[attr-defined]
@@ -57,7 +56,6 @@ def _command(model: type[Scenario]) -> Command:
 
 def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
     """An option without a default of its own: what the user leaves out is not sent, and the node uses its default."""
-    schema = _without_null(schema)
     settings: dict[str, Any] = {"help": _sentence(schema["description"]), "show_default": _default(schema) or False}
     if name == "name":
         return _parameter(name, Annotated[str | None, typer.Argument(metavar="NAME", **settings)])
@@ -99,7 +97,6 @@ def _default(schema: Mapping[str, Any]) -> str:
 def _read(value: Any, schema: Mapping[str, Any]) -> Json:
     """A value for the API. Members of a list are separated by commas, or the option is repeated; in a list of lists,
     each option is one list."""
-    schema = _without_null(schema)
     if schema["type"] != "array":
         return value
     lists = [[_member(part, schema) for part in one.split(",") if part.strip()] for one in value]

@@ -107,11 +107,8 @@ class HttpConnection:
         return self.read(shape, method, path, query, headers=headers, **options)
 
     def decode(self, response: httpx.Response, shape: type[T]) -> T:
-        """The body as this type; raises NotTrunkline if it is something else."""
-        try:
-            return decode(response.content, shape)
-        except ValueError:
-            raise not_json(response) from None
+        """See `decoded`. The command line also keeps the body as it came."""
+        return decoded(response, shape)
 
     def json(self, method: str, path: str, query: Mapping[str, Any] | None = None, **options: Any) -> Json:
         """The body of the response. Query parameters that are None or empty are left out."""
@@ -170,15 +167,23 @@ def error_of(response: httpx.Response) -> TrunklineError:
 _ERRORS = {error.__name__: error for error in TrunklineError.__subclasses__()}
 
 
+def decoded(response: httpx.Response, shape: type[T]) -> T:
+    """The body as this type; raises NotTrunkline if it is something else."""
+    try:
+        return decode(response.content, shape)
+    except ValueError:
+        raise _not_json(response) from None
+
+
 def body_of(response: httpx.Response) -> Json:
     """The JSON in a response; raises NotTrunkline if it is something else."""
     try:
         return from_json(response.content)
     except ValueError:
-        raise not_json(response) from None
+        raise _not_json(response) from None
 
 
-def not_json(response: httpx.Response) -> NotTrunkline:
+def _not_json(response: httpx.Response) -> NotTrunkline:
     return NotTrunkline(f"{shown_url(str(response.request.url))} does not return JSON: is it a trunkline node?")
 
 

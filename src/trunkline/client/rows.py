@@ -8,7 +8,7 @@ from typing import Generic, TypeVar
 import httpx
 
 from trunkline.client.decode import decode, rows_of
-from trunkline.client.http import not_json
+from trunkline.client.http import decoded
 
 T = TypeVar("T")
 
@@ -36,11 +36,5 @@ class Rows(Generic[T]):
             for line in lines:
                 known[line] = self._known[line] if line in self._known else decode(line, self._shape)
         except ValueError:  # the page is empty, or a proxy reformatted it
-            return self._whole(page)
+            return decoded(page, rows_of(self._shape))
         return [known[line] for line in lines]
-
-    def _whole(self, page: httpx.Response) -> Iterable[T]:
-        try:
-            return decode(page.content, rows_of(self._shape))
-        except ValueError:
-            raise not_json(page) from None
