@@ -13,6 +13,6 @@ from trunkline.client.documents import Fetched as Fetched
 from trunkline.client.documents import sections_of as sections_of
 from trunkline.client.http import ONCE as ONCE
 from trunkline.client.http import Json as Json
-from trunkline.client.rows import Rows as Rows
+from trunkline.client.http import Rows as Rows
 from trunkline.runtime.destinations import is_local as is_local
 from trunkline.runtime.destinations import plain_http_warning as plain_http_warning

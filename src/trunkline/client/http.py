@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import ssl
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from email.utils import parsedate_to_datetime
-from typing import Any, Self, TypeVar
+from typing import Any, Generic, Self, TypeVar
 from uuid import uuid4
 
 import httpx
 from pydantic_core import from_json
 
-from trunkline.client.decode import decode, read_problems
+from trunkline.client.decode import decode, read_problems, rows_of
 from trunkline.client.tls import tls_context
 from trunkline.errors import DocumentError, NotTrunkline, TrunklineError, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason, read_reason
@@ -31,6 +31,9 @@ ONCE = "Idempotency-Key"
 
 PAGE = 1000
 """Rows in a page of a list, which is the most that a node returns."""
+
+SEPARATOR = b",\n"
+"""The node puts each row on a line of its own, and no row contains a line break."""
 
 CONNECTION_BROKEN = (httpx.ReadError, httpx.WriteError, httpx.CloseError, httpx.RemoteProtocolError)
 """Errors of a connection that broke after it was established."""
@@ -146,6 +149,30 @@ class HttpConnection:
                 retried = (*CONNECTION_BROKEN, httpx.ConnectError)  # the node may be restarting
                 time.sleep(delay)
         return self._http.request(method, self._base + path, **options)
+
+
+class Rows(Generic[T]):
+    """For a list that is read repeatedly: a row that did not change is not decoded, but the same object again."""
+
+    def __init__(self, shape: type[T]) -> None:
+        self._shape = shape
+        self._known: dict[bytes, T] = {}
+
+    def of(self, pages: Iterable[httpx.Response]) -> list[T]:
+        """The rows of all pages; raises NotTrunkline if one is not JSON."""
+        known: dict[bytes, T] = {}
+        found = [row for page in pages for row in self._page(page, known)]
+        self._known = known
+        return found
+
+    def _page(self, page: httpx.Response, known: dict[bytes, T]) -> Iterable[T]:
+        lines = page.content.removeprefix(b"[").removesuffix(b"]").split(SEPARATOR)
+        try:
+            for line in lines:
+                known[line] = self._known[line] if line in self._known else decode(line, self._shape)
+        except ValueError:  # the page is empty, or a proxy reformatted it
+            return decoded(page, rows_of(self._shape))
+        return [known[line] for line in lines]
 
 
 def error_of(response: httpx.Response) -> TrunklineError:
