@@ -131,9 +131,9 @@ class _CurrentMetrics(Collector):
         yield gauge("node_reachable", "1 if the node was reachable recently.", reachable, "node")
         revisions = {one.name: one.published for one in nodes}
         yield gauge("node_revision", "The revision that each node answers from.", revisions, "node")
-        heard = {one.name: one.heard for one in nodes if one.heard}
+        contacts = {one.name: one.heard for one in nodes if one.heard}
         help_text = "When it was last reachable, in seconds since the epoch."
-        yield gauge("node_last_contact_seconds", help_text, heard, "node")
+        yield gauge("node_last_contact_seconds", help_text, contacts, "node")
         digests = {one.name: float(int(one.digest, 16) % EXACT) for one in nodes if one.digest}
         yield gauge("node_answers", "A digest: nodes with the same value give the same answers.", digests, "node")
         roles = {(one.name, one.role.value, one.version): 1.0 for one in nodes}
