@@ -1,7 +1,7 @@
 """What a change costs in a zone of 200,000 records, as a ratio to one of 200.
 
-It sends dynamic updates, edits one record, lists the zone and restarts the node. It fails if an answer is wrong. The
-figures depend on the machine and are only printed.
+It sends dynamic updates, edits one record, lists the zone, restarts the node and adds a replica. It fails if an
+answer is wrong. The figures depend on the machine and are only printed.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ import tempfile
 import time
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 
 import dns.message
@@ -43,7 +44,7 @@ def main() -> None:
 
 def _measure(records: int) -> Mapping[str, float]:
     with tempfile.TemporaryDirectory() as folder:
-        node = Node(Path(folder) / "state")
+        node, replica = Node(Path(folder) / "state"), Node(Path(folder) / "replica")
         documents = Path(folder) / "zones.yaml"
         documents.write_text(_documents(records))
         found = dict[str, float]()
@@ -63,7 +64,16 @@ def _measure(records: int) -> Mapping[str, float]:
             node.start()
             _answered(node, "h1.large.example", f"192.0.2.{ROUNDS}")
             found["restart to answering, s"] = time.perf_counter() - began
+            replica.options = "--place", "replica", "--follow", f"http://127.0.0.1:{node.http}"
+            replica.options += "--follow-token-file", str(node.state / "token")
+            node.run("show")
+            replica.start()
+            _replicated(node, replica, "first.large.example")
+            found["dynamic update until a replica answers, s"] = _median(
+                lambda round_: _replicated(node, replica, f"copied{round_}.large.example")
+            )
         finally:
+            replica.stop()
             node.stop()
         return found
 
@@ -104,6 +114,19 @@ def _update(node: Node, name: str) -> float:
         raise SystemExit(f"the update of {name} is answered with {Rcode(response.rcode()).name}")
     _answered(node, name, "192.0.2.1")
     return took
+
+
+def _replicated(node: Node, replica: Node, name: str) -> float:
+    """Seconds until a replica answers with a new record."""
+    began = time.perf_counter()
+    _update(node, name)
+    while time.perf_counter() - began < TIMEOUT:
+        with suppress(SystemExit):
+            _answered(replica, name, "192.0.2.1")
+            break
+        time.sleep(0.005)
+    _answered(replica, name, "192.0.2.1")
+    return time.perf_counter() - began
 
 
 def _at_once(node: Node, label: str) -> float:

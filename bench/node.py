@@ -70,6 +70,7 @@ class Node:
     ) -> None:
         self.state, self.dns, self.http = state, 0, 0
         self.command, self.environment = command, environment
+        self.options: tuple[str, ...] = ()
         self.process: subprocess.Popen[str] | None = None
 
     def start(self) -> None:
@@ -81,7 +82,7 @@ class Node:
     def launch(self) -> None:
         """Starts the node on the same ports as before, and does not wait for it."""
         ports = ["--dns", f"127.0.0.1:{self.dns}", "--http", f"127.0.0.1:{self.http}"]
-        command = [*self.command, "serve", "--state", str(self.state), "--log-format", "json", *ports]
+        command = [*self.command, "serve", "--state", str(self.state), "--log-format", "json", *ports, *self.options]
         self.process = subprocess.Popen(command, stderr=subprocess.PIPE, text=True, env=self.environment)
 
     def read_ports(self) -> None:

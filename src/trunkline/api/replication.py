@@ -66,7 +66,7 @@ async def read_writes(
     wait: Annotated[float, Query(ge=0, le=MAX_WAIT, description="seconds to wait for the first one")] = 0,
 ) -> Response:
     """`forgotten` if the replica's last write is not in this node's history: one of the two stores was restored or
-    created again."""
+    created again. Of a large document, `before` is empty."""
     store = node.store
     if not await is_known(store, after, digest):
         return respond(Writes((), forgotten=True))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator, Sequence
+from dataclasses import replace
 from functools import partial
 from itertools import accumulate
 
@@ -13,8 +14,9 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import Copy, WriteRequest, digest_of
-from trunkline.store.contract import Body, Revision, Store, UsedToken, Write
+from trunkline.store.contract import Body, Revision, Store, StoredChange, UsedToken, Write
 from trunkline.store.json_object import JsonObject
+from trunkline.store.large_texts import LARGE, EarlierObject
 from trunkline.store.sqlite import SqliteStore
 
 MAX_PROMOTIONS = 100
@@ -90,11 +92,18 @@ async def next_writes(store: Store, after: Revision) -> tuple[Write, ...]:
     found, size = list[Write](), 0
     for _ in range(count):
         write = await anext(watch)
+        write = replace(write, changes=tuple(map(_without_large_before, write.changes)))
         size += sum(_size(one.before) + _size(one.after) for one in write.changes)
         if found and size > MOST_BYTES:
             break
         found.append(write)
     return tuple(found)
+
+
+def _without_large_before(change: StoredChange) -> StoredChange:
+    """A replica has the former version itself."""
+    is_large = isinstance(change.before, EarlierObject) or _size(change.before) >= LARGE
+    return replace(change, before={}) if is_large else change
 
 
 def _size(body: Body | None) -> int:

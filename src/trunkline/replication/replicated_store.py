@@ -14,10 +14,13 @@ import time
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
+from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
 import structlog
 
+from trunkline.control.documents.new_problems import work_for
 from trunkline.errors import (
     BadRequest,
     Conflict,
@@ -30,9 +33,10 @@ from trunkline.errors import (
 )
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.source import Copy, Source, WriteRequest, digest_of
+from trunkline.runtime.threads import off_loop
 from trunkline.store.contract import ClientToken, Edit, Recheck, Revision, UsedToken, Write
 from trunkline.store.edits import require_distinct
-from trunkline.store.json_object import encode
+from trunkline.store.json_object import JsonObject, encode
 from trunkline.store.sqlite import KnownWrites, SqliteStore
 from trunkline.store.watch import Notifier
 
@@ -329,6 +333,7 @@ class ReplicatedStore:
         async with self._copying:
             if write.revision <= self.copied:
                 return
+            write = await off_loop(partial(_encoded, write), work_for(write.changes))
             self._unsaved.append((KnownWrites([write]), tokens))
             try:
                 await self._save()
@@ -377,3 +382,9 @@ class ReplicatedStore:
     def _note_copied(self, write: Write) -> None:
         self.copied, self._digest = write.revision, digest_of(write)
         self._progress.notify()
+
+
+def _encoded(write: Write) -> Write:
+    """The same with the texts of its documents, which both the store and the digest need."""
+    changes = (one if one.after is None else replace(one, after=JsonObject(encode(one.after))) for one in write.changes)
+    return replace(write, changes=tuple(changes))

@@ -11,7 +11,7 @@ from pydantic import TypeAdapter
 
 from trunkline.reasons.reason import Reason
 from trunkline.store.contract import ClientToken, Contents, Edit, Recheck, Revision, UsedToken, Write
-from trunkline.store.json_object import encode, fields_of
+from trunkline.store.json_object import encode, quoted
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,6 +102,10 @@ WRITTEN: TypeAdapter[Write | None] = TypeAdapter(Write | None)
 def digest_of(written: Write) -> str:
     """Identifies a write. Stores with different histories, as after restoring a backup, have different digests for the
     same revision."""
-    changes = [[one.kind, one.key, None if one.after is None else fields_of(one.after)] for one in written.changes]
-    text = encode({"revision": written.revision, "at": float(written.at), "by": written.by, "changes": changes})
+    changes = ",".join(  # as `encode` would write them, without parsing the documents: a zone may have many megabytes
+        f"[{quoted(one.kind)},{quoted(one.key)},{'null' if one.after is None else encode(one.after)}]"
+        for one in written.changes
+    )
+    account = f'"at":{float(written.at)!r},"by":{quoted(written.by)}'
+    text = f'{{{account},"changes":[{changes}],"revision":{written.revision}}}'
     return hashlib.sha256(text.encode()).hexdigest()
