@@ -10,6 +10,7 @@ from playwright.sync_api import expect
 
 from console.conftest import Open
 from console.console_server import TutorialConsole
+from trunkline.console.i18n import Translator
 from trunkline.console.pages.explain import NOT_SELECTED, SELECTED, UNAVAILABLE, explain_graph
 from trunkline.console.pages.simulate import sankey
 from trunkline.reasons.reason import text
@@ -41,7 +42,7 @@ EXPLAINED = Explanation(
 
 
 def test_the_explanation_connects_only_selected_pools_and_addresses() -> None:
-    lines, (domain,), pools, addresses, (answer,) = explain_graph(EXPLAINED).columns
+    lines, (domain,), pools, addresses, (answer,) = explain_graph(Translator(), EXPLAINED).columns
     assert [(one.title, one.state) for one in lines] == [("mobile", SELECTED), ("default", NOT_SELECTED)]
     assert domain.because == "Mobile is out"
     assert [(one.title, one.state) for one in pools] == [
@@ -53,7 +54,7 @@ def test_the_explanation_connects_only_selected_pools_and_addresses() -> None:
     assert (answer.title, answer.facts) == ("192.0.2.2", ("TTL 60", "ECS /12"))
     green = {
         (edge.start[1], edge.end[1])
-        for edges in explain_graph(EXPLAINED).edges
+        for edges in explain_graph(Translator(), EXPLAINED).edges
         for edge in edges
         if edge.state.code == "ok"
     }
@@ -75,7 +76,7 @@ def test_without_an_access_domain_the_explanation_shows_zone_and_response_code()
         ttl=None,
         scope=None,
     )
-    lines, (zone,), _, _, (answer,) = explain_graph(found).columns
+    lines, (zone,), _, _, (answer,) = explain_graph(Translator(), found).columns
     assert (zone.id[0], zone.facts) == ("zone", ("A",))
     assert (answer.title, answer.facts) == ("NXDOMAIN", ())
     assert lines[0].state is SELECTED

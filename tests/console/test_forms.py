@@ -14,7 +14,7 @@ from console.test_editing import serious
 from console.test_every_page import PHONE
 from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.drafts.draft import Draft, values_of
-from trunkline.console.forms.layout import LAYOUTS, Field
+from trunkline.console.forms.layout import LAYOUTS, NEW_LABELS, Field
 from trunkline.console.forms.members import LineNames
 from trunkline.console.forms.related import RelatedDocuments, failover_time
 from trunkline.console.i18n import CHINESE, Translator
@@ -42,6 +42,7 @@ def test_every_field_of_a_form_exists_and_has_texts_in_both_languages(kind: str)
     known = {name for model in models for name in model.model_fields}
     assert {one.name for one in fields(kind)} <= known
     texts = {text for one in fields(kind) for text in (one.label, one.hint, *one.choices.values())}
+    assert NEW_LABELS[kind] in CHINESE
     assert [text for text in sorted(texts) if text not in CHINESE and not text.isupper() and len(text) > 4] == []
 
 

@@ -11,6 +11,7 @@ from trunkline.console.health.checks import (
     milliseconds,
 )
 from trunkline.console.health.health_history import periods
+from trunkline.console.i18n import Translator
 from trunkline.reasons.reason import text
 from trunkline.results.checks import Check, CheckedTask, LocationStatus, TaskState
 from trunkline.results.logs import LoggedStatus
@@ -67,7 +68,7 @@ def test_each_status_lasts_until_the_next_one_and_the_latest_until_now() -> None
         LoggedStatus(1, at, "address", "a", health, available=True, enabled=True, because="", reason=text(""))
         for at, health in ((30.0, "ok"), (10.0, "exceptional"))
     ]
-    assert [(one.state.code, one.start, one.end) for one in periods(log, 40.0)] == [
+    assert [(one.state.code, one.start, one.end) for one in periods(Translator(), log, 40.0)] == [
         ("ok", 30.0, 40.0),
         ("down", 10.0, 30.0),
     ]

@@ -11,9 +11,8 @@ from playwright.sync_api import expect
 from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.client import Client
-from trunkline.console.i18n import CHINESE
+from trunkline.console.i18n import CHINESE, KINDS
 from trunkline.console.pages.history import SIGNS, TIME_SPANS, Difference, differences
-from trunkline.console.parts.formatting import KINDS
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.documents import RecordedChange

@@ -8,7 +8,7 @@ import pytest
 
 from trunkline.console.console_state import ConsoleState, ObjectStatus
 from trunkline.console.i18n import Translator
-from trunkline.console.objects.object_rows import facts, reason_text, summary
+from trunkline.console.objects.object_rows import main_settings, reason_text, summary
 from trunkline.console.page import all_pages
 from trunkline.console.parts.state import state_of
 from trunkline.console.search_dialog import find
@@ -106,7 +106,7 @@ def test_the_main_settings_and_changed_ones_are_shown_in_words(
     kind: str, fields: dict[str, Any], expected: dict[str, str]
 ) -> None:
     one = body(kind, name="one", **fields)
-    assert dict(facts(T, kind, one)) == expected
+    assert dict(main_settings(T, kind, one)) == expected
 
 
 @pytest.mark.parametrize(

@@ -12,12 +12,12 @@ from console.console_server import TutorialConsole
 from trunkline.client import Client
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.pages.settings import commands
+from trunkline.console.parts.fields import Schema
 from trunkline.console.settings.server_options import (
     EVENTS,
     GROUPS,
     LABELS,
     OPTIONS,
-    SettingField,
     body_of,
     parse_value,
     setting_fields,
@@ -41,15 +41,15 @@ def test_every_role_has_a_description_in_both_languages() -> None:
 
 
 def test_every_field_of_the_settings_has_a_label_and_a_hint_in_both_languages() -> None:
-    assert {field.path for field in setting_fields()} == set(LABELS)
-    assert {choice for field in setting_fields() for choice in field.choices} == set(OPTIONS)
+    assert set(setting_fields()) == set(LABELS)
+    assert {choice for field in setting_fields().values() for choice in field.enum} == set(OPTIONS)
     assert set(EVENTS) == set(Event)
     texts = [
         *LABELS.values(),
         *GROUPS.values(),
         *EVENTS.values(),
         *OPTIONS.values(),
-        *(field.hint for field in setting_fields()),
+        *(field.description for field in setting_fields().values()),
     ]
     assert [text for text in texts if text not in CHINESE] == []
 
@@ -69,14 +69,15 @@ def test_every_field_of_the_settings_has_a_label_and_a_hint_in_both_languages() 
     ],
 )
 def test_input_is_converted_to_values_of_the_document(kind: str, default: Any, typed: str, value: Any) -> None:
-    assert parse_value(SettingField("dns.x", kind, "", default), typed) == value
+    assert parse_value(Schema(type=kind, default=default), typed) == value
 
 
 def test_an_unchanged_form_gives_the_same_document() -> None:
     written = {"name": "global", "remark": "ours", "dns": {"nsid": True, "tcp_idle": 20.0}, "alert_groups": ["ops"]}
     whole = Settings.model_validate(written).model_dump(mode="json")
     for body in (written, whole):
-        assert body_of({field.path: value_at(body, field) for field in setting_fields()}, body) == written
+        values = {path: value_at(body, path, field.default) for path, field in setting_fields().items()}
+        assert body_of(values, "ours") == written
 
 
 def test_the_commands_to_start_an_agent_are_quoted_for_the_shell() -> None:

@@ -27,14 +27,13 @@ from trunkline.console.login import login_routes, show_not_found, token_of
 from trunkline.console.page import Page, all_pages
 from trunkline.console.page_context import PageContext, browser_storage, client_host, translator_for
 from trunkline.console.parts.formatting import OBJECT_PATHS, object_path
+from trunkline.console.parts.relative_time import DAY
 from trunkline.console.parts.widgets import Text
 from trunkline.console.search_dialog import Match, find, matching_documents
 from trunkline.documents.token import Role
 from trunkline.errors import NotReady, TrunklineError, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.security import Holder
-
-DAY = 86_400
 
 
 def create_console(url: str, cookie_secret: str) -> ASGIApp:
@@ -44,6 +43,7 @@ def create_console(url: str, cookie_secret: str) -> ASGIApp:
     app, feeds = FastAPI(openapi_url=None, docs_url=None, redoc_url=None), Feeds(url)
     pages = all_pages()
     pages_app.colors(primary="#0b5cad", positive="#17703a", negative="#b42318")
+    ui.button.default_props("no-caps")
     pages_app.config.quasar_config["loadingBar"]["skipHijack"] = True  # it has no accessible name
     pages_app.get("/style.css")(_style)
     pages_app.include_router(login_routes(url))
@@ -120,14 +120,13 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
         t = replace(translator_for(request), lines=feed.lines)
         parameters = dict(request.path_params), dict(request.query_params)
         ctx = PageContext(t, feed, me.name, me.role, *parameters)
-        ui.on_exception(ctx.show_exception)
+        ui.on_exception(ctx.show_error)
         register_tab()
         with draw_frame(ctx, page, pages):
             try:
                 if login_error is not None:
                     raise login_error
                 await page.build(ctx)
-                ctx.timers.page_is_complete()
             except TrunklineError as error:
                 Text("p", ctx.t.refusal(error), "refused")
                 _reload_when_ready(ctx, error)

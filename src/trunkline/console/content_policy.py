@@ -13,7 +13,9 @@ from urllib.parse import urlsplit
 from jinja2 import FunctionLoader
 from nicegui import context
 from nicegui.client import templates
+from starlette.responses import PlainTextResponse
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
+from starlette.websockets import WebSocketClose
 
 NONCE = "nonce"
 """The key in the scope of a request."""
@@ -71,7 +73,8 @@ class SecurityMiddleware:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """The ASGI interface."""
         if scope["type"] in ("http", "websocket") and not _same_origin(scope):
-            await _refuse(scope, receive, send)
+            refusal = PlainTextResponse("this was sent by a page of another site\n", 403)
+            await (refusal if scope["type"] == "http" else WebSocketClose(1008))(scope, receive, send)
             return
 
         policy = policy_for(scope) if scope["type"] == "http" else b""
@@ -99,12 +102,3 @@ def _same_origin(scope: Scope) -> bool:
     origin = headers.get(b"origin", b"").decode("latin-1")
     host = headers.get(b"host", b"").decode("latin-1")
     return not origin or urlsplit(origin).netloc == host
-
-
-async def _refuse(scope: Scope, receive: Receive, send: Send) -> None:
-    if scope["type"] == "websocket":
-        await receive()
-        await send({"type": "websocket.close", "code": 1008})
-        return
-    await send({"type": "http.response.start", "status": 403, "headers": [(b"content-type", b"text/plain")]})
-    await send({"type": "http.response.body", "body": b"this was sent by a page of another site\n"})

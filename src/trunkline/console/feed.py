@@ -133,13 +133,11 @@ class Feed:
                 reached.set()
 
         self.subscribe(listener)
+        self.refresh_now()
+        listener(self.state or ConsoleState())
         try:
-            self.refresh_now()
-            listener(self.state or ConsoleState())
-            async with asyncio.timeout(WRITE_TIMEOUT):
-                await reached.wait()
-        except TimeoutError:
-            pass
+            with suppress(TimeoutError):
+                await asyncio.wait_for(reached.wait(), WRITE_TIMEOUT)
         finally:
             self.unsubscribe(listener)
 

@@ -24,7 +24,7 @@ from trunkline.console.page import Page
 from trunkline.console.page_context import TIME_ZONE_COOKIE, PageContext, browser_storage, save_choice
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
 from trunkline.console.parts.relative_time import ago, duration, format_time, keep_current
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.widgets import Text, icon_button, named
 from trunkline.console.search_dialog import add_search_dialog, draw_search_button
 from trunkline.console.unsaved_input import FORGET
 from trunkline.reasons.reason import Reason, several
@@ -98,14 +98,13 @@ def _theme() -> str:
 def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.element:
     """Returns the element for the page's content."""
     t = ctx.t
-    named = " ".join(ctx.path.values())  # a page about one document has that document's name as its title
-    dark = start_page(t, named or t(page.title))
+    subject = " ".join(ctx.path.values())  # a page about one document has that document's name as its title
+    dark = start_page(t, subject or t(page.title))
     # Without a value the framework would ask the browser for it, and report an error if that takes a second.
     drawer = ui.left_drawer(value=False, bordered=True).classes("drawer").props("width=230 show-if-above")
     with ui.header().classes("bar"):
         ui.link(t("Skip to content"), "#content").classes("skip")
-        menu_button = ui.button(icon="menu", on_click=drawer.toggle).classes("menu-button")
-        menu_button.props(f'flat round dense aria-label="{t("Menu")}"')
+        icon_button("menu", t("Menu"), drawer.toggle).classes("menu-button")
         ui.link("trunkline", "/").classes("brand")
         live = Live(t)
         ui.space()
@@ -113,14 +112,13 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.elemen
         _draw_choices(ctx, dark)
     offered = [one for one in pages if one.position is not None and (one is page or one.is_useful(ctx.state))]
     with drawer:
-        menu = MarkupElement("nav", *_menu(t, offered, page))
-        menu.props["aria-label"] = t("Pages")
+        named(MarkupElement("nav", *_menu(t, offered, page)), t("Pages"))
     with ui.element("div").classes("content").props("id=content tabindex=-1") as content:
-        notice_area = ui.element("div").classes("notices").props("role=status aria-live=polite")
-        if named:
+        notice_area = MarkupElement("div", classes="notices").props("role=status aria-live=polite")
+        if subject:
             with Text("p", classes="quiet kind"):
                 _draw_kind(t, page, pages)
-        Text("h1", named or t(page.title))
+        Text("h1", subject or t(page.title))
     add_search_dialog(t)
     ctx.on_update(lambda state: live.show(state, notice_area))
     return content
@@ -138,14 +136,13 @@ def _draw_kind(t: Translator, page: Page, pages: Sequence[Page]) -> None:
 def _menu(t: Translator, offered: Sequence[Page], page: Page) -> Iterator[Markup]:
     """The links of each group, below its title."""
     for group, members in groupby(offered, key=lambda one: one.group):
-        links = [
-            _link(t, one, current="page" if one is page else "true" if one.contains(page) else "") for one in members
-        ]
+        links = [_link(t, one, page) for one in members]
         title = (span(t(group), "menu-title"),) if group else ()
         yield html_tag("div", {"class": "menu-group"}, *title, *links)
 
 
-def _link(t: Translator, page: Page, *, current: str) -> Markup:
+def _link(t: Translator, page: Page, shown: Page) -> Markup:
+    current = "page" if page is shown else "true" if page.contains(shown) else ""
     label = span(join_markup(icon(page.icon), span(t(page.title))), "menu-words")
     return html_tag("a", {"href": page.path, "class": "menu-link", "aria-current": current}, label)
 
@@ -169,10 +166,10 @@ def _draw_choices(ctx: PageContext, dark: ui.dark_mode) -> None:
         log_out_all_tabs()
 
     switch_language = ui.button(LANGUAGES[other], on_click=partial(save_choice, "language", other))
-    switch_language.props(f"flat no-caps lang={other} dense").classes("choice")
+    switch_language.props(f"flat lang={other} dense").classes("choice")
     button = ui.button(on_click=switch_theme).props("flat round dense")
     show_theme(_theme())
-    with ui.button(icon="person").props(f'flat round dense aria-label="{t("Account")}"'), ui.menu():
+    with icon_button("person", t("Account")), ui.menu():
         ui.item(f"{ctx.name} · {t(ctx.role)}").props("disable")
         ui.menu_item(t("Log out"), leave)
 
@@ -190,13 +187,12 @@ class Live:
 
     def __init__(self, t: Translator) -> None:
         self._t, self._storage = t, browser_storage()
-        self._shown: tuple[Notice, ...] = ()
         with ui.element("span").classes("live") as self._chip:
             ui.element("span").classes("dot").props("aria-hidden=true")
             self._label = Text("span", classes="label")
             Text("span", t("Disconnected"), "disconnected")  # shown by the style sheet
 
-    def show(self, state: ConsoleState, place: ui.element) -> None:
+    def show(self, state: ConsoleState, place: MarkupElement) -> None:
         """Updates the sign, and the notices in `place`, if they changed."""
         if state.is_unauthorized:
             if state.error:
@@ -204,18 +200,13 @@ class Live:
             ui.run_javascript(TO_LOG_IN)
         self._chip.classes(add="on" if not state.error else "off", remove="off" if not state.error else "on")
         self._label.set_text(self._t("Not updating") if state.error else self._t("Live"))
-        if (found := notices(self._t, state)) != self._shown:
-            self._shown = found
-            place.clear()
-            with place:
-                for one in found:
-                    MarkupElement("p", span(one.text), *self._times(one, is_over=bool(state.error)))
+        place.show(*(self._notice(one, is_over=bool(state.error)) for one in notices(self._t, state)))
 
-    def _times(self, notice: Notice, *, is_over: bool) -> tuple[Markup, ...]:
+    def _notice(self, notice: Notice, *, is_over: bool) -> Markup:
         if notice.since is None:
-            return ()
+            return html_tag("p", {}, notice.text)
         passed = ago(self._t, notice.since) if is_over else duration(self._t, notice.since)
-        return (join_markup(span(" ("), passed, span(")")),)
+        return html_tag("p", {}, notice.text, " (", passed, ")")
 
 
 def notices(t: Translator, state: ConsoleState) -> tuple[Notice, ...]:

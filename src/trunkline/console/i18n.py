@@ -10,9 +10,9 @@ from pkgutil import iter_modules
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from trunkline.console import locale_zh
-from trunkline.console.locale_zh.reasons import CERTIFICATE_ERRORS, KINDS, REASONS_OF_NODES, STATES
+from trunkline.console.locale_zh.reasons import CERTIFICATE_ERRORS, REASONS_OF_NODES, STATES
 from trunkline.console.locale_zh.reasons import REASONS as CHINESE_REASONS
-from trunkline.errors import DocumentError, Problem
+from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.reasons.english import TEMPLATES
 from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of
 from trunkline.results.line_table import CatalogueLine
@@ -21,18 +21,27 @@ LANGUAGES: Mapping[str, str] = {"en": "English", "zh": "中文"}
 """Code → name of the language in itself."""
 
 
-def _all_of(package: object) -> dict[str, str]:
-    path, name = package.__path__, package.__name__  # type: ignore[attr-defined]
-    found: dict[str, str] = {}
-    for module in iter_modules(path):
-        found |= getattr(import_module(f"{name}.{module.name}"), "WORDS", {})
-    return found
-
+KINDS: Mapping[str, str] = {
+    "zone": "Zone",
+    "monitor": "Monitor",
+    "address": "Address",
+    "pool": "Pool",
+    "access_domain": "Access domain",
+    "line": "Line",
+    "override": "Override",
+    "place": "Location",
+    "contact_group": "Contact group",
+    "settings": "Settings",
+    "token": "Token",
+}
+"""Kinds of documents that people edit."""
 
 ANY = "any"
 """The line of answers that are the same for all clients."""
 
-CHINESE: Mapping[str, str] = _all_of(locale_zh)
+_LOCALE = [import_module(one.name) for one in iter_modules(locale_zh.__path__, f"{locale_zh.__name__}.")]
+
+CHINESE: Mapping[str, str] = dict(pair for one in _LOCALE for pair in getattr(one, "WORDS", {}).items())
 """English text → Chinese text, of all pages."""
 
 ENGLISH_REASONS = {
@@ -75,15 +84,16 @@ class Translator:
 
     @cached_property
     def _reasons(self) -> Language:
-        shown = {
-            **ENGLISH.shown,
-            **dict.fromkeys(("line", "lines", "carrier"), self.line),
-        }
+        shown = {**ENGLISH.shown, **dict.fromkeys(("line", "lines", "carrier"), self.line)}
         if self.language == "zh":
-            shown |= dict.fromkeys(("kind", "kinds", "noun"), lambda kind: KINDS.get(kind.replace(" ", "_"), kind))
+            shown |= dict.fromkeys(("kind", "kinds", "noun"), self._kind)
             shown |= {"state": lambda state: STATES.get(state, state), "why": self.change_reason}
             shown["error"] = self._error
         return Language(REASONS[self.language], shown)
+
+    def _kind(self, kind: str) -> str:
+        name = KINDS.get(kind.replace(" ", "_"))
+        return self(name) if name else kind
 
     def _error(self, error: str | Reason) -> str:
         return CERTIFICATE_ERRORS.get(error, error) if isinstance(error, str) else self._reasons(error)
@@ -105,6 +115,11 @@ class Translator:
         if isinstance(error, DocumentError):
             return "\n".join(map(self.located_problem, error.problems))
         return self.reason(reason_of(error))
+
+    def refusal_with_advice(self, error: Exception) -> str:
+        """The same for an error of a write; for a conflict also what to do about it."""
+        advice = self("Someone else changed this in the meantime. Check the current version and try again.")
+        return f"{advice} ({self.refusal(error)})" if isinstance(error, Conflict) else self.refusal(error)
 
 
 def zone_of(name: str) -> ZoneInfo | None:

@@ -80,7 +80,7 @@ def draw_login(t: Translator, then: str, refused: str) -> None:
         Text("p", t("You find a token in the file `token` of the node's state folder."), "quiet")
         for code, name in LANGUAGES.items():
             if code != t.language:
-                ui.button(name, on_click=partial(save_choice, "language", code)).props(f"flat no-caps lang={code}")
+                ui.button(name, on_click=partial(save_choice, "language", code)).props(f"flat lang={code}")
 
 
 def _login_error(url: str, secret: str, address: str) -> Reason | None:

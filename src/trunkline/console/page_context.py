@@ -6,11 +6,12 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import cache
 from typing import Any, ParamSpec, Protocol, TypeVar
 from urllib.parse import unquote
 
 from fastapi import Request
-from nicegui import app, background_tasks, ui
+from nicegui import app, ui
 from nicegui import context as page_context
 from nicegui.storage import request_contextvar
 
@@ -18,7 +19,7 @@ from trunkline.client import Client, Fetched, Json, StatusPage
 from trunkline.console.console_state import ConsoleState, D, DocumentId, stored_document
 from trunkline.console.feed import Feed, Listener
 from trunkline.console.i18n import Translator, preferred, zone_of
-from trunkline.errors import Conflict, TrunklineError
+from trunkline.errors import TrunklineError
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -44,27 +45,6 @@ ROLE_ORDER = ("viewer", "operator", "admin")
 """Roles, the weakest first. The API enforces them; pages only hide what it would refuse."""
 
 
-class Timers:
-    """Starts the timers of a page when it is complete: the framework sends a page that has a timer and waits for
-    something as it is then."""
-
-    def __init__(self) -> None:
-        self._waiting: list[Callable[[], object]] | None = []
-
-    def start(self, timer: Callable[[], object]) -> None:
-        """Calls `timer`, which creates one, now or when the page is complete."""
-        if self._waiting is None:
-            timer()
-        else:
-            self._waiting.append(timer)
-
-    def page_is_complete(self) -> None:
-        """Creates the timers."""
-        waiting, self._waiting = self._waiting or (), None
-        for timer in waiting:
-            timer()
-
-
 @dataclass(frozen=True, slots=True)
 class PageContext:
     """`path` and `query` are parameters of the page's URL. `name` is the name of the token, `role` one of
@@ -77,7 +57,6 @@ class PageContext:
     path: Mapping[str, str]
     query: Mapping[str, str]
     updates: list[Callable[[], Awaitable[None]]] = field(default_factory=list)
-    timers: Timers = field(default_factory=Timers)
 
     @property
     def client(self) -> Client:
@@ -134,24 +113,16 @@ class PageContext:
         self.feed.refresh_now()
         return True
 
-    def show_error(self, error: TrunklineError) -> None:
-        """Shows an error; for a conflict also what to do about it."""
-        text = self.t.refusal(error)
-        if isinstance(error, Conflict):
-            refused = self.t("Someone else changed this in the meantime. Check the current version and try again.")
-            text = f"{refused} ({text})"
-        self.show_error_text(text)
+    def show_error(self, error: Exception) -> None:
+        """Also for exceptions that were not caught, so that a button never seems to do nothing."""
+        if isinstance(error, TrunklineError):
+            self.show_error_text(self.t.refusal_with_advice(error))
+        else:
+            self.show_error_text(self.t("Internal error. Details are in the console's log: {fault}", fault=repr(error)))
 
     def show_error_text(self, text: str) -> None:
         """Shows a message that stays until the user closes it."""
         ui.notify(text, type="negative", multi_line=True, timeout=0, close_button=self.t("Close"), position="top")
-
-    def show_exception(self, error: Exception) -> None:
-        """Shows an exception that was not caught, so that a button never seems to do nothing."""
-        if isinstance(error, TrunklineError):
-            self.show_error(error)
-        else:
-            self.show_error_text(self.t("Internal error. Details are in the console's log: {fault}", fault=repr(error)))
 
     def on_update(self, listener: Listener) -> None:
         """Calls `listener` with the current state, and with each new one while a browser shows the page.
@@ -200,16 +171,14 @@ class PageContext:
                 with suppress(TrunklineError):
                     await work()
 
+        @cache  # once, although the browser may reconnect
         def start() -> None:
             with element:
                 ui.timer(seconds, try_call)
 
-        self.timers.start(start)
-
-
-def run_in_background(work: Any) -> None:
-    """Starts a coroutine without waiting for it."""
-    background_tasks.create(work)
+        client.on_connect(start)  # with an earlier timer, the framework would send the page before it is complete
+        if client.has_socket_connection:
+            start()
 
 
 def browser_storage() -> dict[str, Any]:

@@ -20,6 +20,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import Page
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
+from trunkline.console.parts.widgets import named
 from trunkline.console.readers import NodeReader
 from trunkline.results.status import AddressStatus, ZoneStatus
 
@@ -94,8 +95,7 @@ def draw_search_button(t: Translator) -> None:
     """The button in the header."""
     keys = html_tag("kbd", {}, span("Ctrl K", "others-key"), span("⌘ K", "mac-key"))
     button = MarkupElement("button", icon("search"), span(t("Search"), "search-label"), keys, classes="search-button")
-    button.props["type"], button.props["aria-label"] = "button", t("Search everything")
-    button.props["aria-keyshortcuts"] = "Control+K Meta+K"
+    named(button, t("Search everything")).props('type=button aria-keyshortcuts="Control+K Meta+K"')
 
 
 def add_search_dialog(t: Translator) -> None:

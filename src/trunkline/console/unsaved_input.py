@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from nicegui import context
+from nicegui import ui
 
 SCRIPT = """<script>
   (() => {
@@ -45,6 +45,10 @@ FORGET = "forgetInput();"
 """JavaScript to run before a page is left without a question."""
 
 
-def forget_input() -> None:
-    """Call it before the server itself leads to another page: the input was saved, or was discarded on purpose."""
-    context.client.run_javascript(FORGET)
+def leave_page(path: str | None = None) -> None:
+    """Goes to another page, or reloads this one, without a question: the input was saved, or discarded on purpose."""
+    ui.run_javascript(FORGET)
+    if path is None:
+        ui.navigate.reload()
+    else:
+        ui.navigate.to(path)

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Awaitable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-
-from nicegui import ui
 
 from trunkline.client import Client, Json
 from trunkline.console.console_state import stored_document
 from trunkline.console.drafts.draft import values_of
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.state import State, StateChip
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, span
+from trunkline.console.parts.state import State, chip
 from trunkline.documents.alert_services import CHATS, MAIL, WEBHOOK, describe
 from trunkline.documents.contact_group import Channel
 from trunkline.documents.reading.read import read_data
@@ -70,33 +68,28 @@ def channel_text(t: Translator, channel: Channel) -> str:
     return f"{name}: {shown}" if name else shown
 
 
-class SendResults:
+class SendResults(MarkupElement):
     """Empty at first. Screen readers read each change."""
 
     def __init__(self, t: Translator) -> None:
+        super().__init__("div")
         self._t = t
-        self._area = ui.element("div").props("aria-live=polite")
+        self.props("aria-live=polite")
 
-    def clear(self) -> None:
-        """Removes the results."""
-        self._area.clear()
+    async def follow(self, test: Awaitable[Sequence[DeliveryResult]]) -> None:
+        """Shows that a test is sent, which can take some seconds, and then the result of each channel. Raises the
+        errors of the test."""
+        self.show(html_tag("p", {"class": "quiet"}, self._t("Sending a test message …")))
+        try:
+            rows = await test
+        finally:
+            self.show()
+        self.show(html_tag("ul", {"class": "outcome"}, *map(self._result, rows)))
 
-    def show_sending(self) -> None:
-        """Shows that a test is sent, which can take some seconds."""
-        self._area.clear()
-        with self._area:
-            Text("p", self._t("Sending a test message …"), "quiet")
-
-    def show(self, rows: Sequence[DeliveryResult]) -> None:
-        """Shows the result of each channel."""
-        self._area.clear()
-        with self._area, ui.element("ul").classes("outcome"):
-            for row in rows:
-                with ui.element("li"):
-                    StateChip(self._t, SENT if row.ok else FAILED)
-                    Text("span", row.channel, "name")
-                    if not row.ok:
-                        Text("span", row.detail)
+    def _result(self, row: DeliveryResult) -> Markup:
+        return item(
+            chip(self._t, SENT if row.ok else FAILED), span(row.channel, "name"), "" if row.ok else span(row.detail)
+        )
 
 
 def set_alerted(client: Client, name: str, alerted: bool, new: Json = None) -> ApplyResult:

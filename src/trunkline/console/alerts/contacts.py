@@ -21,11 +21,10 @@ from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.document_form import edit_document
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.markup import MarkupElement, facts, span, with_note
-from trunkline.console.parts.widgets import Text, row_button
+from trunkline.console.parts.widgets import Text, named, on_page, row_button, title_row
 from trunkline.documents.alert_services import channel_url
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import Settings
-from trunkline.errors import TrunklineError
 
 NEW_CHANNEL = Channel.model_construct()
 
@@ -35,10 +34,9 @@ class Contacts:
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx, self._t, t = ctx, ctx.t, ctx.t
-        with ui.element("section").classes("panel contacts") as self._section:
-            with ui.element("div").classes("row between"):
-                Text("h2", t("Contacts"))
-                new = ui.button(t("New contact group"), on_click=lambda: edit_group(ctx)).props("flat no-caps")
+        with ui.element("section").classes("panel contacts"):
+            with title_row(t("Contacts")):
+                new = ui.button(t("New contact group"), on_click=lambda: edit_group(ctx)).props("flat")
                 new.tooltip(t("For several channels, or a URL in an environment variable of the node"))
             titles = t("Name"), t("Sent to"), t("Receives all alerts"), ""
             none = t("No contacts yet. Add one below to receive alerts.")
@@ -54,30 +52,24 @@ class Contacts:
         return any(name in one.alert_groups for one in self._ctx.state.of_kind(Settings).values())
 
     def _draw_inputs(self, name: str) -> Callable[[ContactGroup], object]:
-        t, place = self._t, self._section
+        t = self._t
         with ui.element("td").classes("receives") as receives:
             receives.props["data-title"] = t("Receives all alerts")
-            switch = ui.switch(on_change=lambda event: self._switch(name, event.value)).props("dense")
-            switch.props["aria-label"] = t("{name} receives all alerts", name=name)
+            switch = ui.switch(on_change=on_page(lambda event: self._switch(name, event.value))).props("dense")
+            named(switch, t("{name} receives all alerts", name=name))
         with ui.element("td").classes("number"):
-            row_button(place, t("Test {name}", name=name), partial(self._test, name), t("Test"))
-            row_button(place, t("Edit {name}", name=name), partial(edit_group, self._ctx, name), t("Edit"))
-            row_button(place, t("Delete {name}", name=name), partial(self._delete, name), t("Delete"))
+            row_button(t("Test {name}", name=name), partial(self._test, name), t("Test"))
+            row_button(t("Edit {name}", name=name), partial(edit_group, self._ctx, name), t("Edit"))
+            row_button(t("Delete {name}", name=name), partial(self._delete, name), t("Delete"))
         return lambda group: switch.set_value(self._is_alerted(name))
 
     async def _switch(self, name: str, alerted: bool) -> None:
         """Also called when the list shows a new state, which needs no write."""
         if alerted != self._is_alerted(name):
-            with self._section:
-                await self._ctx.try_call(set_alerted, self._ctx.client, name, alerted)
+            await self._ctx.try_call(set_alerted, self._ctx.client, name, alerted)
 
     async def _test(self, name: str) -> None:
-        self._results.show_sending()
-        try:
-            self._results.show(await self._ctx.call(self._ctx.client.test_contact_group, name))
-        except TrunklineError as error:
-            self._results.clear()
-            self._ctx.show_error(error)
+        await self._results.follow(self._ctx.call(self._ctx.client.test_contact_group, name))
 
     async def _delete(self, name: str) -> None:
         t = self._t
@@ -91,16 +83,11 @@ async def edit_group(ctx: PageContext, name: str = "") -> None:
     t = ctx.t
 
     def draw(fields: Fields, group: ContactGroup) -> Callable[[], Json]:
-        typed = fields.text("name", t("Name"), value=name)
-        typed.set_enabled(not name)
+        typed = fields.text("name", t("Name"), value=name).set_enabled(not name)
         remark = fields.text("remark", t("Remark"), value=group.remark)
         channels = _Channels(t, fields, group.channels if name else [NEW_CHANNEL])
         _draw_usual(t)
-        return lambda: {
-            "name": (typed.value or "").strip(),
-            "remark": remark.value or "",
-            "channels": channels.values(),
-        }
+        return lambda: {"name": typed.value or "", "remark": remark.value or "", "channels": channels.values()}
 
     saved = await edit_document(ctx, ContactGroup, name, t("New contact group"), draw)
     if saved and not name:
@@ -125,7 +112,7 @@ class _Channels:
         self._list = ui.element("div").classes("wide")
         for channel in channels:
             self._add(channel)
-        ui.button(t("Add channel"), icon="add", on_click=lambda: self._add(NEW_CHANNEL)).props("flat no-caps")
+        ui.button(t("Add channel"), icon="add", on_click=lambda: self._add(NEW_CHANNEL)).props("flat")
 
     def values(self) -> list[Json]:
         for index, one in enumerate(self._channels):
@@ -139,20 +126,16 @@ class _Channels:
         with self._list, ui.element("fieldset").classes("channel") as box:
             Text("legend", t("Channel"))
             title = ui.input(t("Display name"), value=saved.title).classes("wide")
-            way = ui.select(
-                {"url": t("URL"), "url_env": t("Environment variable of the node")},
-                label=t("URL from"),
-                value="url_env" if saved.url_env else "url",
-            ).classes("wide")
-            where = ui.input(t("URL or variable"), value=saved.url_env)
-            where.props("autocomplete=off").classes("wide")
+            ways = {"url": t("URL"), "url_env": t("Environment variable of the node")}
+            way = ui.select(ways, label=t("URL from"), value="url_env" if saved.url_env else "url").classes("wide")
+            where = ui.input(t("URL or variable"), value=saved.url_env).props("autocomplete=off").classes("wide")
             if saved.url:
                 where.props["hint"] = t("The saved URL is not shown. Enter a new one to replace it.")
                 where.props["placeholder"] = f"{saved.url.partition('://')[0]}://…"
                 where.props("stack-label")
             channel = _Channel(saved, box, title, way, where)
             self._channels.append(channel)
-            ui.button(t("Remove channel"), on_click=lambda: self._remove(channel)).props("flat no-caps dense")
+            ui.button(t("Remove channel"), on_click=lambda: self._remove(channel)).props("flat dense")
 
     def _remove(self, channel: _Channel) -> None:
         self._channels.remove(channel)

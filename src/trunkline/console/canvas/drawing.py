@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from functools import lru_cache
 
-from nicegui import ui
+from nicegui import events, ui
 
 from trunkline.console.canvas.graph import Card, Edge, Graph
 from trunkline.console.console_state import CACHED_STATES, DocumentId
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span
 from trunkline.console.parts.state import chip
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.widgets import Text, focus, named
 
 UNIT = 100
 """Width of the curves between two columns, and height of a card, in units of the SVG. The style sheet sets the
@@ -27,6 +27,7 @@ CURVE_STATES = ("ok", "unmonitored", "partly", "forced", "drained", "unknown", "
 CACHED_CARDS = 256
 """Cached cards: many users see the same ones."""
 
+Heights = dict[DocumentId, float]
 OnSelect = Callable[[DocumentId], None]
 OnDrop = Callable[[DocumentId, DocumentId], None]
 
@@ -47,22 +48,21 @@ class Drawing:
         self, t: Translator, titles: Sequence[str], on_select: OnSelect, on_drop: OnDrop | None = None
     ) -> None:
         """`titles` are those of the columns. Without `on_drop`, cards cannot be dragged."""
-        self._t, self._titles = t, titles
         self._columns: list[_Column] = []
         self._curves: list[MarkupElement] = []
         self._graph, self._path = Graph((), ()), frozenset[DocumentId]()
         self._announcement = Text("div", classes="visually-hidden").props("role=status")
         with ui.element("div").classes("canvas") as self._all:
-            for index, title in enumerate(self._titles):
+            for index, title in enumerate(titles):
                 self._columns.append(_Column(t, title, on_select, on_drop))
-                if index + 1 < len(self._titles):
+                if index + 1 < len(titles):
                     svg = MarkupElement("svg", classes="canvas-curves")
                     self._curves.append(svg.props("aria-hidden=true preserveAspectRatio=none"))
 
     def show(self, graph: Graph) -> None:
         """Updates the graph, and announces changes to screen readers."""
-        self._graph, rows = graph, max(1, *map(len, graph.columns))
-        self._all.style(f"--rows: {rows}; --above: {MAX_ROWS_ABOVE}")
+        self._graph = graph
+        self._all.style(f"--rows: {_rows(graph)}; --above: {MAX_ROWS_ABOVE}")
         announcements = [
             text for column, cards in zip(self._columns, graph.columns, strict=True) for text in column.show(cards)
         ]
@@ -70,38 +70,26 @@ class Drawing:
         if announcements:
             self._announcement.set_text("; ".join(announcements))
 
-    def _buttons(self) -> Iterator[tuple[DocumentId, _Button]]:
-        for column in self._columns:
-            yield from column.cards.items()
-
-    def mark(self, id: DocumentId | None) -> None:
-        """Highlights the selected card."""
-        for card, button in self._buttons():
-            button.mark(card == id)
-
-    def highlight(self, path: frozenset[DocumentId]) -> None:
-        """Highlights these cards and the curves between them, instead of those before."""
+    def select(self, id: DocumentId | None, path: frozenset[DocumentId] = frozenset()) -> None:
+        """Marks the selected card, and highlights the cards of the path and the curves between them."""
         if path != self._path:
             self._path = path
             self._all.classes(add="with-path" if path else "", remove="" if path else "with-path")
             self._show_curves()
-        for card, button in self._buttons():
-            button.highlight(card in path)
+        for column in self._columns:
+            for card, button in column.cards.items():
+                button.highlight(is_selected=card == id, is_on_path=card in path)
 
     def _show_curves(self) -> None:
         """One path for each state. The style sheet also dashes them, so that colour is not needed."""
-        rows = max(1, *map(len, self._graph.columns))
-        sides = zip(self._graph.edges, self._graph.columns, self._graph.columns[1:], strict=False)
-        for svg, paths, side in zip(self._curves, _curves(self._graph, rows), sides, strict=False):
-            if svg.props.get("viewBox") != (box := f"0 0 {UNIT} {rows * UNIT}"):
-                svg.props["viewBox"] = box
-            svg.show(paths, _highlighted(*side, rows, self._path))
+        for svg, paths in zip(self._curves, _curves(self._graph, self._path), strict=False):
+            svg.props(f'viewBox="0 0 {UNIT} {_rows(self._graph) * UNIT}"').show(paths)
 
     def focus(self, id: DocumentId) -> None:
         """Moves the keyboard focus to a card."""
-        for card, button in self._buttons():
-            if card == id:
-                button.focus()
+        for column in self._columns:
+            if id in column.cards:
+                focus(column.cards[id])
 
 
 class _Column:
@@ -109,23 +97,22 @@ class _Column:
 
     def __init__(self, t: Translator, title: str, on_select: OnSelect, on_drop: OnDrop | None) -> None:
         self._t, self._on_select, self._on_drop = t, on_select, on_drop
-        self._dragged: DocumentId | None = None
+        self._dragged = ""
         self.cards: dict[DocumentId, _Button] = {}
-        with ui.element("section").classes("canvas-column").props(f'aria-label="{title}"'):
+        with named(ui.element("section"), title).classes("canvas-column"):
             Text("h2", title)
             self._list = ui.element("ul").props("role=list")
         if on_drop is not None:
-            self._list.on("dragstart", lambda event: self._on_drag_event(event.args), js_handler=EMIT_CARD_NAME)
+            self._list.on("dragstart", self._on_drag_event, js_handler=EMIT_CARD_NAME)
             self._list.on("dragover", js_handler="(event) => event.preventDefault()")
-            self._list.on("drop", lambda event: self._on_drop_event(event.args), js_handler=EMIT_CARD_NAME)
+            self._list.on("drop", self._on_drop_event, js_handler=EMIT_CARD_NAME)
 
     def show(self, cards: Sequence[Card]) -> list[str]:
         if [card.id for card in cards] != [*self.cards]:
-            self._list.clear()
-            with self._list:
+            with self._list.clear():
                 self.cards = {card.id: self._draw(card) for card in cards}
             return []
-        return [text for card in cards if (text := self.cards[card.id].show(card))]
+        return [text for card in cards if (text := self.cards[card.id].show_card(card))]
 
     def _draw(self, card: Card) -> _Button:
         with ui.element("li") as item:
@@ -133,83 +120,64 @@ class _Column:
                 item.props["draggable"], item.props["data-name"] = "true", card.id[1]
             return _Button(self._t, card, self._on_select)
 
-    def _on_drag_event(self, name: str) -> None:
-        self._dragged = self._find(name)
+    def _on_drag_event(self, event: events.GenericEventArguments) -> None:
+        self._dragged = event.args
 
-    def _on_drop_event(self, name: str) -> None:
-        dragged, self._dragged = self._dragged, None
-        onto = self._find(name)
-        if self._on_drop is not None and dragged is not None and onto is not None and dragged != onto:
+    def _on_drop_event(self, event: events.GenericEventArguments) -> None:
+        ids = {id[1]: id for id in self.cards}  # all cards of a column are of one kind, so the name is enough
+        dragged, onto, self._dragged = ids.get(self._dragged), ids.get(event.args), ""
+        if self._on_drop and dragged and onto and dragged != onto:
             self._on_drop(dragged, onto)
 
-    def _find(self, name: str) -> DocumentId | None:
-        """All cards of a column are of one kind, so the name is enough."""
-        return next((id for id in self.cards if id[1] == name), None)
 
-
-class _Button:
-    """A card. `show` returns the change as a text for screen readers, or an empty string."""
+class _Button(MarkupElement):
+    """A card. `show_card` returns the change as a text for screen readers, or an empty string."""
 
     def __init__(self, t: Translator, card: Card, on_select: OnSelect) -> None:
+        super().__init__("button", _card_content(t, card), classes=f"card edge-{card.state.code}")
         self._t, self._card, self._changes = t, card, 0
-        self._button = MarkupElement("button", _card_content(t, card), classes=f"card edge-{card.state.code}")
-        self._button.props["type"] = "button"
-        self._button.on("click", lambda: on_select(card.id))
+        self.props("type=button").on("click", lambda: on_select(card.id))
 
-    def show(self, card: Card) -> str:
-        if card == self._card:
-            return ""
+    def show_card(self, card: Card) -> str:
         before, self._card = self._card, card
-        self._button.show(_card_content(self._t, card))
+        if card != before:
+            self.show(_card_content(self._t, card))
         if (before.state, before.facts) == (card.state, card.facts):
             return ""
         self._changes += 1
-        self._button.classes(replace=f"card edge-{card.state.code} updated-{self._changes % 2}")
+        self.classes(replace=f"card edge-{card.state.code} updated-{self._changes % 2}")
         return f"{card.title}: {self._t(card.state.label)}, {_facts(card)}"
 
-    def mark(self, on: bool) -> None:
-        self._button.props(f"aria-pressed={'true' if on else 'false'}")
-
-    def highlight(self, on: bool) -> None:
-        if on != ("data-path" in self._button.props):
-            self._button.props(add="data-path=true" if on else None, remove=None if on else "data-path")
-
-    def focus(self) -> None:
-        self._button.client.run_javascript(f"getHtmlElement({self._button.id})?.focus()")
+    def highlight(self, *, is_selected: bool, is_on_path: bool) -> None:
+        if is_selected != (self.props.get("aria-pressed") == "true"):
+            self.props(f"aria-pressed={'true' if is_selected else 'false'}")
+        self.props(add="data-path=true" if is_on_path else None, remove=None if is_on_path else "data-path")
 
 
 @lru_cache(CACHED_STATES)
-def _curves(graph: Graph, rows: int) -> tuple[Markup, ...]:
+def _curves(graph: Graph, path: frozenset[DocumentId]) -> tuple[Markup, ...]:
     """The curves between all columns, cached for all users."""
-    sides = zip(graph.edges, graph.columns, graph.columns[1:], strict=False)
-    return tuple(_curve_paths(edges, left, right, rows) for edges, left, right in sides)
+    heights = [_heights(cards, _rows(graph)) for cards in graph.columns]
+    sides = zip(graph.edges, heights, heights[1:], strict=False)
+    return tuple(_curve_paths(edges, starts, ends, path) for edges, starts, ends in sides)
 
 
-def _curve_paths(edges: Sequence[Edge], left: Sequence[Card], right: Sequence[Card], rows: int) -> Markup:
-    """The SVG paths between the cards of two columns."""
-    starts, ends = _heights(left, rows), _heights(right, rows)
-    paths = dict.fromkeys(CURVE_STATES, "")
+def _curve_paths(edges: Sequence[Edge], starts: Heights, ends: Heights, path: frozenset[DocumentId]) -> Markup:
+    """The SVG paths between the cards of two columns, with one more for the curves between highlighted cards."""
+    paths = dict.fromkeys((*CURVE_STATES, "path"), "")
     for edge in edges:
         if edge.start in starts and edge.end in ends:
-            paths[edge.state.code] += _curve(starts[edge.start], ends[edge.end])
-    return join_markup(
-        *(html_tag("path", {"class": f"curve-{code}", "d": path}) for code, path in paths.items() if path)
-    )
+            curve = _curve(starts[edge.start], ends[edge.end])
+            paths[edge.state.code] += curve
+            paths["path"] += curve if {edge.start, edge.end} <= path else ""
+    return join_markup(*(html_tag("path", {"class": f"curve-{code}", "d": one}) for code, one in paths.items() if one))
 
 
-def _highlighted(
-    edges: Sequence[Edge], left: Sequence[Card], right: Sequence[Card], rows: int, path: frozenset[DocumentId]
-) -> Markup:
-    """One more path for the curves between highlighted cards."""
-    starts, ends = _heights(left, rows), _heights(right, rows)
-    sides = {(edge.start, edge.end) for edge in edges if {edge.start, edge.end} <= path}
-    curves = "".join(
-        _curve(starts[start], ends[end]) for start, end in sorted(sides) if start in starts and end in ends
-    )
-    return html_tag("path", {"class": "curve-path", "d": curves}) if curves else Markup()
+def _rows(graph: Graph) -> int:
+    return max([1, *map(len, graph.columns)])
 
 
-def _heights(cards: Sequence[Card], rows: int) -> dict[DocumentId, float]:
+def _heights(cards: Sequence[Card], rows: int) -> Heights:
     """Vertical centre of each card. Columns are centred, but all begin near the top."""
     top = min((rows - len(cards)) / 2, MAX_ROWS_ABOVE) * UNIT
     return {card.id: top + (index + 0.5) * UNIT for index, card in enumerate(cards)}

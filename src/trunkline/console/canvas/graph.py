@@ -18,8 +18,6 @@ from trunkline.documents.monitors.monitor import Monitor, PortMonitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, MonitorStatus
 
-ENGLISH = Translator()
-
 
 @dataclass(frozen=True, slots=True)
 class Card:

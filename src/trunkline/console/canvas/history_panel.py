@@ -7,7 +7,7 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.console_state import ConsoleState, DocumentId
+from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.draft import changed_fields, parse_document
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.pages.history import change_kind
@@ -28,24 +28,16 @@ def draw_history(session: DraftSession, id: DocumentId) -> Update:
     with ui.element("section"):
         Text("h3", session.ctx.t("Change history"))
         rows = ui.element("ul").classes("revisions")
-    revision = -1
 
     async def read() -> None:
         found = await session.ctx.call(session.ctx.client.history, *id, limit=MAX_REVISIONS)
         if not rows.is_deleted:
-            rows.clear()
-            with rows:
+            with rows.clear():
                 for row in found:
                     _draw_revision(session, id, row, found[0].revision)
 
-    def show(state: ConsoleState) -> None:
-        nonlocal revision
-        if state.revision != revision:
-            revision = state.revision
-            refresh.request()
-
     refresh = RefreshTask(read)
-    return show
+    return lambda state: refresh.request_for(state.revision)
 
 
 def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, newest: int) -> None:
@@ -60,8 +52,7 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
             Text("div", t.change_reason(row.why), "quiet")
         if before and after:
             restore = partial(_restore, session, id, before, newest)
-            back = ui.button(t("Restore previous version"), icon="undo", on_click=restore)
-            back.props("flat dense no-caps size=sm")
+            ui.button(t("Restore previous version"), icon="undo", on_click=restore).props("flat dense size=sm")
 
 
 async def _restore(session: DraftSession, id: DocumentId, body: Json, newest: int) -> None:

@@ -9,7 +9,7 @@ from typing import Literal
 from nicegui import ui
 
 from trunkline.console.canvas.override_dialog import ask_override
-from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, row_key
+from trunkline.console.console_state import STATUS_TYPES, DocumentId, row_key
 from trunkline.console.drafts.draft import (
     REFERENCES,
     USER_KINDS,
@@ -21,11 +21,12 @@ from trunkline.console.drafts.draft import (
     with_members,
 )
 from trunkline.console.drafts.session import DraftSession, Update
-from trunkline.console.forms.dialog import FormDialog, SavedForm, new_label
-from trunkline.console.forms.layout import Values
+from trunkline.console.forms.dialog import FormDialog, SavedForm
+from trunkline.console.forms.layout import NEW_LABELS, Values
 from trunkline.console.forms.related import RelatedDocuments
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.confirm import confirm_by_name
+from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
 from trunkline.documents.access_domain import AccessDomain
@@ -50,22 +51,12 @@ class OperationButtons:
 
     def draw(self, id: DocumentId) -> Update:
         """Draws the available actions. Existing buttons are kept, because a click on a redrawn one would be lost."""
-        row = ui.element("div").classes("row row-actions")
-        actions: dict[str, Action] = {}
-        buttons: dict[str, ui.button] = {}
 
-        def show(state: ConsoleState) -> None:
-            actions.clear()
-            actions.update(self._available_actions(id))
-            for removed in buttons.keys() - actions.keys():
-                buttons.pop(removed).delete()
-            for index, label in enumerate(actions):
-                if label not in buttons:
-                    with row:
-                        buttons[label] = ui.button(label, on_click=lambda label=label: actions[label]())
-                    buttons[label].props("outline dense no-caps").move(row, index)
+        def draw_button(label: str) -> None:
+            ui.button(label, on_click=lambda: buttons.current[label]()).props("outline dense")
 
-        return show
+        buttons = Rows[str, Action](ui.element("div").classes("row row-actions"), draw_button)
+        return lambda state: buttons.show(self._available_actions(id))
 
     def _available_actions(self, id: DocumentId) -> dict[str, Action]:
         t, document = self._t, self._session.document(id)
@@ -126,8 +117,7 @@ class OperationButtons:
     async def _delete(self, id: DocumentId) -> None:
         t, ctx = self._t, self._session.ctx
         if kind := USER_KINDS.get(id[0]):
-            read = partial(ctx.client.status_page, STATUS_TYPES[kind], limit=MAX_USERS, **dict([id]))
-            users = await ctx.call(read)
+            users = await ctx.call(partial(ctx.client.status_page, STATUS_TYPES[kind], limit=MAX_USERS, **dict([id])))
             if users.count:
                 await _show_users(t, id, [(kind, row_key(row)) for row in users.rows], users.count)
                 return
@@ -151,7 +141,7 @@ async def _show_users(t: Translator, id: DocumentId, users: Sequence[DocumentId]
             if count > len(users):
                 Text("li", t("… and {count} more", count=count - len(users)), "quiet")
         with ui.element("div").classes("actions"):
-            ui.button(t("Close"), on_click=dialog.close).props("no-caps autofocus")
+            ui.button(t("Close"), on_click=dialog.close).props("autofocus")
     await dialog_result(dialog)
 
 
@@ -165,12 +155,10 @@ class FormButtons:
         """Draws the buttons."""
         if self._session.document(id) is not None:
             with ui.element("div").classes("row row-actions"):
-                ui.button(self._t("Edit …"), icon="edit", on_click=lambda: self.open(id)).props("outline dense no-caps")
+                ui.button(self._t("Edit …"), icon="edit", on_click=lambda: self.open(id)).props("outline dense")
                 if id[0] in REFERENCES:
-                    new = ui.button(
-                        new_label(self._t, REFERENCES[id[0]][1]), icon="add", on_click=lambda: self._add(id)
-                    )
-                    new.props("outline dense no-caps")
+                    new = self._t(NEW_LABELS[REFERENCES[id[0]][1]])
+                    ui.button(new, icon="add", on_click=lambda: self._add(id)).props("outline dense")
         return lambda state: None
 
     async def open(self, id: DocumentId) -> None:
@@ -197,17 +185,9 @@ class FormButtons:
         self, kind: str, key: str | None, defaults: Values | None = None, *, can_apply: bool = True
     ) -> FormDialog:
         """It can write its change at once if there is no draft with others."""
-        session = self._session
-        return FormDialog(
-            session.ctx,
-            session.state,
-            kind,
-            key,
-            draft=session.draft,
-            to_draft=self._t("Save to draft"),
-            can_apply=can_apply and not session.draft.changes,
-            defaults=defaults,
-        )
+        session, label = self._session, self._t("Save to draft")
+        can_apply = can_apply and not session.draft.changes
+        return FormDialog(session.ctx, session.state, kind, key, session.draft, label, defaults, can_apply=can_apply)
 
     def _take_over(self, saved: SavedForm | None) -> None:
         if saved is None:

@@ -10,13 +10,12 @@ from nicegui import ui
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.confirm import confirm_write
-from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
+from trunkline.console.parts.relative_time import HOUR
+from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
 from trunkline.documents.pool import Override
 
 HOURS = (0, 1, 4, 24, 168)
 """Offered durations; 0 means until it is removed."""
-
-HOUR = 3600
 
 
 async def ask_override(t: Translator, name: str, state: Literal["up", "down", "drain"]) -> Override | None:
@@ -31,15 +30,11 @@ async def ask_override(t: Translator, name: str, state: Literal["up", "down", "d
     }[state]
     with titled_dialog(title) as dialog:
         Text("p", meaning)
-        reason = ui.input(t("Reason (everyone can read it)")).props("autofocus autocomplete=off")
+        reason = ui.input(t("Reason (everyone can read it)")).props("autofocus autocomplete=off").classes("wide")
         lengths = {hours: t("{hours} h", hours=hours) if hours else t("until it is removed") for hours in HOURS}
-        until = ui.select(lengths, value=0, label=t("Duration"))
-        for field in (reason, until):
-            field.classes("wide")
-        with ui.element("div").classes("actions"):
-            ui.button(t("Cancel"), on_click=lambda: dialog.submit(False)).props("flat no-caps")
-            go = ui.button(t("Preview"), on_click=lambda: dialog.submit(True))
-            go.props("no-caps").bind_enabled_from(reason, "value", backward=lambda text: bool(text.strip()))
+        until = ui.select(lengths, value=0, label=t("Duration")).classes("wide")
+        _, go = dialog_buttons(dialog, t("Cancel"), t("Preview"), lambda: dialog.submit(True))
+        go.bind_enabled_from(reason, "value", backward=lambda text: bool(text.strip()))
     if not await dialog_result(dialog):
         return None
     end = round(time.time()) + until.value * HOUR if until.value else None

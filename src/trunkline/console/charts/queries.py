@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from functools import partial
 
 from nicegui import ui
 
@@ -13,8 +13,8 @@ from trunkline.console.charts.time_chart import COLORS, REFRESH_INTERVAL, Curve,
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.formatting import shorten_list
-from trunkline.console.parts.markup import MarkupElement
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.markup import Markup, MarkupElement
+from trunkline.console.parts.widgets import Text, panel
 from trunkline.errors import TrunklineError
 from trunkline.results.logs import LoggedStatus, LoggedSwitch
 from trunkline.results.series import Day, Series
@@ -22,8 +22,7 @@ from trunkline.results.series import Day, Series
 
 async def draw_queries_by_line(ctx: PageContext) -> None:
     """A panel for the page Home. It is complete when this returns, so that nothing below it moves later."""
-    with ui.element("section").classes("panel"):
-        Text("h2", ctx.t("Queries by line, last 24 hours"))
+    with panel(ctx.t("Queries by line, last 24 hours")):
         update = _draw_chart(ctx, lambda: queries_by_line(ctx.client, ctx.t))
     await update()
     ctx.run_every(REFRESH_INTERVAL, update)
@@ -31,18 +30,18 @@ async def draw_queries_by_line(ctx: PageContext) -> None:
 
 def draw_queries_of(ctx: PageContext, key: str) -> None:
     """A panel for the access domain NAME/TYPE. It reads its data when it is opened."""
-    with ui.expansion(ctx.t("Queries, last 24 hours"), icon="show_chart").classes("panel chart-panel") as panel:
+    with ui.expansion(ctx.t("Queries, last 24 hours"), icon="show_chart").classes("panel chart-panel") as expansion:
         body = ui.element("div")
 
     def draw_once() -> None:
-        if panel.value and not body.default_slot.children:
+        if expansion.value and not body.default_slot.children:
             with body:
                 ctx.run_every(REFRESH_INTERVAL, _draw_chart(ctx, lambda: queries_of(ctx.client, ctx.t, key)))
 
-    panel.on_value_change(draw_once)
+    expansion.on_value_change(draw_once)
 
 
-def _draw_chart(ctx: PageContext, read: Callable[[], QueryData]) -> Callable[[], Awaitable[None]]:
+def _draw_chart(ctx: PageContext, read: Callable[[], Markup]) -> Callable[[], Awaitable[None]]:
     """Draws an empty chart. Returns the function that updates it."""
     chart = MarkupElement("div", classes="chart")
     nothing = Text("p", ctx.t("No queries were counted yet. The first numbers appear after a minute."), "quiet")
@@ -51,12 +50,8 @@ def _draw_chart(ctx: PageContext, read: Callable[[], QueryData]) -> Callable[[],
     async def update() -> None:
         with suppress(TrunklineError):  # the frame reports that the node does not respond
             found = await ctx.call(read)
-            nothing.set_visibility(not found.curves)
-            chart.set_visibility(bool(found.curves))
-            if found.curves:
-                chart.show(
-                    time_chart(ctx.t, found.day, found.curves, found.marks, lambda rate: per_second(ctx.t, rate))
-                )
+            nothing.set_visibility(not found)
+            chart.set_visibility(bool(found)).show(found)
 
     return update
 
@@ -73,27 +68,23 @@ MAX_EVENTS = 200
 """Entries of the log that are read."""
 
 
-@dataclass(frozen=True, slots=True)
-class QueryData:
-    """`day` is a response of /v1/series."""
-
-    day: Day
-    curves: Sequence[Curve]
-    marks: Sequence[Mark]
+def _chart(t: Translator, day: Day, curves: Sequence[Curve], marks: Sequence[Mark]) -> Markup:
+    """Empty without curves."""
+    return time_chart(t, day, curves, marks, partial(per_second, t)) if curves else Markup()
 
 
-def queries_by_line(client: Client, t: Translator) -> QueryData:
+def queries_by_line(client: Client, t: Translator) -> Markup:
     """Of all access domains, with the servers that went down. Raises TrunklineError."""
     day = client.series(["line_queries"], limit=MAX_SERIES)
     log = client.log(LoggedStatus, kind="address", since=day.start, limit=MAX_EVENTS)
-    return QueryData(day, line_curves(day.series, t), failures(log, t))
+    return _chart(t, day, line_curves(day.series, t), failures(log, t))
 
 
-def queries_of(client: Client, t: Translator, key: str) -> QueryData:
+def queries_of(client: Client, t: Translator, key: str) -> Markup:
     """Of the access domain NAME/TYPE, with its changed answers. Raises TrunklineError."""
     day = client.series(["access_domain_queries"], [key])
     log = client.log(LoggedSwitch, key=key, since=day.start, limit=MAX_EVENTS)
-    return QueryData(day, [Curve(key.replace("/", " "), one.values) for one in day.series], changes(log, t))
+    return _chart(t, day, [Curve(key.replace("/", " "), one.values) for one in day.series], changes(log, t))
 
 
 def line_curves(series: Sequence[Series], t: Translator) -> list[Curve]:

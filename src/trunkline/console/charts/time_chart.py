@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
+from trunkline.console.parts.markup import Markup, html_tag, item, join_markup, span
 from trunkline.console.parts.relative_time import format_time
 from trunkline.results.series import Day
 
@@ -85,13 +85,8 @@ def time_chart(
     totals = [sum(value or 0.0 for value in values) for values in zip(*(one.values for one in shown), strict=True)]
     top = round_up(max(totals, default=0.0))
     seen = [mark for mark in marks if axis.start <= mark.at <= axis.end]
-    plot = html_tag(
-        "div",
-        {"class": "chart-plot", "aria-hidden": "true"},
-        _drawing(axis, shown, seen, top),
-        span(text(top), "chart-top"),
-        span(text(top / 2), "chart-middle"),
-    )
+    scale = span(text(top), "chart-top"), span(text(top / 2), "chart-middle")
+    plot = html_tag("div", {"class": "chart-plot", "aria-hidden": "true"}, _drawing(axis, shown, seen, top), *scale)
     return join_markup(plot, _times(t, axis), _legend(t, axis, shown, text), _events(t, seen))
 
 
@@ -148,23 +143,16 @@ def _legend(t: Translator, axis: Axis, curves: Sequence[Curve], text: Callable[[
         largest, index = max((value or 0.0, index) for index, value in enumerate(curve.values))
         now = next((one for one in curve.values[:-3:-1] if one is not None), None)  # a step may have just begun
         when = format_time(t, axis.start + index * axis.step, CLOCK)
-        facts = t(
-            "now {now}, maximum {largest} at {when}",
-            now="–" if now is None else text(now),
-            largest=text(largest),
-            when=when,
-        )
+        newest = "–" if now is None else text(now)
+        facts = t("now {now}, maximum {largest} at {when}", now=newest, largest=text(largest), when=when)
         color = span("", f"chart-color curve-{number % COLORS}")
-        rows.append(html_tag("li", {}, color, span(curve.title, "chart-title"), span(facts, "quiet")))
+        rows.append(item(color, span(curve.title, "chart-title"), span(facts, "quiet")))
     return html_tag("ul", {"class": "chart-legend"}, *rows)
 
 
 def _events(t: Translator, marks: Sequence[Mark]) -> Markup:
     newest = sorted(marks, key=lambda mark: -mark.at)
-    rows = [
-        html_tag("li", {}, span(format_time(t, mark.at, CLOCK), "chart-when"), span(mark.text))
-        for mark in newest[:MARKS]
-    ]
+    rows = [item(span(format_time(t, mark.at, CLOCK), "chart-when"), span(mark.text)) for mark in newest[:MARKS]]
     if len(newest) > MARKS:
-        rows.append(html_tag("li", {"class": "quiet"}, span(t("… and {count} more", count=len(newest) - MARKS))))
+        rows.append(item(span(t("… and {count} more", count=len(newest) - MARKS)), classes="quiet"))
     return html_tag("ul", {"class": "chart-events"}, *rows) if rows else Markup()

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from string import ascii_uppercase
-
-from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.drafts.draft import members
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.markup import Markup, html_tag, item, span
 from trunkline.results.diagnostics import ProbeRow
 
 NOERROR = "NOERROR"
@@ -41,32 +39,18 @@ class AnswerLetters:
         """The class in the style sheet."""
         return f"answer-{self._numbers[answer] % COLORS}"
 
+    def badge(self, answer: str) -> Markup:
+        """The letter in its colour."""
+        return span(self.letter(answer), f"letter {self.css_class(answer)}")
 
-class Legend:
-    """A list with letter, answer, names of the addresses, and number of lines."""
 
-    def __init__(self, t: Translator) -> None:
-        self._t, self._shown = t, [("", "", 0)]
-        self._list = ui.element("ul").classes("legend").props(f'aria-label="{t("Answers")}"')
-
-    def show(self, letters: AnswerLetters, answers: Iterable[str], names: Mapping[str, str]) -> None:
-        """`answers` has one item for each line; `names` is endpoint → name of the address."""
-        rows = [
-            (answer, ", ".join(names[one] for one in answer.split(", ") if one in names), count)
-            for answer, count in Counter(answers).most_common()
-        ]
-        if rows == self._shown:
-            return
-        self._shown = rows
-        self._list.clear()
-        with self._list:
-            for answer, name, count in rows:
-                with ui.element("li"):
-                    Text("span", letters.letter(answer), f"letter {letters.css_class(answer)}")
-                    Text("span", answer or self._t("no records"), "answer")
-                    if name:
-                        Text("span", name, "quiet")
-                    Text("strong", self._t("{count} lines", count=count))
+def legend(t: Translator, letters: AnswerLetters, answers: Iterable[str], names: Mapping[str, str]) -> Iterator[Markup]:
+    """Items with letter, answer, names of the addresses, and number of lines. `answers` has one for each line; `names`
+    is endpoint → name of the address."""
+    for answer, count in Counter(answers).most_common():
+        name = ", ".join(names[one] for one in answer.split(", ") if one in names)
+        texts = span(answer or t("no records"), "answer"), span(name, "quiet") if name else ""
+        yield item(letters.badge(answer), *texts, html_tag("strong", {}, t("{count} lines", count=count)))
 
 
 def answer_text(row: ProbeRow) -> str:

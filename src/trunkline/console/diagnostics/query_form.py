@@ -11,7 +11,7 @@ from nicegui import ui
 
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.search_select import search_names, search_select
+from trunkline.console.parts.search_select import search_select
 from trunkline.console.parts.widgets import Text
 from trunkline.errors import TrunklineError
 from trunkline.results.status import DomainStatus
@@ -40,20 +40,13 @@ class QueryForm:
     """`asked` is called after each change."""
 
     def __init__(self, ctx: PageContext, first: Question, asked: Callable[[], None]) -> None:
-        self._name = ui.select(
-            [first.name] if first.name else [],
-            label=ctx.t("Domain name"),
-            value=first.name or None,
-            with_input=True,
-            new_value_mode="add-unique",
-        )
-        self._name.classes("question-name").props("outlined dense")
-        search_select(self._name, search_names(ctx, "access_domain"))
-        types = list(dict.fromkeys([*TYPES, first.type]))
-        self._type = ui.select(types, label=ctx.t("Record type"), value=first.type).props("outlined dense")
-        self._type.classes("question-type")
-        self._name.on_value_change(asked)
-        self._type.on_value_change(asked)
+        names, types = [first.name] if first.name else [], [*dict.fromkeys([*TYPES, first.type])]
+        label, value = ctx.t("Domain name"), first.name or None
+        self._name = ui.select(names, label=label, value=value, with_input=True, new_value_mode="add-unique")
+        self._name.classes("question-name").props("outlined dense").on_value_change(asked)
+        search_select(ctx, self._name, "access_domain")
+        self._type = ui.select(types, label=ctx.t("Record type"), value=first.type)
+        self._type.classes("question-type").props("outlined dense").on_value_change(asked)
 
     @property
     def name(self) -> str:

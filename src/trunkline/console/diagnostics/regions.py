@@ -8,12 +8,12 @@ from dataclasses import dataclass
 
 from nicegui import ui
 
-from trunkline.console.diagnostics.legend import AnswerLetters, Legend, answer_text, names_by_endpoint, read_names
+from trunkline.console.diagnostics.legend import AnswerLetters, answer_text, legend, names_by_endpoint, read_names
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import draw_titles
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.data_table import Cell, TableRows, draw_table, draw_titles
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span
+from trunkline.console.parts.widgets import Text, named
 
 MAINLAND = "cn_region_"
 
@@ -62,7 +62,7 @@ class RegionGrid:
         """Each shows the answers of its lines."""
         self._layout: RegionLayout | None = None
         self._progress = Text("p", ctx.t("Loading regions …"), "quiet").props("role=status")
-        self._legend = Legend(ctx.t)
+        self._legend = named(MarkupElement("ul", classes="legend"), ctx.t("Answers"))
         self._map = ProvinceMap(ctx.t)
         self._content = ui.element("div")
 
@@ -84,7 +84,7 @@ class RegionGrid:
 
     def _show(self, names: Mapping[str, str]) -> None:
         self._letters.add(self._answers.values())
-        self._legend.show(self._letters, self._answers.values(), names)
+        self._legend.show(*legend(self._t, self._letters, self._answers.values(), names))
         self._map.show(self._letters, self._answers)
         for show in self._cells:
             show()
@@ -104,12 +104,9 @@ class RegionGrid:
                             Text("th", province).props("scope=row")
                             for line in lines:
                                 self._draw_line(line)
-        with ui.element("div").classes("scroll"), ui.element("table").classes("plain groups"):
-            Text("caption", t("Other clients"))
-            draw_titles((t("Clients"), t("Answers")))
-            with ui.element("tbody"):
-                for title, codes in layout.groups.items():
-                    self._draw_group(title, codes)
+        body = draw_table((t("Clients"), t("Answers")), "groups", caption=t("Other clients"))
+        groups = TableRows[str, tuple[str, Sequence[str]]](body, self._group_cells)
+        self._cells.append(lambda: groups.show({title: (title, lines) for title, lines in layout.groups.items()}))
 
     def _draw_line(self, line: str | None) -> None:
         if line is None:
@@ -129,30 +126,16 @@ class RegionGrid:
 
         self._cells.append(show)
 
-    def _draw_group(self, title: str, lines: Sequence[str]) -> None:
+    def _group_cells(self, group: tuple[str, Sequence[str]]) -> tuple[Cell, Cell]:
         """One answer if the whole group gets the same, else the lines of each answer."""
-        shown: Mapping[str, list[str]] = {}
-        with ui.element("tr"):
-            Text("th", title).props("scope=row")
-            cell = ui.element("td").classes("row")
-
-        def show() -> None:
-            nonlocal shown
-            found = defaultdict[str, list[str]](list)
-            for line in lines:
-                if line in self._answers:
-                    found[self._answers[line]].append(self._t.line(line))
-            if found == shown:
-                return
-            shown = found
-            cell.clear()
-            with cell:
-                for answer, titles in sorted(found.items(), key=lambda one: -len(one[1])):
-                    Text("span", self._letters.letter(answer), f"letter {self._letters.css_class(answer)}")
-                    is_short = len(titles) <= MAX_NAMED
-                    Text("span", ", ".join(titles) if is_short else self._t("{count} lines", count=len(titles)))
-
-        self._cells.append(show)
+        (title, lines), found, parts = group, defaultdict[str, list[str]](list), list[Markup]()
+        for line in lines:
+            if line in self._answers:
+                found[self._answers[line]].append(self._t.line(line))
+        for answer, names in sorted(found.items(), key=lambda one: -len(one[1])):
+            text = ", ".join(names) if len(names) <= MAX_NAMED else self._t("{count} lines", count=len(names))
+            parts += self._letters.badge(answer), span(text)
+        return Cell(title, tag="th"), Cell(join_markup(*parts), "row")
 
 
 @dataclass(frozen=True, slots=True)
@@ -209,14 +192,11 @@ class ProvinceMap:
 
     def __init__(self, t: Translator) -> None:
         self._t = t
-        with ui.element("div").classes("province-map").props("aria-hidden=true") as self._element:
-            order = ", ".join(map(t.line, MAP_CARRIERS))
-            explanation = t(
-                "In each province from left to right: {carriers} (a dot: no networks known)", carriers=order
-            )
+        order = ", ".join(map(t.line, MAP_CARRIERS))
+        explanation = t("In each province from left to right: {carriers} (a dot: no networks known)", carriers=order)
+        with ui.element("div").classes("province-map").props("aria-hidden=true").set_visibility(False) as self._element:
             Text("p", explanation, "quiet")
             self._tiles = MarkupElement("div", classes="tiles")
-        self._element.set_visibility(False)
 
     def show(self, letters: AnswerLetters, answers: Mapping[str, str]) -> None:
         """`answers` is line → answer."""

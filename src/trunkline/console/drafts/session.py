@@ -16,7 +16,7 @@ from trunkline.console.page_context import PageContext
 from trunkline.console.parts.confirm import confirm_plan, confirm_write
 from trunkline.console.parts.formatting import document_title, object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.widgets import Text, named
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Override
 from trunkline.errors import Conflict
@@ -188,19 +188,16 @@ class DraftBar:
     def __init__(self, session: DraftSession) -> None:
         self._session, self._t = session, session.ctx.t
         t = self._t
-        with ui.element("section").classes("draft-bar").props(f'aria-label="{t("Draft")}"') as self._bar:
+        with named(ui.element("section"), t("Draft")).classes("draft-bar") as self._bar:
             with ui.element("div").props("role=status"):
                 self._summary_text = Text("p")
                 self._conflict_text = Text("p", classes="refused")
             with ui.element("div").classes("row"):
-                self._keep_button = ui.button(t("Keep my changes"), on_click=self._keep_own)
-                self._drop_button = ui.button(t("Use their version"), on_click=self._drop_own)
-                self._discard = ui.button(t("Discard"), on_click=lambda: session.replace_draft(Draft()))
-                self._undo = ui.button(t("Undo"), icon="undo", on_click=session.undo)
+                self._keep_button = ui.button(t("Keep my changes"), on_click=self._keep_own).props("flat")
+                self._drop_button = ui.button(t("Use their version"), on_click=self._drop_own).props("flat")
+                self._discard = ui.button(t("Discard"), on_click=lambda: session.replace_draft(Draft())).props("flat")
+                self._undo = ui.button(t("Undo"), icon="undo", on_click=session.undo).props("flat")
                 self._review = ui.button(t("Review and apply"), on_click=lambda: session.review())
-                for button in (self._keep_button, self._drop_button, self._discard, self._undo):
-                    button.props("flat no-caps")
-                self._review.props("no-caps")
 
     def show(self) -> None:
         """Updates the texts and buttons."""
@@ -213,10 +210,8 @@ class DraftBar:
         self._review.set_visibility(bool(draft.changes) and not conflicts)
         self._undo.set_visibility(applied is not None)
         self._summary_text.set_text(self._summary())
-        changed_fields = self._list(conflicts)
-        self._conflict_text.set_text(
-            self._t("Changed by someone else in the meantime: {what}", what=changed_fields) if conflicts else ""
-        )
+        changed = self._t("Changed by someone else in the meantime: {what}", what=self._list(conflicts))
+        self._conflict_text.set_text(changed if conflicts else "")
 
     def focus(self) -> None:
         """Moves the keyboard focus to the next step: review or undo."""

@@ -14,11 +14,11 @@ from trunkline.console.drafts.draft import Change, Draft, parse_document, values
 from trunkline.console.drafts.kept import KeptDraft
 from trunkline.console.drafts.session import AppliedDraft, apply_draft
 from trunkline.console.forms.controls import Controls
-from trunkline.console.forms.layout import DEFAULTS, Values
+from trunkline.console.forms.layout import DEFAULTS, NEW_LABELS, Values
 from trunkline.console.forms.related import FormContent, RelatedDocuments, references
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.confirm import draw_answers, draw_later_answers, draw_warnings
+from trunkline.console.parts.confirm import draw_answers, draw_consequences
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
 from trunkline.documents.document import Document
@@ -63,11 +63,11 @@ class FormDialog:
         state: ConsoleState,
         kind: str,
         key: str | None,
-        *,
         draft: Draft | None = None,
         to_draft: str = "",
-        can_apply: bool = True,
         defaults: Values | None = None,
+        *,
+        can_apply: bool = True,
     ) -> None:
         self._ctx, self._t, self._state, self._kind, self._key = ctx, ctx.t, state, kind, key
         self._draft, self._to_draft, self._can_apply = draft or Draft(), to_draft, can_apply
@@ -84,7 +84,7 @@ class FormDialog:
         if (kept := self._kept.read()) is not None:
             self._restore(kept)
         await self._related.read_missing(self._ctx, references(self._kind, self._values))
-        new = new_label(self._t, self._kind).rstrip(" …")
+        new = self._t(NEW_LABELS[self._kind]).rstrip(" …")
         title = new if self._key is None else self._t("Edit {name}", name=self._key)
         with titled_dialog(title, "form-dialog kept") as self._dialog:
             self._dialog.props("persistent")
@@ -103,16 +103,15 @@ class FormDialog:
         self._dialog.submit(saved)
 
     def _draw_actions(self) -> None:
+        t = self._t
         with ui.element("div").classes("actions"):
             if self._can_apply:
-                self._why = ui.input(self._t("Reason (saved in the history)")).props("dense autocomplete=off")
-                self._why.classes("why")
-            ui.button(self._t("Cancel"), on_click=lambda: self._close()).props("flat no-caps")
+                self._why = ui.input(t("Reason (saved in the history)")).props("dense autocomplete=off").classes("why")
+            ui.button(self._t("Cancel"), on_click=lambda: self._close()).props("flat")
             if self._to_draft:
-                to_draft = ui.button(self._to_draft, on_click=self._return_changes)
-                to_draft.props("flat no-caps" if self._can_apply else "no-caps")
+                ui.button(self._to_draft, on_click=self._return_changes).props("flat" if self._can_apply else "")
             if self._can_apply:
-                ui.button(self._t("Save"), on_click=self._save).props("no-caps")
+                ui.button(self._t("Save"), on_click=self._save)
 
     def _restore(self, kept: Json) -> None:
         """Restores the input of a form that was left without saving."""
@@ -135,16 +134,8 @@ class FormDialog:
 
     async def _create(self, kind: str) -> str | None:
         """Asks for a new document that this one refers to. It is written together with this one."""
-        form = FormDialog(
-            self._ctx,
-            self._state,
-            kind,
-            None,
-            draft=self._related.draft,
-            to_draft=self._t("Add"),
-            can_apply=False,
-            defaults=self._related.defaults(kind, self._values),
-        )
+        defaults, draft = self._related.defaults(kind, self._values), self._related.draft
+        form = FormDialog(self._ctx, self._state, kind, None, draft, self._t("Add"), defaults, can_apply=False)
         saved = await form.ask()
         if saved is None:
             return None
@@ -221,18 +212,6 @@ class FormDialog:
         await self._preview.show()
 
 
-def new_label(t: Translator, kind: str) -> str:
-    """The label of a button that opens the form of a new document."""
-    return t(
-        {
-            "access_domain": "New access domain …",
-            "pool": "New pool …",
-            "address": "New address …",
-            "monitor": "New monitor …",
-        }[kind]
-    )
-
-
 DELAY = 0.5
 """Seconds after the last input until the preview is updated."""
 
@@ -283,8 +262,7 @@ class Preview:
             with self._box:
                 if plan.answers:
                     draw_answers(self._t, plan.answers)
-                draw_later_answers(self._t, plan)
-                draw_warnings(self._t, plan)
+                draw_consequences(self._t, plan)
 
 
 def changes_answers(plan: Plan) -> bool:

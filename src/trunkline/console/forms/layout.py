@@ -239,6 +239,14 @@ LAYOUTS: Mapping[str, Layout] = {
     "monitor": MONITOR,
 }
 
+NEW_LABELS = {
+    "access_domain": "New access domain …",
+    "pool": "New pool …",
+    "address": "New address …",
+    "monitor": "New monitor …",
+}
+"""Kind → label of the button that opens the form of a new document."""
+
 DEFAULTS: Mapping[str, Values] = {
     "access_domain": {"enabled": True, "policy": "source_nearest", "type": "A"},
     "pool": {"type": "IPv4"},

@@ -5,28 +5,28 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import cached_property
 
-from nicegui import events, ui
+from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.drafts.draft import REFERENCES, move_by, move_onto
-from trunkline.console.forms.layout import uses_lines, uses_weights
+from trunkline.console.forms.layout import NEW_LABELS, uses_lines, uses_weights
 from trunkline.console.forms.related import FormContent, detail_of
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag
+from trunkline.console.parts.markup import MarkupElement, html_tag
 from trunkline.console.parts.pager import Pager
-from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.search_select import follow_typing
+from trunkline.console.parts.widgets import Text, icon_button
 from trunkline.documents.line_names import code_of_line
 
 ROWS = 10
 """Rows per page. Each row has several inputs and buttons, and the form should open at once."""
 
 TEXTS = {
-    "pool": ("Pools", "Add pool", "New pool …"),
-    "address": ("Addresses", "Add address: name or IP address", "New address …"),
-    "monitor": ("Monitors", "Add monitor", "New monitor …"),
+    "pool": ("Pools", "Add pool"),
+    "address": ("Addresses", "Add address: name or IP address"),
+    "monitor": ("Monitors", "Add monitor"),
 }
-"""Kind → title, label of the input, and label of the button."""
+"""Kind → title, and label of the input."""
 
 
 class MemberTable:
@@ -39,7 +39,7 @@ class MemberTable:
         values[self._field] = [dict(one) for one in found]
         self._dragged: int | None = None
         self._columns = self._applicable_columns()
-        title, add, new = (self._t(text) for text in TEXTS[self._kind])
+        title, add, new = map(self._t, (*TEXTS[self._kind], NEW_LABELS[self._kind]))
         with ui.element("fieldset").classes("members"):
             Text("legend", title)
             self._line_names = LineNames(self._t)
@@ -49,7 +49,7 @@ class MemberTable:
             self._message = Text("p", "", "refused").props("role=alert")
             with ui.element("div").classes("row"):
                 draw_search(add, self._add, lambda text: form.related.suggestions(form.ctx, self._kind, text))
-                ui.button(new, icon="add", on_click=self._add_new).props("flat dense no-caps")
+                ui.button(new, icon="add", on_click=self._add_new).props("flat dense")
         self._draw()
 
     @cached_property
@@ -83,8 +83,7 @@ class MemberTable:
 
     def _draw(self, focus: int | None = None) -> None:
         """Draws the current page again. `focus` is the position of the row that was moved by keyboard."""
-        self._list.clear()
-        with self._list:
+        with self._list.clear():
             for index, share in enumerate(self._pager.current_rows(self._shares), start=self._pager.first):
                 self._draw_share(index, share, has_focus=index == focus)
 
@@ -100,11 +99,11 @@ class MemberTable:
             self._draw_columns(share, name)
             with ui.element("div").classes("member-buttons"):
                 if self._kind != "monitor":
-                    up = self._button("arrow_upward", t("Move {name} up", name=name), lambda: self._step(index, -1))
-                    self._button("arrow_downward", t("Move {name} down", name=name), lambda: self._step(index, 1))
+                    up = icon_button("arrow_upward", t("Move {name} up", name=name), lambda: self._step(index, -1))
+                    icon_button("arrow_downward", t("Move {name} down", name=name), lambda: self._step(index, 1))
                     if has_focus:
                         up.run_method("$el.focus")
-                self._button("close", t("Remove {name}", name=name), lambda: self._remove(index))
+                icon_button("close", t("Remove {name}", name=name), lambda: self._remove(index))
         row.on("dragstart", lambda: self._start_drag(index))
         row.on("dragover", js_handler="(event) => event.preventDefault()")
         row.on("drop", lambda: self._drop(index))
@@ -131,11 +130,6 @@ class MemberTable:
 
         number = ui.number(label, value=share.get(name, default), min=1, precision=0)
         number.on_value_change(lambda event: update(event.value)).classes("member-number").props("dense")
-
-    def _button(self, icon: str, label: str, act: Callable[[], None]) -> ui.button:
-        button = ui.button(icon=icon, on_click=act).props("flat round dense")
-        button.props["aria-label"] = label  # not by `props`, which would parse quotes in the name
-        return button
 
     def _add_line(self, share: dict[str, Json], entered: str) -> None:
         code = self._line_names.code(entered)
@@ -236,39 +230,28 @@ class Suggestions:
     """A list of names that several inputs share. `names` maps each to another text by which it is found."""
 
     def __init__(self, names: Mapping[str, str]) -> None:
-        self._list = MarkupElement("datalist", *_options(names))
+        self._list = MarkupElement("datalist")
+        self.show(names)
 
     def input(self, label: str, add: Callable[[str], Awaitable[None] | None], placeholder: str = "") -> ui.element:
         """An input that calls `add` with each entered text."""
         field = ui.element("input").classes("search-input").props("autocomplete=off")
         field.props.update({"list": self._list.html_id, "aria-label": label, "placeholder": placeholder or label})
         field.on("change", lambda event: add(event.args), js_handler=ADD)
-        field.on("input", js_handler=ADD_SUGGESTION)
-        return field
+        return field.on("input", js_handler=ADD_SUGGESTION)
 
     def show(self, names: Mapping[str, str]) -> None:
         """Replaces the names."""
-        self._list.show(*_options(names))
+        self._list.show(*(html_tag("option", {"value": name}, text) for name, text in names.items()))
 
 
 def draw_search(
     label: str, add: Callable[[str], Awaitable[None]], search: Callable[[str], Awaitable[Mapping[str, str]]]
 ) -> None:
     """An input with suggestions that `search` finds for what the user has typed so far."""
-    suggestions, typed = Suggestions({}), ""
+    suggestions = Suggestions({})
 
-    async def update() -> None:
+    async def update(typed: str) -> None:
         suggestions.show(await search(typed))
 
-    def take(event: events.GenericEventArguments) -> None:
-        nonlocal typed
-        typed = str(event.args)
-        refresh.request()
-
-    refresh = RefreshTask(update)
-    suggestions.input(label, add).on("input", take, js_handler=SEARCH)
-    refresh.request()
-
-
-def _options(names: Mapping[str, str]) -> list[Markup]:
-    return [html_tag("option", {"value": name}, text) for name, text in names.items()]
+    follow_typing(suggestions.input(label, add), "input", update, SEARCH).request()

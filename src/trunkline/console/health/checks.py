@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from nicegui import ui
@@ -11,10 +11,11 @@ from trunkline.client import StatusPage
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import Rows, draw_table
-from trunkline.console.parts.pager import Pager, StatusPager
-from trunkline.console.parts.relative_time import DurationLabel
-from trunkline.console.parts.state import DOWN, UNKNOWN, UP, State, StateChip, task_state
+from trunkline.console.parts.data_table import Cell, TableRows, draw_table
+from trunkline.console.parts.markup import html_tag, join_markup, span, with_note
+from trunkline.console.parts.pager import ListPager, StatusPager
+from trunkline.console.parts.relative_time import duration
+from trunkline.console.parts.state import DOWN, UNKNOWN, UP, State, chip, task_state
 from trunkline.console.parts.widgets import Text
 from trunkline.results.checks import CheckedTask, LocationStatus
 from trunkline.results.status import AddressStatus, LocationReport
@@ -22,27 +23,20 @@ from trunkline.results.status import AddressStatus, LocationReport
 CHECKS = 15
 """Checks per page."""
 
-CheckId = tuple[str, str]
-"""The check or the address, and the location."""
+Result = tuple[str, LocationReport]
+"""The name of the check or of the address, and its result at one location."""
 
 
 def draw_checks(t: Translator, id: DocumentId, section: ui.element) -> Callable[[ConsoleState], None]:
     """The checks that a state has, the failed ones first. Returns the function that updates them. Without any,
     `section`, which they are drawn into, is hidden."""
-    found: Mapping[CheckId, LocationReport] = {}
-
-    def draw() -> None:
-        rows.show({key: found[key] for key in pager.current_rows([*found])})
 
     def show(state: ConsoleState) -> None:
-        nonlocal found
-        found = failed_first(results_of(state.addresses, id))
-        section.set_visibility(bool(found))
-        draw()
+        pager.show(results_of(state.addresses, id))
+        section.set_visibility(bool(pager.all))
 
-    with section:
-        rows, pager = _draw_table(t), Pager(t, draw, CHECKS)
-    section.set_visibility(False)
+    with section.set_visibility(False):
+        pager = ListPager(t, _draw_table(t), CHECKS)
     return show
 
 
@@ -52,59 +46,42 @@ def draw_monitor_checks(ctx: PageContext, name: str, section: ui.element) -> Sta
 
     def show(page: StatusPage[AddressStatus]) -> None:
         section.set_visibility(bool(page.count))
-        rows.show(failed_first(results_of(page.rows, ("monitor", name))))
+        show_results(results_of(page.rows, ("monitor", name)))
 
-    section.set_visibility(False)
-    with section:
-        rows = _draw_table(ctx.t)
+    with section.set_visibility(False):
+        show_results = _draw_table(ctx.t)
         return StatusPager(ctx, AddressStatus, show, lambda: {"monitor": name}, CHECKS)
 
 
-def _draw_table(t: Translator) -> Rows[CheckId, LocationReport]:
-    def draw(key: CheckId) -> Callable[[LocationReport], None]:
-        with ui.element("tr"):
-            with ui.element("th").props("scope=row"):
-                Text("span", key[0])
-                Text("div", key[1], "quiet")
-            with ui.element("td"):
-                chip = StateChip(t)
-            with ui.element("td"):
-                detail, since = Text("div"), DurationLabel(t, "quiet block")
-
-        def show(check: LocationReport) -> None:
-            chip.show(task_state(check))
-            detail.set_text(t.reason(check.reason))
-            since.show_duration(check.since)
-
-        return show
+def _draw_table(t: Translator) -> Callable[[Sequence[Result]], None]:
+    def cells(result: Result) -> tuple[str | Cell, ...]:
+        what, report = result
+        title = join_markup(span(what), html_tag("div", {"class": "quiet"}, report.place))
+        since = "" if report.since is None else duration(t, report.since)
+        return Cell(title, tag="th"), chip(t, task_state(report)), with_note(t.reason(report.reason), since)
 
     Text("h3", t("Checks"))
-    return Rows(draw_table((t("Check and location"), t("State"), t("Last result"))), draw)
+    rows = TableRows[object, Result](draw_table((t("Check and location"), t("State"), t("Last result"))), cells)
+    return lambda results: rows.show({(what, report.place): (what, report) for what, report in results})
 
 
-def failed_first(found: Iterable[tuple[CheckId, LocationReport]]) -> Mapping[CheckId, LocationReport]:
-    """Sorts results."""
-    return dict(sorted(found, key=lambda check: task_state(check[1]) is not DOWN))
-
-
-def results_of(addresses: Iterable[AddressStatus], id: DocumentId) -> Iterator[tuple[CheckId, LocationReport]]:
-    """The results of an address or a monitor in these status rows of addresses."""
+def results_of(addresses: Iterable[AddressStatus], id: DocumentId) -> list[Result]:
+    """The results of an address or a monitor in these status rows of addresses, the failed ones first."""
+    found: list[Result] = []
     for address in addresses:
         for task in address.tasks:
             if id == ("address", address.name):
-                what = f"{task.monitor}:{task.port}" if task.port else task.monitor
+                found += [(f"{task.monitor}:{task.port}" if task.port else task.monitor, one) for one in task.places]
             elif id == ("monitor", task.monitor):
-                what = address.name
-            else:
-                continue
-            yield from (((what, location.place), location) for location in task.places)
+                found += [(address.name, one) for one in task.places]
+    return sorted(found, key=lambda result: task_state(result[1]) is not DOWN)
 
 
 _WORST_FIRST = (DOWN, UNKNOWN, UP)
 
 
 @dataclass(frozen=True, slots=True)
-class Cell:
+class WorstResult:
     """The worst result of an address's checks at one location, and since when (Unix time)."""
 
     state: State
@@ -118,14 +95,14 @@ def location_names(locations: Iterable[LocationStatus], addresses: Iterable[Addr
     return tuple(sorted(assigned | reporting))
 
 
-def find_cell(row: AddressStatus, location: str) -> Cell | None:
-    """The cell of a location; None if it has no results for this address."""
+def find_cell(row: AddressStatus, location: str) -> WorstResult | None:
+    """That of a location; None if it has no results for this address."""
     results = [result for task in row.tasks for result in task.places if result.place == location]
     if not results:
         return None
     state = min(map(task_state, results), key=_WORST_FIRST.index)
     times = (result.since for result in results if task_state(result) is state and result.since)
-    return Cell(state, max(times, default=None))
+    return WorstResult(state, max(times, default=None))
 
 
 def latencies(tasks: Iterable[CheckedTask]) -> Mapping[tuple[str, str], float]:

@@ -11,13 +11,11 @@ from statistics import median
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.canvas.graph import ENGLISH
 from trunkline.console.charts.time_chart import REFRESH_INTERVAL, Axis, Curve, Values, time_chart
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.i18n import Translator
-from trunkline.console.page_context import run_in_background
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.state import State, chip, state_of
@@ -39,34 +37,20 @@ GREY = "#75818d"
 
 def draw_health_history(session: DraftSession, id: DocumentId) -> Update:
     """Periods in which the status did not change, as a strip and a list. They are read again when it changes."""
-    ctx, t, shown = session.ctx, session.ctx.t, None
+    ctx, t = session.ctx, session.ctx.t
     Text("h2", t("Health history"))
     strip = MarkupElement("div", classes="strip").props("aria-hidden=true")
     listed = MarkupElement("ol", classes="periods")
 
     async def read() -> None:
         log = await ctx.call(ctx.client.log, LoggedStatus, kind=id[0], key=id[1], limit=MAX_PERIODS)
-        history = periods(log, time.time(), t)
+        history = periods(t, log, time.time())
         strip.show(*(_strip_part(one.state.code, max(one.end - one.start, 0.001)) for one in reversed(history)))
-        rows = [
-            html_tag(
-                "li",
-                {},
-                html_tag("time", {"class": "quiet number"}, format_time(t, one.start)),
-                chip(t, one.state),
-                span(one.because),
-            )
-            for one in history
-        ]
-        listed.show(*rows or [html_tag("li", {"class": "quiet"}, t("No events yet."))])
+        listed.show(*[_period(t, one) for one in history] or [item(t("No events yet."), classes="quiet")])
 
     def show(state: ConsoleState) -> None:
-        nonlocal shown
-        row = state.rows.get(id)
-        status = (row.health, row.enabled, row.because) if isinstance(row, AddressStatus | PoolStatus) else None
-        if status != shown:
-            shown = status
-            refresh.request()
+        if isinstance(row := state.rows.get(id), AddressStatus | PoolStatus):
+            refresh.request_for((row.health, row.enabled, row.because))
 
     refresh = RefreshTask(read)
     return show
@@ -82,12 +66,17 @@ class Period:
     because: str
 
 
-def periods(log: Sequence[LoggedStatus], now: float, t: Translator = ENGLISH) -> tuple[Period, ...]:
+def periods(t: Translator, log: Sequence[LoggedStatus], now: float) -> tuple[Period, ...]:
     """The status log of an address as periods. Both are ordered with the newest first."""
     ends = [now, *(entry.at for entry in log)]
     return tuple(
         Period(state_of(entry), entry.at, end, t.reason(entry.reason)) for entry, end in zip(log, ends, strict=False)
     )
+
+
+def _period(t: Translator, one: Period) -> Markup:
+    start = html_tag("time", {"class": "quiet number"}, format_time(t, one.start))
+    return item(start, chip(t, one.state), span(one.because))
 
 
 def draw_latencies(session: DraftSession, id: DocumentId) -> None:
@@ -104,9 +93,9 @@ def draw_latencies(session: DraftSession, id: DocumentId) -> None:
         found = {_title(one): one.checks for one in await ctx.call(ctx.client.checks, [id[1]])}
         chart.options["series"] = [_series(title, checks) for title, checks in found.items()]
         chart.update()
-        texts.show(*(html_tag("li", {}, _summary(t, title, checks)) for title, checks in found.items()))
+        texts.show(*(item(_summary(t, title, checks)) for title, checks in found.items()))
 
-    run_in_background(RefreshTask(update).now())
+    RefreshTask(update).request()
     ctx.run_every(EVERY, update)
 
 

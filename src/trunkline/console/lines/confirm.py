@@ -13,9 +13,11 @@ from trunkline.client import Json
 from trunkline.client.line_table import Progress
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
+from trunkline.console.parts.confirm import draw_rest, draw_warning
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import line_title
-from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
+from trunkline.console.parts.markup import MarkupElement, item
+from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
 from trunkline.errors import TrunklineError
 from trunkline.results.line_table import DomainImpact, JobStatus, LineImpact, Used
 
@@ -28,7 +30,7 @@ MAX_LISTED = 12
 """Lines and access domains that are listed; of the others only the number is shown."""
 
 
-Change = Callable[[Mapping[str, Json], Progress], JobStatus | Used]
+Change = Callable[[dict[str, Json], Progress], JobStatus | Used]
 """A change of the line table. With the parameter `plan` it only returns its effects.
 
 Otherwise the parameters are `anyway` (in spite of failed safety checks), `why`, and `follows` (the table that the plan
@@ -44,9 +46,7 @@ async def confirm_change(ctx: PageContext, title: str, change: Change) -> bool:
         steps = _Steps(t)
         outcome = ui.element("div").classes("outcome")
         why = ui.input(t("Reason (saved with the table)")).props("autocomplete=off").classes("wide")
-        with ui.row().classes("actions"):
-            leave = ui.button(t("Cancel"), on_click=lambda: dialog.submit(False)).props("flat no-caps")
-            go = ui.button(t("Apply")).props("no-caps")
+        leave, go = dialog_buttons(dialog, t("Cancel"), t("Apply"))
 
     async def plan() -> None:
         planned = await steps.of(ctx, partial(change, {"plan": True}))
@@ -55,8 +55,7 @@ async def confirm_change(ctx: PageContext, title: str, change: Change) -> bool:
         with outcome:
             draw_outcome(t, planned)
         if anyway := bool(planned.faults):
-            go.set_text(t("Apply in spite of failed checks"))
-            go.props("color=negative")
+            go.set_text(t("Apply in spite of failed checks")).props("color=negative")
         go.on_click(partial(use, {"anyway": anyway, "follows": planned.follows}))
         for element in (why, go):
             element.set_visibility(True)
@@ -70,8 +69,7 @@ async def confirm_change(ctx: PageContext, title: str, change: Change) -> bool:
             return
         leave.enable()
         if done is not None:  # a safety check failed only now, because something else changed meanwhile
-            outcome.clear()
-            with outcome:
+            with outcome.clear():
                 draw_outcome(t, done)
 
     for element in (why, go):
@@ -129,17 +127,11 @@ def draw_outcome(t: Translator, result: JobStatus) -> None:
         count = f"{result.rows:,}"
         Text("p", t("{file} was read as {format}. Rows: {count}", file=result.file, format=result.format, count=count))
     for fault in result.faults:
-        _warn(t("Safety check failed: {fault}", fault=fault), "refused")
+        draw_warning(t("Safety check failed: {fault}", fault=fault), "refused")
     for notice in result.notices:
-        _warn(notice, "")
+        draw_warning(notice)
     _draw_lines(t, result.moved.lines if result.moved else ())
     _draw_domains(t, result.moved.access_domains if result.moved else ())
-
-
-def _warn(sentence: str, classes: str) -> None:
-    with ui.element("p").classes(f"warned {classes}"):
-        ui.icon("warning").props("aria-hidden=true")
-        Text("span", sentence)
 
 
 def _draw_lines(t: Translator, lines: Sequence[LineImpact]) -> None:
@@ -152,7 +144,7 @@ def _draw_lines(t: Translator, lines: Sequence[LineImpact]) -> None:
         for row in lines[:MAX_LISTED]:
             counts = counts_text(row.v4_gained, row.v4_lost), counts_text(row.v6_gained, row.v6_lost)
             draw_row(Cell(line_title(t, row.line), "", "th"), *(Cell(one, "number") for one in counts))
-    _draw_rest(t, len(lines))
+    draw_rest(t, len(lines) - MAX_LISTED)
 
 
 def _draw_domains(t: Translator, domains: Sequence[DomainImpact]) -> None:
@@ -160,15 +152,8 @@ def _draw_domains(t: Translator, domains: Sequence[DomainImpact]) -> None:
         Text("p", t("No DNS answers change."))
         return
     Text("h3", t("Answers that change"))
-    with ui.element("ul"):
-        for row in domains[:MAX_LISTED]:
-            Text("li", t.reason(row.reason))
-    _draw_rest(t, len(domains))
-
-
-def _draw_rest(t: Translator, count: int) -> None:
-    if count > MAX_LISTED:
-        Text("p", t("… and {count} more", count=count - MAX_LISTED), "quiet")
+    MarkupElement("ul", *(item(t.reason(row.reason)) for row in domains[:MAX_LISTED]))
+    draw_rest(t, len(domains) - MAX_LISTED)
 
 
 def counts_text(gained: int, lost: int) -> str:

@@ -12,15 +12,15 @@ from nicegui import events, ui
 from trunkline.client import Client, Json, line_table
 from trunkline.client.line_table import Progress
 from trunkline.console.i18n import Translator
-from trunkline.console.lines.confirm import confirm_change
+from trunkline.console.lines.confirm import Change, confirm_change
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.document_form import fill_in
 from trunkline.console.parts.fields import Fields
-from trunkline.console.parts.formatting import field_name, line_title
-from trunkline.console.parts.markup import with_note
+from trunkline.console.parts.formatting import LINE_FIELDS, field_name, line_title
+from trunkline.console.parts.markup import MarkupElement, html_tag, item, with_note
 from trunkline.console.parts.relative_time import format_time
-from trunkline.console.parts.widgets import Text, row_button, upload_button
+from trunkline.console.parts.widgets import Text, on_page, row_button, title_row, upload_button
 from trunkline.results.line_table import JobStatus, LayerStatus, TableInfo, TableStatus, Used
 
 MAX_FILE_SIZE = 1 << 30
@@ -28,24 +28,18 @@ MAX_FILE_SIZE = 1 << 30
 
 FORMATS = ("cidr", "csv", "iptoasn", "mmdb", "xdb")
 
-LINE_FIELDS = ("carrier", "province", "country", "cloud", "search")
-
-Change = Callable[[Awaitable[bool]], Awaitable[None]]
-"""Waits for a change, which returns whether it was applied, and shows the result."""
-
 
 class LineTablePanel:
-    """`found` is the line table of the API. Operators can import and remove layers and restore the previous table."""
+    """`found` is the line table of the API. Operators can import and remove layers and restore the previous table;
+    `changed` is called then."""
 
-    def __init__(self, ctx: PageContext, found: TableStatus, change: Change) -> None:
-        self._ctx, self._t, self._change = ctx, ctx.t, change
-        self._may = ctx.has_role("operator")
-        self._can_remove = self._may and any(layer.imported for layer in found.layers)
-        t = ctx.t
-        with ui.element("section").classes("panel") as self._section:
-            with ui.element("div").classes("row between"):
-                Text("h2", t("Line table"))
-                if self._may:
+    def __init__(self, ctx: PageContext, found: TableStatus, changed: Callable[[], None]) -> None:
+        self._ctx, self._t, self._changed = ctx, ctx.t, changed
+        t, may = ctx.t, ctx.has_role("operator")
+        self._can_remove = may and any(layer.imported for layer in found.layers)
+        with ui.element("section").classes("panel"):
+            with title_row(t("Line table")):
+                if may:
                     upload_button(t, t("Import data"), self._import, max_size=MAX_FILE_SIZE)
             Text("p", found.version)
             if found.made:
@@ -55,49 +49,46 @@ class LineTablePanel:
                 for layer in found.layers:
                     self._draw_layer(layer)
             with ui.element("div").classes("row"):
-                test = ui.button(t("Test with known resolvers"), icon="fact_check", on_click=self._test)
-                test.props("outline no-caps")
-                if self._may and found.previous:
-                    back = ui.button(t("Restore the previous table"), icon="undo", on_click=self._restore)
-                    back.props("outline no-caps")
-            self._tested = ui.element("div").classes("found").props("aria-live=polite")
+                ui.button(t("Test with known resolvers"), icon="fact_check", on_click=self._test).props("outline")
+                if may and found.previous:
+                    title = t("Restore the previous table")
+                    restore = partial(self._confirm, title, partial(restore_previous, ctx.client))
+                    ui.button(title, icon="undo", on_click=on_page(restore)).props("outline")
+            self._tested = MarkupElement("div", classes="found").props("aria-live=polite")
 
     async def _import(self, event: events.UploadEventArguments) -> None:
-        await self._change(import_file(self._ctx, event))
+        with TemporaryDirectory(prefix="trunkline-") as folder:
+            path = Path(folder) / (Path(event.file.name).name or "file")
+            await event.file.save(path)
+            if await _ask(self._ctx, path):
+                self._changed()
 
-    async def _restore(self) -> None:
-        title = self._t("Restore the previous table")
-        await self._change(confirm_change(self._ctx, title, partial(restore_previous, self._ctx.client)))
-
-    async def _remove(self, name: str) -> None:
-        title = self._t("Remove layer {name}", name=name)
-        await self._change(confirm_change(self._ctx, title, partial(remove_layer, self._ctx.client, name)))
+    async def _confirm(self, title: str, change: Change) -> None:
+        if await confirm_change(self._ctx, title, change):
+            self._changed()
 
     async def _test(self) -> None:
         t, rows = self._t, await self._ctx.call(self._ctx.client.test_resolvers)
-        wrong = [row for row in rows if not row.right]
+        wrong = [
+            item(f"{row.address} · {row.name} · {line_title(t, row.line)}: {t.reason(row.reason)}")
+            for row in rows
+            if not row.right
+        ]
         right = len(rows) - len(wrong)
-        self._tested.clear()
-        with self._tested:
-            Text(
-                "p", t("{right} of {count} known resolvers are on their carrier's line.", right=right, count=len(rows))
-            )
-            if wrong:
-                with ui.element("ul"):
-                    for row in wrong:
-                        line = line_title(t, row.line)
-                        Text("li", f"{row.address} · {row.name} · {line}: {t.reason(row.reason)}")
+        text = t("{right} of {count} known resolvers are on their carrier's line.", right=right, count=len(rows))
+        self._tested.show(html_tag("p", {}, text), html_tag("ul", {}, *wrong) if wrong else "")
 
     def _draw_layer(self, layer: LayerStatus) -> None:
         t, label = self._t, self._t("Remove layer {name}", name=layer.name)
         contents = ", ".join(field_name(t, field) for field in layer.speaks_of) or t("special-purpose networks")
         source = with_note(layer.file or t("built in"), " · ".join([layer.licence, *layer.attribution]).strip(" ·"))
         ranges = Cell(f"{layer.v4_ranges + layer.v6_ranges:,}", "number")
+        remove = partial(line_table.run_job, self._ctx.client, "DELETE", f"layers/{layer.name}")
         with draw_row(Cell(layer.name, "mono", "th"), contents, source, age_text(t, layer), ranges):
             if self._can_remove:
                 with ui.element("td").classes("row-actions"):
                     if layer.imported:
-                        row_button(self._section, label, partial(self._remove, layer.name), icon="delete")
+                        row_button(label, partial(self._confirm, label, remove), icon="delete")
 
 
 def age_text(t: Translator, layer: LayerStatus) -> str:
@@ -111,25 +102,12 @@ def created_text(t: Translator, made: TableInfo) -> str:
     return f"{text}: {made.why}" if made.why else text
 
 
-def remove_layer(client: Client, name: str, parameters: Mapping[str, Json], report: Progress) -> JobStatus:
-    """Removes an imported layer."""
-    return line_table.run_job(client, "DELETE", f"layers/{name}", {**parameters}, report)
-
-
 def restore_previous(client: Client, parameters: Mapping[str, Json], report: Progress) -> JobStatus | Used:
     """Restores the previous table. Safety checks do not apply, because the node has answered with that table before."""
     if parameters.get("plan"):
         return line_table.run_job(client, "POST", "diff", {"old": "current", "new": "previous"}, report)
     sent = {name: parameters[name] for name in ("why", "follows")}
     return client.read(Used, "POST", "/v1/line_table/rollback", sent)
-
-
-async def import_file(ctx: PageContext, event: events.UploadEventArguments) -> bool:
-    """Opens the form for an uploaded file. Returns whether it was imported."""
-    with TemporaryDirectory(prefix="trunkline-") as folder:
-        path = Path(folder) / (Path(event.file.name).name or "file")
-        await event.file.save(path)
-        return await _ask(ctx, path)
 
 
 async def _ask(ctx: PageContext, path: Path) -> bool:

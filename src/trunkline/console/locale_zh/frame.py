@@ -37,7 +37,6 @@ WORDS = {
     "Down": "异常",
     "Disabled": "已停用",
     "Draining": "排空中",
-    "Forced up or down": "人工指定",
     "Not monitored": "未监控",
     "Unknown": "未知",
     "{count} s ago": "{count} 秒前",

@@ -5,21 +5,6 @@ from trunkline.console.locale_zh.file_problems import FILE_PROBLEMS
 from trunkline.console.locale_zh.problems import PROBLEMS
 from trunkline.console.locale_zh.zones import ZONE_REASONS
 
-KINDS = {
-    "zone": "托管区",
-    "monitor": "监控",
-    "address": "地址",
-    "pool": "地址池",
-    "access_domain": "接入域名",
-    "line": "线路",
-    "override": "人工指定",
-    "place": "探测点",
-    "contact_group": "联系人组",
-    "settings": "设置",
-    "token": "令牌",
-}
-"""Kinds of documents, where a reason names one."""
-
 STATES = {"up": "可用", "down": "不可用"}
 """The states of an override."""
 

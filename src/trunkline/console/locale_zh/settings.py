@@ -118,7 +118,6 @@ WORDS = {
     "log one of this many queries on average; 1: every query; default: none": "平均每多少次查询记录一次；1：全部记录；默认：不记录",
     "contact groups that receive alerts; none: nobody does": "接收告警的联系人组；留空：不通知任何人",
     "events that cause alerts; if all events of addresses and pools are listed, problems of a node cause alerts too": "触发告警的事件；选中地址和地址池的全部事件时，节点问题也会触发告警",
-    "Yes": "是",
     "Add channel": "添加渠道",
     "Channel": "渠道",
     "URL": "URL",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import NamedTuple
 
 from trunkline.client import Json
 from trunkline.console.console_state import ObjectStatus
@@ -48,19 +47,9 @@ STATES = {"monitor": MONITOR_STATES, "pool": POOL_STATES, "address": ADDRESS_STA
 def reason_text(t: Translator, row: ObjectStatus) -> str:
     """Why a row has its state. For an address that is up, its checks show newer results."""
     if isinstance(row, MonitorStatus):
-        return (
-            t("{up} of {count} addresses up", up=row.succeeding, count=row.checks)
-            if row.checks
-            else t("No address uses it.")
-        )
+        up = t("{up} of {count} addresses up", up=row.succeeding, count=row.checks)
+        return up if row.checks else t("No address uses it.")
     return "" if isinstance(row, AddressStatus) and state_of(row) is UP else t.reason(row.reason)
-
-
-class Fact(NamedTuple):
-    """A setting and its value."""
-
-    label: str
-    text: str
 
 
 def summary(t: Translator, row: ObjectStatus) -> str:
@@ -69,12 +58,12 @@ def summary(t: Translator, row: ObjectStatus) -> str:
         return row.endpoint
     if isinstance(row, MonitorStatus):
         port = f":{row.port}" if row.port else ""
-        return f"{row.protocol}{port} · {t('every {seconds} s', seconds=_number(row.interval))}"
+        return f"{row.protocol}{port} · " + t("every {seconds} s", seconds=f"{row.interval:g}")
     return f"{row.type} · {policy_name(t, row.policy)}"
 
 
-def facts(t: Translator, kind: str, body: Values) -> Iterator[Fact]:
-    """The main settings. The others only if they are not the default, or if another setting makes them matter."""
+def main_settings(t: Translator, kind: str, body: Values) -> Iterator[tuple[str, str]]:
+    """Label and value of the main settings, and of others that are not the default or matter because of another one."""
     layout, fields = LAYOUTS[kind], KINDS[kind].model_for(body).model_fields
     for one in (*layout.head, *layout.first, *layout.others):
         value = body.get(one.name)
@@ -82,7 +71,7 @@ def facts(t: Translator, kind: str, body: Values) -> Iterator[Fact]:
             continue
         is_conditional = not one.applies({})
         if one not in layout.others or is_conditional or value != fields[one.name].default:
-            yield Fact(t(one.label), _value(t, one, value))
+            yield t(one.label), _value(t, one, value)
 
 
 def _value(t: Translator, field: Field, value: Json) -> str:
@@ -94,9 +83,5 @@ def _value(t: Translator, field: Field, value: Json) -> str:
         return ", ".join(map(str, value))
     if value in field.choices:
         return t(field.choices[value])
-    text = _number(value) if isinstance(value, int | float) else str(value)
+    text = f"{value:g}" if isinstance(value, int | float) else str(value)
     return f"{text} {t(field.unit)}" if field.unit else text
-
-
-def _number(value: float) -> str:
-    return f"{value:g}"

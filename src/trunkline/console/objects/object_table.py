@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import partial
+from collections.abc import Mapping, Sequence
 
 from nicegui import ui
 
@@ -11,19 +10,19 @@ from trunkline.client import Json, StatusPage
 from trunkline.console.console_state import STATUS_TYPES, ObjectStatus
 from trunkline.console.diagnostics.query_form import set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
-from trunkline.console.forms.dialog import new_label, open_form
-from trunkline.console.health.checks import Cell, find_cell, latencies, location_names, milliseconds
-from trunkline.console.i18n import Translator
+from trunkline.console.forms.dialog import open_form
+from trunkline.console.forms.layout import NEW_LABELS
+from trunkline.console.health.checks import find_cell, latencies, location_names, milliseconds
 from trunkline.console.objects.object_rows import STATES, reason_text, summary
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import Rows, draw_table
+from trunkline.console.parts.data_table import Cell, TableRows, draw_table
 from trunkline.console.parts.formatting import OBJECT_PATHS, display_name, object_path
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
+from trunkline.console.parts.markup import Markup, html_tag, join_markup, span, with_note
 from trunkline.console.parts.pager import StatusPager
 from trunkline.console.parts.relative_time import duration
 from trunkline.console.parts.state import DISABLED, chip, state_of
 from trunkline.console.parts.widgets import Text, search_input
-from trunkline.console.unsaved_input import forget_input
+from trunkline.console.unsaved_input import leave_page
 from trunkline.results.status import NO_REFERRERS, AddressStatus, DomainStatus
 
 EVERY = 2.0
@@ -58,13 +57,11 @@ class ObjectTable:
             self._code.props("dense outlined").classes("search")
             if self._ctx.has_role("operator"):
                 ui.space()
-                ui.button(new_label(t, self._kind), icon="add", on_click=self._create).props("no-caps")
+                ui.button(t(NEW_LABELS[self._kind]), icon="add", on_click=self._create)
 
     async def _create(self) -> None:
-        name = await open_form(self._ctx, self._kind, None)
-        if name is not None:
-            forget_input()
-            ui.navigate.to(object_path(self._kind, name))
+        if name := await open_form(self._ctx, self._kind, None):
+            leave_page(object_path(self._kind, name))
 
     def _apply_filters(self) -> None:
         set_page_url(OBJECT_PATHS[self._kind], {"state": self._code.value, "search": self._text.value or ""})
@@ -97,50 +94,27 @@ class ObjectTable:
             checked = [t("From {location}", location=one) for one in locations]
             with self._table:
                 body = draw_table((t("Name"), t("State"), *checked, t("Used by")), "objects")
-                self._rows = Rows[str, ObjectStatus](body, partial(self._draw_row, locations))
+                self._rows = TableRows[str, ObjectStatus](body, self._cells)
         self._rows.show({row.name: row for row in self._found})
 
-    def _draw_row(self, locations: Iterable[str], name: str) -> Callable[[ObjectStatus], None]:
-        """Each cell is an element of its own, so that a link keeps the keyboard focus while other cells change."""
-        t, kind = self._t, self._kind
-        link = html_tag("a", {"class": "name", "href": object_path(kind, name)}, name)
-        with ui.element("tr"):
-            title, state = MarkupElement("th").props("scope=row"), MarkupElement("td")
-            checks = {location: _Check(t, location) for location in locations}
-            users = MarkupElement("td")
-            users.props["data-title"] = t("Used by")
+    def _cells(self, row: ObjectStatus) -> tuple[str | Cell, ...]:
+        t, state = self._t, state_of(row)
+        link = html_tag("a", {"class": "name", "href": object_path(self._kind, row.name)}, row.name)
+        return (
+            Cell(with_note(link, summary(t, row)), tag="th"),
+            join_markup(chip(t, state), span("" if state is DISABLED else reason_text(t, row), "quiet block why")),
+            *(Cell(self._check(row, location), title=location) for location in self._locations or ()),
+            Cell(join_markup(*_users(self._kind, row)), title=t("Used by")),
+        )
 
-        def show(row: ObjectStatus) -> None:
-            title.show(link, span(summary(t, row), "quiet block"))
-            present = state_of(row)
-            why = "" if present is DISABLED else reason_text(t, row)
-            state.show(chip(t, present), span(why, "quiet block why"))
-            if isinstance(row, AddressStatus):
-                for location, check in checks.items():
-                    check.show(find_cell(row, location), self._latencies.get((name, location)))
-            users.show(*_users(kind, row))
-
-        return show
-
-
-class _Check:
-    """The cell of a location: the worst result of its checks, the latency, and since when."""
-
-    def __init__(self, t: Translator, location: str) -> None:
-        self._t, self._shown = t, ("", "", 0.0)
-        self._cell = MarkupElement("td", span("–", "quiet"))
-        self._cell.props["data-title"] = location
-
-    def show(self, cell: Cell | None, latency: float | None) -> None:
-        shown = (cell.state.code, milliseconds(latency), cell.since or 0.0) if cell else ("", "", 0.0)
-        if shown == self._shown:  # else the growing duration would be sent each time
-            return
-        self._shown = shown
-        if cell is None:
-            self._cell.show(span("–", "quiet"))
-            return
-        since = span(duration(self._t, cell.since), "quiet item") if cell.since else span("")
-        self._cell.show(chip(self._t, cell.state), span(shown[1], "latency"), since)
+    def _check(self, row: ObjectStatus, location: str) -> Markup:
+        """The worst result of the checks at a location, the latency, and since when."""
+        worst = find_cell(row, location) if isinstance(row, AddressStatus) else None
+        if worst is None:
+            return span("–", "quiet")
+        latency = span(milliseconds(self._latencies.get((row.name, location))), "latency")
+        since = span(duration(self._t, worst.since), "quiet item") if worst.since else ""
+        return join_markup(chip(self._t, worst.state), latency, since)
 
 
 def _users(kind: str, row: ObjectStatus) -> tuple[Markup, ...]:

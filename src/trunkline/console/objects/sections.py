@@ -16,11 +16,11 @@ from trunkline.console.forms.related import RelatedDocuments, failover_time
 from trunkline.console.health.checks import draw_checks, draw_monitor_checks
 from trunkline.console.health.health_history import draw_day, draw_health_history, draw_latencies
 from trunkline.console.i18n import Translator
-from trunkline.console.objects.object_rows import facts, reason_text
+from trunkline.console.objects.object_rows import main_settings, reason_text
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import display_name, object_path
-from trunkline.console.parts.markup import MarkupElement, html_tag, span
-from trunkline.console.parts.pager import Pager, StatusPager
+from trunkline.console.parts.markup import MarkupElement, facts, html_tag, span
+from trunkline.console.parts.pager import ListPager, StatusPager
 from trunkline.console.parts.state import DISABLED, UNKNOWN, UP, chip, state_of
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.document import Document
@@ -46,14 +46,11 @@ class LinkList:
     def __init__(self, t: Translator, title: str, none: str, *, reasons: bool = False) -> None:
         self._t, self._title, self._reasons = t, title, reasons
         self._heading = Text("h3", title)
-        self._rows = Rows[DocumentId, Link](ui.element("ul").classes("object-links"), self._draw)
-        self._none = Text("p", none, "quiet")
-        self._none.set_visibility(False)
+        self._rows = Rows[DocumentId, Link](ui.element("ul").classes("object-links"), self._draw, none)
 
     def show(self, links: Sequence[Link], count: int) -> None:
         """Shows these of so many links."""
         self._heading.set_text(f"{self._title} ({count})" if count > 1 else self._title)
-        self._none.set_visibility(not count)
         self._rows.show({one.id: one for one in links})
 
     def _draw(self, id: DocumentId) -> Callable[[Link], None]:
@@ -69,23 +66,18 @@ class LinkList:
 
 def draw_members(session: DraftSession, id: DocumentId) -> Update:
     """The addresses of a pool, or the monitors of an address."""
-    t, found = session.ctx.t, list[Link]()
+    t = session.ctx.t
     if id[0] == "pool":
         links = LinkList(t, t("Addresses"), t("It has no addresses."), reasons=True)
     else:
         links = LinkList(t, t("Monitors"), t("It has no monitors, so it always counts as up."))
 
-    def draw() -> None:
-        links.show(pager.current_rows(found), len(found))
-
     def show(state: ConsoleState) -> None:
-        nonlocal found
         document = state.documents[id]
         notes = _notes(t, document)
-        found = [Link(one, state.rows.get(one), notes.get(one[1], "")) for one in dict.fromkeys(members(document))]
-        draw()
+        pager.show([Link(one, state.rows.get(one), notes.get(one[1], "")) for one in dict.fromkeys(members(document))])
 
-    pager = Pager(t, draw, ROWS)
+    pager: ListPager[Link] = ListPager(t, lambda page: links.show(page, len(pager.all)), ROWS)
     return show
 
 
@@ -132,8 +124,7 @@ def draw_settings(session: DraftSession, id: DocumentId) -> Update:
         if state.revision == revision:
             return
         revision, body = state.revision, values_of(state.documents[id])
-        found = facts(t, id[0], body)
-        listed.show(*(html_tag(tag, {}, text) for one in found for tag, text in zip(("dt", "dd"), one, strict=True)))
+        listed.show(facts(dict(main_settings(t, id[0], body))))
         reason = failover_time(id[0], body, RelatedDocuments(state, Draft()))
         sentence.set_text(t.reason(reason) if reason else "")
 

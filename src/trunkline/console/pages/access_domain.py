@@ -21,8 +21,9 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import Page
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.formatting import OBJECT_PATHS, kind_name, object_path
-from trunkline.console.parts.state import StateChip
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.markup import MarkupElement
+from trunkline.console.parts.state import chip
+from trunkline.console.parts.widgets import Text, icon_button, named
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import DomainStatus, LineStatus
 
@@ -31,18 +32,18 @@ async def build(ctx: PageContext) -> None:
     """Builds the page; later changes update it in place."""
     with ui.element("div").classes("row between"):
         _draw_links(ctx)
-        edit = ui.button(ctx.t("Edit"), icon="edit").props("outline no-caps")
+        edit = ui.button(ctx.t("Edit"), icon="edit").props("outline")
     with ui.element("div").classes("canvas-page") as element:
         canvas = Canvas(ctx, element)
     draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
-    edit.on_click(canvas.edit)
-    await canvas.start()
+    edit.on_click(partial(canvas.forms.open, canvas.id))
+    await canvas.session.start()
 
 
 def _draw_links(ctx: PageContext) -> None:
     """Links to other pages about this access domain."""
     t, parameters = ctx.t, {"name": ctx.path["name"], "type": ctx.path["type"]}
-    with ui.element("nav").classes("row related-links").props(f'aria-label="{t("Related pages")}"'):
+    with named(ui.element("nav"), t("Related pages")).classes("row related-links"):
         ui.link(t("Probe"), page_url("/probe", parameters))
         ui.link(t("Explain"), page_url("/explain", parameters))
         ui.link(t("Events"), page_url("/events", {"sought": "/".join(parameters.values())}))
@@ -53,64 +54,52 @@ class Canvas:
 
     def __init__(self, ctx: PageContext, element: ui.element) -> None:
         self._ctx, self._element, self._graph = ctx, element, Graph((), ())
-        self._id = ("access_domain", f"{ctx.path['name']}/{ctx.path['type']}")
+        self.id = ("access_domain", f"{ctx.path['name']}/{ctx.path['type']}")
         t = ctx.t
         self._not_found = Text("p", t("Access domain not found."), "notices")
-        self._session = session = DraftSession(ctx, self._id, self._redraw)
+        self.session = session = DraftSession(ctx, self.id, self._redraw)
         titles = (t("Lines"), t("Access domain"), t("Pools"), t("Addresses"), t("Monitors"))
         self._drawing = Drawing(t, titles, self._choose, self._dropped)
-        self._forms = FormButtons(session)
-        parts = (OperationButtons(session, self._id).draw, self._forms.draw, partial(draw_history, session))
+        self.forms = FormButtons(session)
+        parts = (OperationButtons(session, self.id).draw, self.forms.draw, partial(draw_history, session))
         self._panel = Panel(t, self._closed, parts)
 
-    async def start(self) -> None:
-        """Shows the access domain before the page is sent, and all changes later."""
-        await self._session.start()
-
-    async def edit(self) -> None:
-        """Opens the form of the access domain."""
-        await self._forms.open(self._id)
-
     def _redraw(self) -> None:
-        state = self._session.state
-        graph = build_graph(self._ctx.t, state, self._id, self._session.draft)
+        state = self.session.state
+        graph = build_graph(self._ctx.t, state, self.id, self.session.draft)
         self._not_found.set_visibility(graph is None)
         if graph is None:
             self._panel.close()
             graph = EMPTY
         self._graph = graph
         self._drawing.show(graph)
-        self._drawing.highlight(self._path(self._panel.id))
+        self._drawing.select(self._panel.id, self._path(self._panel.id))
         self._panel.show(state, graph)
 
     def _choose(self, id: DocumentId) -> None:
         card = self._graph.card(id)
         if card is not None:
             self._element.classes(add="open")
-            self._drawing.mark(id)
-            self._drawing.highlight(self._path(id))
-            self._panel.open(card, self._session.state, self._graph)
+            self._drawing.select(id, self._path(id))
+            self._panel.open(card, self.session.state, self._graph)
 
     def _path(self, selected: DocumentId | None) -> frozenset[DocumentId]:
         """What the answer of the selected line comes from; empty if no line is selected."""
-        if selected is None or selected[0] != "line":
-            return frozenset()
-        row = self._session.state.rows.get(self._id)
+        row = self.session.state.rows.get(self.id)
         answers = row.answers if isinstance(row, DomainStatus) else ()
-        lines = (line for line in answers if line.line == selected[1])
+        lines = (line for line in answers if ("line", line.line) == selected)
         return next((line_path(line, self._graph) for line in lines), frozenset())
 
     def _closed(self, id: DocumentId) -> None:
         self._element.classes(remove="open")
-        self._drawing.mark(None)
-        self._drawing.highlight(frozenset())
+        self._drawing.select(None)
         self._drawing.focus(id)
 
     def _dropped(self, dragged: DocumentId, onto: DocumentId) -> None:
         """Moves a pool in the access domain, or an address in every pool that has both addresses."""
-        for owner in self._session.lists_with(self._id, dragged):
+        for owner in self.session.lists_with(self.id, dragged):
             if onto in members(owner):
-                self._session.change_document(with_members(owner, move_onto(members(owner), dragged, onto)))
+                self.session.change_document(with_members(owner, move_onto(members(owner), dragged, onto)))
 
 
 CHOSEN = ("selected", "first_available", "stays_active", "in_turn", "by_weight", "share", "first_pool")
@@ -154,14 +143,13 @@ class Panel:
         self._t, self._closed, self._parts = t, closed, parts
         self._updates: list[Update] = []
         self.id: DocumentId | None = None
-        self._aside = ui.element("aside").classes("side panel").props(f'aria-label="{t("Details")}"')
+        self._aside = named(ui.element("aside"), t("Details")).classes("side panel")
         self._aside.on("keydown.esc", self.close)
 
     def open(self, card: Card, state: ConsoleState, graph: Graph) -> None:
         """Draws the panel of a card and moves the keyboard focus there."""
         self.id, t = card.id, self._t
-        self._aside.clear()
-        with self._aside:
+        with self._aside.clear():
             with ui.element("div").classes("side-head"):
                 with ui.element("div"):
                     code = f" · {card.id[1]}" if card.id[0] == "line" else ""
@@ -169,8 +157,8 @@ class Panel:
                     heading = Text("h2", card.title).props("tabindex=-1")
                     if card.id[0] in OBJECT_PATHS:
                         ui.link(t("Open its page"), object_path(*card.id))
-                ui.button(icon="close", on_click=self.close).props(f'flat round dense aria-label="{t("Close")}"')
-            self._chip, self._because = StateChip(t, card.state), Text("p")
+                icon_button("close", t("Close"), self.close)
+            self._chip, self._because = MarkupElement("span"), Text("p")
             self._facts, self._failover = Text("p", classes="answer"), Text("p", classes="quiet")
             checks = draw_checks(t, card.id, ui.element("section"))
             parts = () if card.id[0] == "line" else self._parts  # custom lines are not edited here
@@ -190,7 +178,7 @@ class Panel:
         if self.id is None:
             return
         if card := graph.card(self.id):
-            self._chip.show(card.state)
+            self._chip.show(chip(self._t, card.state))
             self._because.set_text(card.because)
             self._facts.set_text(" · ".join(card.facts))
             self._failover.set_text(card.failover)

@@ -20,7 +20,7 @@ from trunkline.console.parts.markup import MarkupElement, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import State, chip
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.widgets import Text, named, panel, title_row
 from trunkline.documents.alert_services import MAIL, MailServer, channel_url, mail_url, service_of
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.errors import DocumentError, Problem, TrunklineError
@@ -59,12 +59,11 @@ class ContactForm:
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx, self._t, t = ctx, ctx.t, ctx.t
-        with ui.element("section").classes("panel"):
-            Text("h2", t("New contact"))
+        with panel(t("New contact")):
             fields = self._fields = Fields(t)
             names = {code: t(service.name) for code, service in SERVICES.items()}
             self._service = ui.radio(names, value=next(iter(names)), on_change=self._show_inputs).props("inline")
-            self._service.props["aria-label"] = t("Alert service")
+            named(self._service, t("Alert service"))
             self._hint = Text("p", "", "quiet")
             self._url = fields.text(URL, t("URL")).on_value_change(self._follow_url)
             self._secret = fields.text("secret", t("Signing secret"), hint=t("Only if the robot requires signatures."))
@@ -75,8 +74,8 @@ class ContactForm:
             self._name = fields.text("name", t("Name")).props("stack-label")
             self._results = SendResults(t)
             with ui.element("div").classes("actions"):
-                ui.button(t("Send test"), on_click=self._test).props("outline no-caps")
-                ui.button(t("Save contact"), on_click=self._save).props("no-caps unelevated")
+                ui.button(t("Send test"), on_click=self._test).props("outline")
+                ui.button(t("Save contact"), on_click=self._save).props("unelevated")
         self._show_inputs()
 
     def _show_inputs(self) -> None:
@@ -85,9 +84,7 @@ class ContactForm:
         self._hint.set_text(t(service.hint))
         self._url.props["label"] = t("Mail addresses") if is_mail else t("URL")
         self._url.props["placeholder"] = service.example
-        self._url.update()
         self._name.props["placeholder"] = self._default_name()
-        self._name.update()
         self._secret.set_visibility(code == "dingtalk")
         for one in (self._server, self._user, self._password):
             one.set_visibility(is_mail)
@@ -122,10 +119,9 @@ class ContactForm:
         try:
             group = self._group()
             self._fields.clear_errors()
-            self._results.show_sending()
-            self._results.show(await self._ctx.call(self._ctx.client.test_unsaved_contact_group, group))
+            await self._results.follow(self._ctx.call(self._ctx.client.test_unsaved_contact_group, group))
         except TrunklineError as error:
-            self._results.clear()
+            self._results.show()
             self._fields.show_error(error)
 
     async def _save(self) -> None:
@@ -136,7 +132,7 @@ class ContactForm:
             self._fields.show_error(error)
             return
         self._fields.clear_errors()
-        self._results.clear()
+        self._results.show()
         for one in (self._url, self._secret, self._server, self._user, self._password, self._name):
             one.set_value("")
         self._show_inputs()
@@ -149,12 +145,9 @@ class RecentAlerts:
     def __init__(self, ctx: PageContext) -> None:
         self._ctx, self._t, t = ctx, ctx.t, ctx.t
         with ui.element("section").classes("panel"):
-            with ui.element("div").classes("row between"):
-                Text("h2", t("Recent alerts"))
+            with title_row(t("Recent alerts")):
                 ui.link(t("All alerts"), "/events?log=alerts")
-            self._rows = Rows[AlertRow, AlertRow](ui.element("ul").classes("alerts"), self._draw)
-            self._none = Text("p", t("No alerts yet."), "quiet")
-            self._none.set_visibility(False)
+            self._rows = Rows[AlertRow, AlertRow](ui.element("ul").classes("alerts"), self._draw, t("No alerts yet."))
         refresh = RefreshTask(self._read)
         ctx.on_update(lambda state: refresh.request())
 
@@ -163,7 +156,6 @@ class RecentAlerts:
         alerts = await self._ctx.call(log, LoggedAlert, limit=ROWS)
         since = min((one.at for one in alerts), default=None)
         deliveries = await self._ctx.call(log, LoggedDelivery, since=since, limit=DELIVERIES) if alerts else ()
-        self._none.set_visibility(not alerts)
         self._rows.show({row: row for row in alert_rows(self._t, alerts, deliveries)})
 
     def _draw(self, row: AlertRow) -> None:

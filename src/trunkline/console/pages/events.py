@@ -2,28 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from nicegui import ui
 
-from trunkline.client import Client
 from trunkline.client.answer_groups import AnswerGroup
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.i18n import Translator
+from trunkline.console.i18n import KINDS, Translator
 from trunkline.console.page import Group, Page
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import Rows, draw_titles
-from trunkline.console.parts.formatting import KINDS, document_title, domain_list, kind_name
-from trunkline.console.parts.markup import MarkupElement, html_tag
+from trunkline.console.parts.data_table import Cell, Rows, draw_row, draw_titles
+from trunkline.console.parts.formatting import document_title, domain_list, kind_name
+from trunkline.console.parts.markup import html_tag, join_markup
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import format_time, parse_time
 from trunkline.console.parts.state import state_of
-from trunkline.console.parts.widgets import Text, section_links
+from trunkline.console.parts.widgets import section_links, title_row
 from trunkline.console.readers import read_groups
 from trunkline.documents.differences import body_changes, change_text
-from trunkline.results.documents import RecordedChange
+from trunkline.results.documents import HistoryEntry, RecordedChange
 from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch
 
 ROWS = 25
@@ -31,6 +31,11 @@ ROWS = 25
 
 MAX_LINES = 8
 """Changed fields that are listed for each write; of the others only the number is shown."""
+
+Entry = LoggedAlert | LoggedDelivery | LoggedStatus
+
+LOGS: Mapping[str, type[Entry]] = {"standings": LoggedStatus, "alerts": LoggedAlert, "deliveries": LoggedDelivery}
+"""Name of the log → type of its entries. `switches` is read in groups, and `writes` is the history."""
 
 ABOUT = {"standings": ("address", "pool"), "alerts": ("address", "pool", "node"), "writes": tuple(KINDS)}
 """Log → kinds of documents that its entries can be about, if there are several."""
@@ -60,21 +65,16 @@ class _Stream:
         self._refresh = RefreshTask(self._read)
         t = self._t
         with ui.element("section").classes("panel"):
-            with ui.element("div").classes("row between"):
-                Text("h2", title)
-                with ui.element("div").classes("row").props("role=search"):
-                    self._draw_filters(ctx.query.get("sought", ""))
+            with title_row(title), ui.element("div").classes("row").props("role=search"):
+                self._draw_filters(ctx.query.get("sought", ""))
             about = t("User") if log == "writes" else t("Object")
             with ui.element("div").classes("scroll").props("tabindex=0"), ui.element("table").classes("plain events"):
                 draw_titles((t("Time"), about, t("Change"), t("Reason")))
-                self._rows = Rows[EventRow, EventRow](ui.element("tbody"), self._draw)
-            self._none = Text("p", t("No events yet."), "quiet")
-            self._none.set_visibility(False)  # unknown until the first response
+                body = ui.element("tbody")
+            self._rows = Rows[EventRow, EventRow](body, self._draw, t("No events yet."))
             with ui.element("div").classes("row pager"):
-                self._up = ui.button(t("Newest events"), on_click=lambda: self._show_page(None)).props("flat no-caps")
-                self._down = ui.button(t("Older events"), on_click=lambda: self._show_page(self._next)).props(
-                    "flat no-caps"
-                )
+                self._up = ui.button(t("Newest events"), on_click=lambda: self._show_page(None)).props("flat")
+                self._down = ui.button(t("Older events"), on_click=lambda: self._show_page(self._next)).props("flat")
 
     def _draw_filters(self, search_text: str) -> None:
         t = self._t
@@ -106,7 +106,6 @@ class _Stream:
             self._next = following
             self._down.set_visibility(following is not None)
             self._up.set_visibility(self._before is not None)
-            self._none.set_visibility(not rows)
             self._rows.show({row: row for row in rows})
 
     def _filters(self) -> dict[str, Any]:
@@ -117,20 +116,18 @@ class _Stream:
 
     def _ask(self, filters: dict[str, Any]) -> tuple[Sequence[EventRow], int | None]:
         """The entries of a page, and where the next one begins."""
+        client = self._ctx.client
         if self._log == "switches":
-            groups, before = read_groups(lambda size: self._ctx.client.log(LoggedSwitch, limit=size, **filters), ROWS)
+            groups, before = read_groups(lambda size: client.log(LoggedSwitch, limit=size, **filters), ROWS)
             return [answer_change(self._t, one) for one in groups], before
-        rows = [*LOGS[self._log](self._t, self._ctx.client, {"limit": ROWS + 1, **filters})]
+        read = partial(client.log, LOGS[self._log]) if self._log in LOGS else client.history
+        rows = [_event(self._t, entry) for entry in read(limit=ROWS + 1, **filters)]
         return rows[:ROWS], rows[ROWS - 1].number if len(rows) > ROWS else None
 
     def _draw(self, row: EventRow) -> None:
-        with ui.element("tr"):
-            Text("td", format_time(self._t, row.at), "number moment")
-            MarkupElement("td", html_tag("div", {}, row.about))
-            with ui.element("td"):
-                for line in row.what:
-                    Text("div", line, "answer")
-            Text("td", row.why, "quiet")
+        at, about = Cell(format_time(self._t, row.at), "number moment"), html_tag("div", {}, row.about)
+        what = join_markup(*(html_tag("div", {"class": "answer"}, line) for line in row.what))
+        draw_row(at, about, what, Cell(row.why, "quiet"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,35 +148,23 @@ def answer_change(t: Translator, group: AnswerGroup[LoggedSwitch]) -> EventRow:
     return EventRow(row.number, row.at, domain_list(t, group.access_domains, line), (change,), t.reason(row.reason))
 
 
-def _health(t: Translator, client: Client, filters: dict[str, Any]) -> Iterator[EventRow]:
-    """Changed statuses of addresses and pools."""
-    for row in client.log(LoggedStatus, **filters):
-        texts = [t(state_of(row).label), t("available") if row.available else t("not available")]
-        texts += [t("held by the brake")] if row.held else []
-        about = document_title(t, row.kind, row.key)
-        yield EventRow(row.number, row.at, about, (", ".join(texts),), t.reason(row.reason))
-
-
-def _alerts(t: Translator, client: Client, filters: dict[str, Any]) -> Iterator[EventRow]:
-    """Alerts and their contact groups."""
-    for row in client.log(LoggedAlert, **filters):
-        what = t.reason(row.title_reason), f"→ {_list(row.groups)}"
-        yield EventRow(row.number, row.at, document_title(t, row.kind, row.key), what, t.reason(row.reason))
-
-
-def _notifications(t: Translator, client: Client, filters: dict[str, Any]) -> Iterator[EventRow]:
-    """The deliveries of alerts on each channel."""
-    for row in client.log(LoggedDelivery, **filters):
-        text = t("delivered, attempts: {count}" if row.ok else "failed, attempts: {count}", count=row.tries)
-        yield EventRow(row.number, row.at, f"{row.group} · {row.channel}", (text,), row.detail)
-
-
-def _writes(t: Translator, client: Client, filters: dict[str, Any]) -> Iterator[EventRow]:
-    """Writes to documents with the changed fields."""
-    for row in client.history(**filters):
-        lines = [line for change in row.changes for line in differences(t, change)]
-        more = (f"+{len(lines) - MAX_LINES}",) if len(lines) > MAX_LINES else ()
-        yield EventRow(row.revision, row.at, row.by, (*lines[:MAX_LINES], *more), t.change_reason(row.why))
+def _event(t: Translator, row: Entry | HistoryEntry) -> EventRow:
+    """A changed status, an alert with its contact groups, its delivery on a channel, or a write with its changes."""
+    match row:
+        case LoggedStatus():
+            texts = [t(state_of(row).label), t("available") if row.available else t("not available")]
+            texts += [t("held by the brake")] if row.held else []
+            about = document_title(t, row.kind, row.key)
+            return EventRow(row.number, row.at, about, (", ".join(texts),), t.reason(row.reason))
+        case LoggedAlert():
+            what = t.reason(row.title_reason), f"→ {_list(row.groups)}"
+            return EventRow(row.number, row.at, document_title(t, row.kind, row.key), what, t.reason(row.reason))
+        case LoggedDelivery():
+            text = t("delivered, attempts: {count}" if row.ok else "failed, attempts: {count}", count=row.tries)
+            return EventRow(row.number, row.at, f"{row.group} · {row.channel}", (text,), row.detail)
+    lines = [line for change in row.changes for line in differences(t, change)]
+    more = (f"+{len(lines) - MAX_LINES}",) if len(lines) > MAX_LINES else ()
+    return EventRow(row.revision, row.at, row.by, (*lines[:MAX_LINES], *more), t.change_reason(row.why))
 
 
 def differences(t: Translator, change: RecordedChange) -> Iterator[str]:
@@ -197,13 +182,5 @@ def differences(t: Translator, change: RecordedChange) -> Iterator[str]:
 def _list(names: Sequence[str]) -> str:
     return ", ".join(names) or "–"
 
-
-LOGS: Mapping[str, Callable[[Translator, Client, dict[str, Any]], Iterator[EventRow]]] = {
-    "standings": _health,
-    "alerts": _alerts,
-    "deliveries": _notifications,
-    "writes": _writes,
-}
-"""Name of the log → function that reads its entries. `switches` is read in groups."""
 
 PAGE = Page("/events", "Events", "event_note", build, position=30, group=Group.HISTORY)

@@ -7,17 +7,18 @@ import time
 from nicegui import ui
 
 from trunkline.console.canvas.drawing import Drawing
-from trunkline.console.canvas.graph import ENGLISH, Card, Edge, Graph
+from trunkline.console.canvas.graph import Card, Edge, Graph
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import QueryForm, Question, first_question, page_url
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import draw_table
+from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import policy_name
+from trunkline.console.parts.markup import html_tag, join_markup, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import local_time, parse_time, time_zone_name, utc_time
-from trunkline.console.parts.state import DISABLED, DOWN, UP, State, StateChip
+from trunkline.console.parts.state import DISABLED, DOWN, UP, State, chip
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.errors import TrunklineError
 from trunkline.results.diagnostics import Considered, Explanation
@@ -46,12 +47,11 @@ class _Explain:
         with ui.element("div").classes("panel"):
             self._draw_question(first)
         t = self._t
-        titles = (t("Lines of the client"), t("Access domain"), t("Pools"), t("Addresses"), t("Answer"))
+        self._titles = (t("Lines of the client"), t("Access domain"), t("Pools"), t("Addresses"), t("Answer"))
         with ui.element("div").classes("canvas-page") as self._canvas:
-            self._drawing = Drawing(t, titles, self._select_card)
+            self._drawing = Drawing(t, self._titles, self._select_card)
         with panel(t("All steps")) as self._steps:
             self._rows = draw_table((t("Step"), t("Object"), t("State"), t("Reason")), name=t("All steps"))
-        self._titles = titles
         self._show(False)
         ctx.on_update(self._update)
 
@@ -65,7 +65,7 @@ class _Explain:
             ).props("type=datetime-local stack-label step=1")
             for field in (self._client, self._at):
                 field.props("outlined dense autocomplete=off").on("keydown.enter", self._refresh.request)
-            ui.button(t("Explain"), icon="help_center", on_click=self._refresh.request).props("no-caps")
+            ui.button(t("Explain"), icon="help_center", on_click=self._refresh.request)
         self._because = Text("p", "", "message").props("role=status")
         self._link = ui.link(t("Link to this answer"))
         self._refused = Text("p", "", "refused").props("role=alert")
@@ -100,15 +100,14 @@ class _Explain:
             ui.navigate.history.replace(url)
 
     def _show_result(self, found: Explanation) -> None:
-        self._graph = explain_graph(found, self._t)
+        self._graph = explain_graph(self._t, found)
         answer = ", ".join(found.answer) or found.rcode
         sentences = [f"{found.asker} → {answer}: {self._t.reason(found.reason)}"]
         if found.drain_or_disable_reason:
             sentences.append(self._t.reason(found.drain_or_disable_reason))
         self._because.set_text(" · ".join(sentences))
         self._drawing.show(self._graph)
-        self._rows.clear()
-        with self._rows:
+        with self._rows.clear():
             for title, cards in zip(self._titles, self._graph.columns, strict=True):
                 for card in cards:
                     if card.id[0] != "line" or card.state is SELECTED:
@@ -116,20 +115,14 @@ class _Explain:
         self._show(True)
 
     def _draw_row(self, step: str, card: Card) -> None:
-        with ui.element("tr"):
-            Text("td", step, "quiet")
-            with ui.element("th").props("scope=row"):
-                Text("span", card.title)
-                Text("div", " · ".join(card.facts), "answer quiet")
-            with ui.element("td"):
-                StateChip(self._t, card.state)
-            Text("td", card.because)
+        title = join_markup(span(card.title), html_tag("div", {"class": "answer quiet"}, " · ".join(card.facts)))
+        draw_row(Cell(step, "quiet"), Cell(title, tag="th"), chip(self._t, card.state), card.because)
 
     def _select_card(self, id: DocumentId) -> None:
         """Shows the reason of the selected card above the graph."""
         card = self._graph.card(id)
         if card is not None:
-            self._drawing.mark(id)
+            self._drawing.select(id)
             self._because.set_text(f"{card.title}: {card.because or self._t(card.state.label)}")
 
     def _show(self, on: bool) -> None:
@@ -138,7 +131,7 @@ class _Explain:
         self._steps.set_visibility(on)
 
 
-def explain_graph(found: Explanation, t: Translator = ENGLISH) -> Graph:
+def explain_graph(t: Translator, found: Explanation) -> Graph:
     """Builds the graph of an explanation. Cards that were not selected are not connected to the answer. An address that
     is selected in any pool counts as selected."""
     why, deciding = t.reason(found.reason), found.line or found.asker_lines[0]
@@ -169,14 +162,7 @@ def explain_graph(found: Explanation, t: Translator = ENGLISH) -> Graph:
         (
             tuple(Edge(one.id, domain.id, one.state) for one in lines if one.state is SELECTED),
             tuple(Edge(domain.id, one.id, _leading(one)) for one in pools),
-            tuple(
-                Edge(
-                    ("pool", pool.name),
-                    ("address", one.name),
-                    _leading(addresses[one.name]) if pool.chosen else DISABLED,
-                )
-                for pool, one in members
-            ),
+            tuple(_member(pool, addresses[one.name]) for pool, one in members),
             tuple(Edge(one.id, answer.id, UP) for one in addresses.values() if one.state is SELECTED),
         ),
     )
@@ -185,6 +171,10 @@ def explain_graph(found: Explanation, t: Translator = ENGLISH) -> Graph:
 def _considered(t: Translator, kind: str, one: Considered, is_chosen: bool, facts: tuple[str, ...]) -> Card:
     state = SELECTED if is_chosen else NOT_SELECTED if one.available else UNAVAILABLE
     return Card((kind, one.name), one.name, state, facts, t.reason(one.reason))
+
+
+def _member(pool: Considered, address: Card) -> Edge:
+    return Edge(("pool", pool.name), address.id, _leading(address) if pool.chosen else DISABLED)
 
 
 def _leading(card: Card) -> State:

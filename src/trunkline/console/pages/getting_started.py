@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import Any
 
 from nicegui import ui
 
@@ -14,10 +13,11 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import Page
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.data_table import Cell, Rows, draw_row, draw_table
-from trunkline.console.parts.fields import read_number
-from trunkline.console.parts.formatting import display_name, domain_path, field_label, kind_name
+from trunkline.console.parts.fields import Schema
+from trunkline.console.parts.formatting import display_name, field_label, kind_name, object_path
+from trunkline.console.parts.markup import MarkupElement, html_tag, span
 from trunkline.console.parts.refresh import DocumentUpdates
-from trunkline.console.parts.state import UNKNOWN, StateChip, state_of
+from trunkline.console.parts.state import UNKNOWN, chip, state_of
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.pool import Address
@@ -69,8 +69,8 @@ class _Steps:
 
     def _choose(self, preset: Preset) -> None:
         t, self.preset, self.fields = self.ctx.t, preset.name, {}
-        properties: Mapping[str, Json] = preset.parameters["properties"]
-        servers = [name for name in properties if properties[name].get("type") == "array" and name not in LISTS_OF_MORE]
+        properties = Schema.of(preset.parameters).properties
+        servers = [name for name in properties if properties[name].type == "array" and name not in LISTS_OF_MORE]
         more = [name for name in properties if name not in {*FIRST, *CHECKS, *servers, *LATER}]
         self._rest.clear()
         with self._rest, _step(t("2. {preset}: domain name and servers", preset=t(TITLES.get(self.preset, "")))) as top:
@@ -81,9 +81,9 @@ class _Steps:
             with ui.expansion(t("More options")).classes("wide"), ui.element("div").classes("form"):
                 for name in more:
                     self.fields[name] = _field(t, name, properties[name])
-            self._refused = ui.element("div").props("role=alert").classes("refused")
+            self._refused = MarkupElement("div", classes="refused").props("role=alert")
             with ui.element("div").classes("actions"):
-                ui.button(t("Preview"), on_click=self._show_preview).props("no-caps unelevated color=primary")
+                ui.button(t("Preview"), on_click=self._show_preview).props("unelevated")
             self._preview = ui.element("div")
         _come_to(top)
 
@@ -92,14 +92,12 @@ class _Steps:
 
     async def _show_preview(self) -> None:
         t, client = self.ctx.t, self.ctx.client
-        self._refused.clear()
+        self._refused.show()
         self._preview.clear()
         try:
             found = await self.ctx.call(client.set_up, self.preset, self._parameters(), dry_run=True)
         except TrunklineError as error:
-            with self._refused:
-                for line in self._problems(error):
-                    Text("p", line)
+            self._refused.show(*(html_tag("p", {}, line) for line in self._problems(error)))
             return
         created = ConsoleState(documents=stored_documents(found.documents))
         (domain,) = created.of_kind(AccessDomain).values()
@@ -111,7 +109,7 @@ class _Steps:
                         Text("span", display_name(kind, key))
                         Text("span", one.endpoint if isinstance(one, Address) else "", "mono")
             with ui.element("div").classes("actions"):
-                ui.button(t("Create"), on_click=lambda: self._create(domain)).props("no-caps unelevated color=primary")
+                ui.button(t("Create"), on_click=lambda: self._create(domain)).props("unelevated")
         _come_to(top)
 
     def _problems(self, error: TrunklineError) -> list[str]:
@@ -130,26 +128,25 @@ class _Steps:
         why = self.ctx.t("created with Get started in the console")
         await self.ctx.call(self.ctx.client.set_up, self.preset, parameters, why=why)
         self.ctx.feed.refresh_now()
-        self._preview.clear()
-        with self._preview:
-            await _Enabling(self.ctx, domain.name, domain.type).draw()
+        with self._preview.clear():
+            await _Enabling(self.ctx, domain).draw()
 
 
 class _Enabling:
     """The fourth step shows the health of the new addresses and enables the access domain; the fifth its DNS
     answers."""
 
-    def __init__(self, ctx: PageContext, name: str, type: str) -> None:
-        self._ctx, self._t, self._name, self._type = ctx, ctx.t, name, type
+    def __init__(self, ctx: PageContext, domain: AccessDomain) -> None:
+        self._ctx, self._t, self._domain = ctx, ctx.t, domain
 
     async def draw(self) -> None:
-        t, id = self._t, ("access_domain", f"{self._name}/{self._type}")
+        t, id = self._t, ("access_domain", self._domain.key)
         with _step(t("4. Enable it")) as top:
             Text("p", t("Health checks are running. Enable the name when its servers are up."))
             rows = Rows[str, AddressStatus](ui.element("ul").classes("created-documents"), self._draw_address)
             with ui.element("div").classes("actions"):
-                self._enable = ui.button(t("Enable {name}", name=self._name), on_click=self._answer)
-                self._enable.props("no-caps unelevated color=primary")
+                self._enable = ui.button(t("Enable {name}", name=self._domain.name), on_click=self._answer)
+                self._enable.props("unelevated")
             self._answers = ui.element("div")
         _come_to(top)
         updates = DocumentUpdates(
@@ -158,20 +155,16 @@ class _Enabling:
         await updates.follow(self._ctx)
 
     def _draw_address(self, name: str) -> Callable[[AddressStatus], None]:
-        with ui.element("li"):
-            chip = StateChip(self._t)
-            Text("span", name)
-            why = Text("span", "", "quiet")
+        drawn = MarkupElement("li")
 
         def show(row: AddressStatus) -> None:
-            is_checked = not row.tasks or any(one.state for one in row.tasks)
-            chip.show(state_of(row) if is_checked else UNKNOWN)
-            why.set_text(self._t.reason(row.reason))
+            state = state_of(row) if not row.tasks or any(one.state for one in row.tasks) else UNKNOWN
+            drawn.show(chip(self._t, state), span(name), span(self._t.reason(row.reason), "quiet"))
 
         return show
 
     async def _answer(self) -> None:
-        client, key = self._ctx.client, f"{self._name}/{self._type}"
+        client, key = self._ctx.client, self._domain.key
         found = await self._ctx.call(client.get, "access_domain", key)
         why = self._t("created with Get started in the console")
         await self._ctx.write(client.patch, "access_domain", key, {"enabled": True}, why=why, expected=found.revision)
@@ -180,7 +173,7 @@ class _Enabling:
 
     async def _probe(self) -> None:
         t = self._t
-        rows = await self._ctx.call(self._ctx.client.probe, self._name, self._type)
+        rows = await self._ctx.call(self._ctx.client.probe, self._domain.name, self._domain.type)
         self._answers.clear()
         with self._answers, _step(t("5. Done: the DNS answer for each line")) as top:
             with draw_table((t("Line"), t("Client"), t("Answer"), t("Reason"))):
@@ -188,13 +181,12 @@ class _Enabling:
                     answer, why = Cell(", ".join(row.answer), "answer"), Cell(t.reason(row.reason), "quiet")
                     draw_row(t.line(row.line), Cell(row.asker, "mono"), answer, why)
             with ui.element("p"):
-                ui.link(t("Open {name}", name=self._name), domain_path(self._name, self._type))
+                ui.link(t("Open {name}", name=self._domain.name), object_path("access_domain", self._domain.key))
         _come_to(top)
 
 
 def _step(title: str) -> ui.element:
-    section = ui.element("section").classes("panel step")
-    with section:
+    with ui.element("section").classes("panel step") as section:
         Text("h2", title).props("tabindex=-1")
     return section
 
@@ -211,42 +203,28 @@ def _title(t: Translator, name: str) -> str:
     return t(FIELDS[name]) if name in FIELDS else field_label(t, name)
 
 
-def _field(t: Translator, name: str, schema: Json) -> Callable[[], Json]:
+def _field(t: Translator, name: str, schema: Schema) -> Callable[[], Json]:
     """Draws the input for a parameter and returns a function that reads it. Empty means the default."""
-    title = _title(t, name)
-    props = f'outlined dense stack-label hint="{_plain(t(schema.get("description", "")))}" hide-bottom-space'
-    if "enum" in schema:
-        choice = ui.select(schema["enum"], label=title, value=schema.get("default")).props(props)
-        return lambda: choice.value
-    if schema.get("type") == "array":
-        text = ui.input(title, placeholder=_example(schema)).props(props)
-        return lambda: _list(text.value or "", nested=schema["items"].get("type") == "array", items=schema["items"])
-    kinds = {one.get("type") for one in schema.get("anyOf", [schema])}
-    shown = "" if name == "name" or schema.get("default") is None else str(schema["default"])
-    line = ui.input(title, value=shown, placeholder=str(schema.get("default") or "")).props(props)
-    return lambda: _scalar(line.value or "", kinds)
+    title, default = _title(t, name), schema.default
+    drawn: ui.select | ui.input
+    if schema.enum:
+        drawn = ui.select([*schema.enum], label=title, value=default)
+    elif schema.items:
+        example = "; ".join(", ".join(map(str, one)) if isinstance(one, list) else str(one) for one in default or ())
+        drawn = ui.input(title, placeholder=example)
+    else:
+        shown = "" if name == "name" or default is None else str(default)
+        drawn = ui.input(title, value=shown, placeholder=str(default or ""))
+    drawn.props("outlined dense stack-label hide-bottom-space").props["hint"] = t(schema.description)
+    return lambda: drawn.value if schema.enum else _read(schema, drawn.value or "")
 
 
-def _scalar(text: str, kinds: set[str]) -> Json:
-    """None if there is no text."""
-    return (read_number(text) if kinds & {"integer", "number"} else text.strip()) or None
-
-
-def _list(text: str, *, nested: bool, items: Json) -> Json:
-    """Splits `a, b` into a list, and `a, b; c` into a list of lists."""
-    if nested:
-        return [_list(part, nested=False, items={}) for part in text.split(";") if part.strip()]
-    kinds = {items.get("type", "string")}
-    return [_scalar(part, kinds) for part in text.replace(",", " ").split()]
-
-
-def _example(schema: Json) -> str:
-    given: Any = schema.get("default") or []
-    return "; ".join(", ".join(map(str, one)) if isinstance(one, list) else str(one) for one in given)
-
-
-def _plain(text: str) -> str:
-    return text.replace('"', "&quot;")
+def _read(schema: Schema, text: str) -> Json:
+    """Splits `a, b` into a list, and `a, b; c` into a list of lists. None if there is no text."""
+    if schema.items is None:
+        return schema.read(text) or None
+    parts = text.split(";") if schema.items.items else text.replace(",", " ").split()
+    return [_read(schema.items, part) for part in parts if part.strip()]
 
 
 TITLES = {

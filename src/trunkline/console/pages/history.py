@@ -10,17 +10,16 @@ from typing import Any
 
 from nicegui import ui
 
-from trunkline.console.console_state import ConsoleState
-from trunkline.console.i18n import Translator
+from trunkline.console.i18n import KINDS, Translator
 from trunkline.console.page import Group, Page
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.confirm import confirm_write
+from trunkline.console.parts.confirm import confirm_write, draw_rest
 from trunkline.console.parts.data_table import Cell, Rows, draw_row, draw_table
-from trunkline.console.parts.formatting import KINDS, document_title
+from trunkline.console.parts.formatting import document_title
 from trunkline.console.parts.markup import MarkupElement, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.widgets import Text, named, on_page
 from trunkline.documents.differences import FieldChange, body_changes, value_text
 from trunkline.results.documents import HistoryEntry, RecordedChange
 
@@ -47,7 +46,8 @@ async def build(ctx: PageContext) -> None:
     )
     if ctx.has_role("operator"):
         Text("p", t("A rollback does not change overrides and tokens."), "quiet")
-    ctx.on_update(_History(ctx).update)
+    history = _History(ctx)
+    ctx.on_update(lambda state: history.refresh.request_for(state.revision))
 
 
 class _History:
@@ -55,8 +55,7 @@ class _History:
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx, self._t, t = ctx, ctx.t, ctx.t
-        self._revision, self._refresh = -1, RefreshTask(self._read)
-        self._writes: dict[int, HistoryEntry] = {}
+        self.refresh = RefreshTask(self._read)
         self._page_starts: list[int | None] = [None]
         kinds = {"": t("All kinds"), **{kind: t(title) for kind, title in KINDS.items()}}
         time_spans = {0: t("All time"), **{seconds: t(label) for seconds, label in TIME_SPANS.items()}}
@@ -67,24 +66,17 @@ class _History:
             self._time_span = ui.select(time_spans, label=t("Time"), value=0)
         for field in (self._kind, self._key, self._by, self._time_span):
             field.on_value_change(lambda: self._show_page([None]))
-        with ui.element("section").classes("panel") as self._section:
-            self._rows = Rows(ui.element("ol").classes("history"), self._draw)
-            self._none = Text("p", t("No changes found."), "quiet")
+        with ui.element("section").classes("panel"):
+            self._rows = Rows(ui.element("ol").classes("history"), self._draw, t("No changes found."))
             with ui.element("div").classes("row pager"):
                 self._newer = ui.button(t("Newer"), icon="chevron_left")
-                self._newer.on_click(lambda: self._show_page(self._page_starts[:-1])).props("flat no-caps dense")
-                self._older = ui.button(t("Older")).props("flat no-caps dense icon-right=chevron_right")
-                self._older.on_click(lambda: self._show_page([*self._page_starts, min(self._writes)]))
-
-    def update(self, state: ConsoleState) -> None:
-        """Reads the list again if there is a newer revision."""
-        if state.revision != self._revision:
-            self._revision = state.revision
-            self._refresh.request()
+                self._newer.on_click(lambda: self._show_page(self._page_starts[:-1])).props("flat dense")
+                self._older = ui.button(t("Older")).props("flat dense icon-right=chevron_right")
+                self._older.on_click(lambda: self._show_page([*self._page_starts, min(self._rows.current)]))
 
     def _show_page(self, starts: list[int | None]) -> None:
         self._page_starts = starts
-        self._refresh.request()
+        self.refresh.request()
 
     async def _read(self) -> None:
         filters = self._filters()
@@ -96,9 +88,7 @@ class _History:
             return
         self._newer.set_enabled(len(self._page_starts) > 1)
         self._older.set_enabled(len(found) > ROWS)
-        self._none.set_visibility(not found)
-        self._writes = {write.revision: write for write in found[:ROWS]}
-        self._rows.show(self._writes)
+        self._rows.show({write.revision: write for write in found[:ROWS]})
 
     def _filters(self) -> dict[str, Any]:
         """The current filters, as parameters of the API."""
@@ -106,7 +96,7 @@ class _History:
         return {"kind": self._kind.value or None, "key": key, "by": by, "before": self._page_starts[-1]}
 
     def _draw(self, revision: int) -> Callable[[HistoryEntry], object]:
-        t, write = self._t, self._writes[revision]
+        t, write = self._t, self._rows.current[revision]
         with ui.element("li"):
             with ui.element("div").classes("history-entry"):
                 Text("span", str(revision), "revision number")
@@ -114,12 +104,12 @@ class _History:
                     why = t.change_reason(write.why) or t("no reason given")
                     Text("span", why, "name" if write.why else "quiet")
                     MarkupElement("span", span(f"{write.by} · "), ago(t, write.at), classes="quiet block")
-                back = ui.button(t("Roll back to here"), icon="history").props("flat no-caps dense")
-                back.on_click(partial(self._roll_back, revision))
-                back.props["aria-label"] = t("Roll back to revision {n}", n=revision)
+                back = ui.button(t("Roll back to here"), icon="history").props("flat dense")
+                back.on_click(on_page(partial(self._roll_back, revision)))
+                named(back, t("Roll back to revision {n}", n=revision))
             self._draw_changes(write)
         may_roll_back = self._ctx.has_role("operator")
-        return lambda write: back.set_visibility(may_roll_back and revision < self._revision)
+        return lambda write: back.set_visibility(may_roll_back and revision < self._ctx.state.revision)
 
     def _draw_changes(self, write: HistoryEntry) -> None:
         t, rest = self._t, len(write.changes) + write.left_out - MAX_SHOWN
@@ -130,16 +120,13 @@ class _History:
                 Text("summary", t("… and {count} more", count=rest))
                 for change in write.changes[MAX_SHOWN:]:
                     _draw_change(t, change)
-                if write.left_out:
-                    Text("p", t("… and {count} more", count=write.left_out), "quiet")
+                draw_rest(t, write.left_out)
 
     async def _roll_back(self, revision: int) -> None:
         t, client = self._t, self._ctx.client
-        with self._section:
-            plan = await self._ctx.call(client.plan_rollback, revision)
-            why = t("rollback to revision {n}", n=revision)
-            if await confirm_write(self._ctx, plan, client.rollback, revision, reason=why, expected=plan.revision):
-                ui.notify(t("Rolled back to revision {n}.", n=revision), type="positive")
+        plan, why = await self._ctx.call(client.plan_rollback, revision), t("rollback to revision {n}", n=revision)
+        if await confirm_write(self._ctx, plan, client.rollback, revision, reason=why, expected=plan.revision):
+            ui.notify(t("Rolled back to revision {n}.", n=revision), type="positive")
 
 
 def _draw_change(t: Translator, change: RecordedChange) -> None:

@@ -31,12 +31,12 @@ from trunkline.console.parts.formatting import (
     shorten_list,
 )
 from trunkline.console.parts.incidents import IncidentSection
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, span
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, span
 from trunkline.console.parts.pager import StatusPager
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import NORMAL, chip, line_state, state_of
-from trunkline.console.parts.widgets import Text, search_input
+from trunkline.console.parts.widgets import Text, panel, search_input, title_row
 from trunkline.console.readers import MAX_ENTRIES, Rates, RecentActivity
 from trunkline.errors import TrunklineError
 from trunkline.results.documents import HistoryEntry
@@ -79,15 +79,12 @@ async def build(ctx: PageContext) -> None:
 
 
 def _draw_welcome(ctx: PageContext) -> None:
-    with ui.element("section").classes("panel"):
-        Text("h2", ctx.t("No access domains yet"))
+    t = ctx.t
+    with panel(t("No access domains yet")):
         Text(
-            "p",
-            ctx.t("Set up the first one in a few steps: choose a scenario, then enter a domain name and your servers."),
+            "p", t("Set up the first one in a few steps: choose a scenario, then enter a domain name and your servers.")
         )
-        ui.button(ctx.t("Get started"), icon="rocket_launch", on_click=lambda: ui.navigate.to("/begin")).props(
-            "no-caps unelevated color=primary"
-        )
+        ui.button(t("Get started"), icon="rocket_launch", on_click=lambda: ui.navigate.to("/begin")).props("unelevated")
 
 
 async def _draw_drafts(ctx: PageContext) -> None:
@@ -154,39 +151,34 @@ class _Domains:
 
     def __init__(self, ctx: PageContext) -> None:
         self._t, t = ctx.t, ctx.t
-        self._rates, self._found = Rates(), dict[str, DomainStatus]()
+        self._rates = Rates()
         with ui.element("section").classes("panel").props("id=access-domains"):
-            with ui.element("div").classes("row between"):
-                Text("h2", t("Access domains"))
+            with title_row(t("Access domains")):
                 ui.space()
                 if ctx.has_role("operator"):
                     ui.link(t("Presets"), "/begin")
-                    new = ui.button(t("New access domain"), icon="add").props("flat dense no-caps")
+                    new = ui.button(t("New access domain"), icon="add").props("flat dense")
                     new.on_click(lambda: open_form(ctx, "access_domain", None))
                 self._search = search_input(t("Search"), lambda: self.pages.restart())
             titles = t("Access domain"), t("State"), t("Answers by line"), t("Queries/s")
-            self._rows = Rows[str, DomainStatus](draw_table(titles, "domains"), self._draw_row)
-            self._none = Text("p", t("No access domains found."), "quiet")
+            body = draw_table(titles, "domains")
+            self._rows = Rows[str, DomainStatus](body, self._draw_row, t("No access domains found."))
             self.pages = StatusPager(ctx, DomainStatus, self._show, self._filters, ROWS)
 
     def _filters(self) -> Mapping[str, Json]:
         return {"contains": (self._search.value or "").strip()}
 
     def _show(self, page: StatusPage[DomainStatus]) -> None:
-        self._found = {row_key(row): row for row in page.rows}
-        self._rows.show(self._found)
-        self._none.set_visibility(not page.rows)
+        self._rows.show({row_key(row): row for row in page.rows})
 
     def show_rates(self, rates: Rates) -> None:
         """Shows the queries per second of each access domain."""
         self._rates = rates
-        self._rows.show(self._found)
+        self._rows.show(self._rows.current)
 
     def _draw_row(self, key: str) -> Callable[[DomainStatus], None]:
-        t, link = (
-            self._t,
-            html_tag("a", {"class": "name", "href": object_path("access_domain", key)}, key.rpartition("/")[0]),
-        )
+        t = self._t
+        link = html_tag("a", {"class": "name", "href": object_path("access_domain", key)}, key.rpartition("/")[0])
         shown: DomainStatus | None = None
         with ui.element("tr"):
             name, state, answers = MarkupElement("td"), MarkupElement("td"), MarkupElement("td")
@@ -211,8 +203,8 @@ def _answer_list(t: Translator, answers: Sequence[LineStatus], before: Mapping[s
     """Answers that changed since the last update are highlighted."""
     pairs = [_answer(t, one, moved=before.get(one.line, one.answer) != one.answer) for one in answers[:LINES]]
     if len(answers) > LINES:
-        pairs.append(_quiet(t("and {count} more lines", count=len(answers) - LINES)))
-    return html_tag("ul", {"class": "answers"}, *(pairs or [_quiet(t("the zone's own records"))]))
+        pairs.append(item(span(t("and {count} more lines", count=len(answers) - LINES)), classes="quiet"))
+    return html_tag("ul", {"class": "answers"}, *(pairs or [item(span(t("the zone's own records")), classes="quiet")]))
 
 
 def _answer(t: Translator, one: LineStatus, *, moved: bool) -> Markup:
@@ -223,15 +215,10 @@ def _answer(t: Translator, one: LineStatus, *, moved: bool) -> Markup:
     return html_tag("li", {"class": "pair updated" if moved else "pair", "title": title}, *mark, *texts)
 
 
-def _quiet(text: str) -> Markup:
-    return html_tag("li", {"class": "quiet"}, span(text))
-
-
 def _draw_changes(ctx: PageContext) -> Callable[[RecentActivity], None]:
     """The latest changes of answers and of documents in one list. Returns the function that updates it."""
     with ui.element("section").classes("panel"):
-        with ui.element("div").classes("row between"):
-            Text("h2", ctx.t("Recent changes"))
+        with title_row(ctx.t("Recent changes")):
             ui.link(ctx.t("All events"), "/events")
         listed = MarkupElement("ol", classes="recent")
     shown: RecentActivity | None = None
@@ -251,13 +238,11 @@ def _recent_rows(t: Translator, found: RecentActivity, now: int) -> tuple[Markup
     rows = [*map(partial(_switch, t), found.switches), *map(partial(_write, t), found.writes)]
     newest = sorted(rows, reverse=True)[:MAX_ENTRIES]
     events = tuple(_event(ago(t, at, now), what, because) for at, what, because in newest)
-    return events or (html_tag("li", {"class": "quiet"}, t("No events yet.")),)
+    return events or (item(t("No events yet."), classes="quiet"),)
 
 
 def _event(when: Markup, what: str, because: str) -> Markup:
-    return html_tag(
-        "li", {}, span(when, "quiet"), html_tag("div", {}, what), span(because, "quiet because", title=because)
-    )
+    return item(span(when, "quiet"), html_tag("div", {}, what), span(because, "quiet because", title=because))
 
 
 def _switch(t: Translator, group: AnswerGroup[LoggedSwitch]) -> tuple[float, str, str]:

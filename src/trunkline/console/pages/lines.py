@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -18,13 +18,13 @@ from trunkline.console.parts.data_table import Cell, DataTable, draw_row, draw_t
 from trunkline.console.parts.document_form import delete_document, edit_document
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import field_name, line_title, shorten_list
-from trunkline.console.parts.markup import html_tag, join_markup, span
-from trunkline.console.parts.pager import Pager
+from trunkline.console.parts.markup import MarkupElement, html_tag, item, join_markup, span
+from trunkline.console.parts.pager import ListPager
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.widgets import Text, panel, row_button, search_input
+from trunkline.console.parts.widgets import Text, panel, row_button, search_input, title_row
 from trunkline.documents.line import CustomLine
 from trunkline.errors import DocumentError, TrunklineError
-from trunkline.results.line_table import ClientLines, TableCoverage, TableStatus
+from trunkline.results.line_table import ClientLines, LineCoverage, TableCoverage, TableStatus
 
 
 async def build(ctx: PageContext) -> None:
@@ -32,10 +32,9 @@ async def build(ctx: PageContext) -> None:
     lookup = LineLookup(ctx)
     if "address" in ctx.query:
         await lookup.search()
-    custom_lines = CustomLines(ctx)
+    draw_custom_lines(ctx)
     table = _Table(ctx)
     await table.read()
-    ctx.on_update(custom_lines.show)
     ctx.on_update(table.follow)
 
 
@@ -48,19 +47,12 @@ class _Table:
         """Of the table, in the state before the last read and in its result: the state can be the older one."""
         self._drawn: tuple[TableStatus, TableCoverage] | None = None
         self._refresh = RefreshTask(self.read)
-        with ui.element("div") as self._container:
-            self._content = ui.element("div")
+        self._content = ui.element("div")
 
     def follow(self, state: ConsoleState) -> None:
         """Reads the table again if the node uses another one."""
         if state.status and self._versions != {state.status.line_table}:
             self._refresh.request()
-
-    async def change(self, change: Awaitable[bool]) -> None:
-        """Waits for a change of the table and shows the result."""
-        with self._container:
-            if await change:
-                self._refresh.request()
 
     async def read(self) -> None:
         """Reads the table and its coverage."""
@@ -71,16 +63,14 @@ class _Table:
             drawn = await ctx.call(client.line_table), await ctx.call(client.coverage)
         except TrunklineError as error:
             self._drawn = None
-            self._content.clear()
-            with self._content:
+            with self._content.clear():
                 Text("p", ctx.t.refusal(error), "refused")
             return
         self._versions = {*versions, drawn[0].version}
         if drawn != self._drawn:
             self._drawn = drawn
-            self._content.clear()
-            with self._content:
-                LineTablePanel(ctx, drawn[0], self.change)
+            with self._content.clear():
+                LineTablePanel(ctx, drawn[0], self._refresh.request)
                 Coverage(ctx.t, drawn[1], ctx.query.get("line", ""))
 
 
@@ -95,7 +85,7 @@ class LineLookup:
                 self._address = ui.input(t("IP address"), value=ctx.query.get("address", ""))
                 self._address.props("outlined dense autocomplete=off spellcheck=false").classes("search mono")
                 self._address.on("keydown.enter", self.search)
-                ui.button(t("Look up"), icon="search", on_click=self.search).props("no-caps unelevated")
+                ui.button(t("Look up"), icon="search", on_click=self.search).props("unelevated")
             self._found = ui.element("div").classes("found").props("aria-live=polite")
 
     async def search(self) -> None:
@@ -107,25 +97,20 @@ class LineLookup:
             self._found.clear()
             self._address.error = "; ".join(map(self._t.problem, error.problems))
             return
-        self._found.clear()
-        with self._found:
+        with self._found.clear():
             draw_found(self._t, found)
 
 
 def draw_found(t: Translator, found: ClientLines) -> None:
     """Draws the lines and the layers, each with the highest priority first."""
     Text("h3", t("Lines of {address}, the most specific first", address=found.address))
-    with ui.element("ol").classes("lines-found"):
-        for line in found.lines:
-            Text("li", line_title(t, line))
+    MarkupElement("ol", *(item(line_title(t, line)) for line in found.lines), classes="lines-found")
     Text("p", t("The same lines apply from {first} to {last}.", first=found.first, last=found.last), "quiet")
     if not found.layers:
         Text("p", t("No layer contains this address."), "quiet")
         return
-    titles, title = (
-        (t("Layer"), t("Data"), t("Source text"), t("Used for"), t("Range")),
-        t("Layers that contain it, by priority"),
-    )
+    title = t("Layers that contain it, by priority")
+    titles = t("Layer"), t("Data"), t("Source text"), t("Used for"), t("Range")
     with draw_table(titles, name=title, caption=title):
         for layer in found.layers:
             used = [span(field_name(t, field), "chip state-ok") for field in layer.holds]
@@ -156,22 +141,20 @@ class Coverage:
             titles = t("Line"), t("Share of IPv4"), t("IPv4 addresses"), t("IPv6 /48 networks")
             self._body = draw_table(titles, name=t("Coverage"), numbers=titles[-2:])
             self._none = Text("p", t("No lines found."), "quiet")
-            self._pager = Pager(t, self._draw)
-        self._draw()
+            self._pager = ListPager(t, self._draw)
+        self._seek()
         if search_text:
             self._search.run_method("$el.scrollIntoView")
 
     def _seek(self) -> None:
-        self._pager.reset()
-        self._draw()
-
-    def _draw(self) -> None:
         search_text = (self._search.value or "").strip().lower()
         rows = [row for row in self._found.lines if search_text in line_title(self._t, row.line).lower()]
         self._none.set_visibility(not rows)
-        self._body.clear()
-        with self._body:
-            for row in self._pager.current_rows(rows):
+        self._pager.show(rows, restart=True)
+
+    def _draw(self, rows: Sequence[LineCoverage]) -> None:
+        with self._body.clear():
+            for row in rows:
                 width = {"class": "share-bar", "style": f"width: {100 * row.v4 / self._found.v4:.2f}%"}
                 part = join_markup(span(share(row.v4, self._found.v4), "number"), html_tag("span", width))
                 counts = (Cell(f"{count:,}", "number") for count in (row.v4, row.v6))
@@ -186,61 +169,47 @@ def share(part: float, whole: float) -> str:
     return f"{per_cent:.1f} %" if per_cent >= 1 else f"{per_cent:.2g} %" if per_cent >= 0.001 else "< 0.001 %"
 
 
-class CustomLines:
+def draw_custom_lines(ctx: PageContext) -> None:
     """The list of custom lines; operators can edit it."""
+    t, may = ctx.t, ctx.has_role("operator")
+    warning = t("Its clients are then on the lines that the line table gives them.")
 
-    def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t, self._may = ctx, ctx.t, ctx.has_role("operator")
-        t = ctx.t
-        with ui.element("section").classes("panel") as self._section:
-            with ui.element("div").classes("row between"):
-                Text("h2", t("Custom lines"))
-                if self._may:
-                    ui.button(t("New line"), icon="add", on_click=lambda: self._edit()).props("no-caps unelevated")
-            Text("p", t("Custom lines take precedence over the line table."), "quiet")
-            titles = t("Code"), t("Display name"), t("Networks"), t("AS numbers"), ""
-            self._rows = DataTable(
-                titles[: 5 if self._may else 4], self._cells, t("No custom lines yet."), self._draw_actions
-            )
-
-    def show(self, state: ConsoleState) -> None:
-        """Shows the lines of the state."""
-        self._rows.show(state.of_kind(CustomLine))
-
-    def _cells(self, line: CustomLine) -> tuple[str | Cell, ...]:
+    def cells(line: CustomLine) -> tuple[str | Cell, ...]:
         networks, asns = (Cell(shorten_list(one), "mono") for one in (line.networks, line.asns))
         return Cell(line.name, "mono", "th"), line.title, networks, asns
 
-    def _draw_actions(self, code: str) -> None:
-        if self._may:
+    def draw_actions(code: str) -> None:
+        if may:
             with ui.element("td").classes("row-actions"):
-                row_button(self._section, self._t("Edit {name}", name=code), partial(self._edit, code), icon="edit")
-                delete = partial(self._delete, code)
-                row_button(self._section, self._t("Delete {name}", name=code), delete, icon="delete")
+                row_button(t("Edit {name}", name=code), partial(_edit_line, ctx, code), icon="edit")
+                delete = partial(delete_document, ctx, CustomLine.kind, code, warning)
+                row_button(t("Delete {name}", name=code), delete, icon="delete")
 
-    async def _edit(self, code: str = "") -> None:
-        """Opens the form for the line of that code, or for a new one."""
-        t = self._t
+    with ui.element("section").classes("panel"):
+        with title_row(t("Custom lines")):
+            if may:
+                ui.button(t("New line"), icon="add", on_click=lambda: _edit_line(ctx)).props("unelevated")
+        Text("p", t("Custom lines take precedence over the line table."), "quiet")
+        titles = t("Code"), t("Display name"), t("Networks"), t("AS numbers"), ""
+        rows = DataTable(titles[: 5 if may else 4], cells, t("No custom lines yet."), draw_actions)
+    ctx.on_update(lambda state: rows.show(state.of_kind(CustomLine)))
 
-        def draw(fields: Fields, line: CustomLine) -> Callable[[], Json]:
-            typed = {"title": fields.text("title", t("Display name"), value=line.title)}
-            if not code:
-                hint = t("Pools refer to the line by this code, for example office.")
-                typed["name"] = fields.text("name", t("Code"), hint=hint).props("autofocus")
-            networks, asns = ("\n".join(map(str, one)) for one in (line.networks, line.asns))
-            several = {
-                "networks": fields.lines("networks", t("Networks"), value=networks, hint="192.0.2.0/24, 2001:db8::/32"),
-                "asns": fields.lines("asns", t("AS numbers"), value=asns, hint="64500"),
-            }
-            return lambda: document_of(
-                {"name": code, **{field: one.value or "" for field, one in {**typed, **several}.items()}}
-            )
 
-        await edit_document(self._ctx, CustomLine, code, t("New line"), draw, t("Review and apply"), "form-dialog")
+async def _edit_line(ctx: PageContext, code: str = "") -> None:
+    """Opens the form for the line of that code, or for a new one."""
+    t = ctx.t
 
-    async def _delete(self, code: str) -> None:
-        warning = self._t("Its clients are then on the lines that the line table gives them.")
-        await delete_document(self._ctx, CustomLine.kind, code, warning)
+    def draw(fields: Fields, line: CustomLine) -> Callable[[], Json]:
+        typed = {"title": fields.text("title", t("Display name"), value=line.title)}
+        if not code:
+            hint = t("Pools refer to the line by this code, for example office.")
+            typed["name"] = fields.text("name", t("Code"), hint=hint).props("autofocus")
+        networks, asns = ("\n".join(map(str, one)) for one in (line.networks, line.asns))
+        typed["networks"] = fields.lines("networks", t("Networks"), value=networks, hint="192.0.2.0/24, 2001:db8::/32")
+        typed["asns"] = fields.lines("asns", t("AS numbers"), value=asns, hint="64500")
+        return lambda: document_of({"name": code, **{field: one.value or "" for field, one in typed.items()}})
+
+    await edit_document(ctx, CustomLine, code, t("New line"), draw, t("Review and apply"), "form-dialog")
 
 
 def document_of(typed: Mapping[str, str]) -> dict[str, Any]:

@@ -42,9 +42,8 @@ async def build(ctx: PageContext) -> None:
 class _Nodes:
     def __init__(self, ctx: PageContext) -> None:
         self._ctx, self._t, t = ctx, ctx.t, ctx.t
-        self._rows: dict[str, Member] = {}
         self._states: dict[str, State] = {}
-        with ui.element("section").classes("panel nodes") as self._section:
+        with ui.element("section").classes("panel nodes"):
             Text("p", t("All nodes have the same documents and give the same answers."), "quiet")
             titles = t("Name"), t("State"), t("Role"), t("Revision in use"), t("DNS answers"), t("Software version")
             self._table = DataTable(
@@ -55,12 +54,11 @@ class _Nodes:
         """Shows the present state."""
         rows = await self._ctx.call(self._ctx.client.nodes)
         self._states = states = node_states(rows)
-        self._rows = {one.name: one for one in sorted(rows, key=lambda one: (urgency(states[one.name]), one.name))}
-        self._table.show(self._rows)
+        self._table.show({one.name: one for one in sorted(rows, key=lambda one: (urgency(states[one.name]), one.name))})
 
     def _cells(self, node: Member) -> tuple[str | Cell, ...]:
         t, state = self._t, self._states[node.name]
-        newest = max(one.published for one in self._rows.values())
+        newest = max(one.published for one in self._table.current.values())
         return (
             Cell(node.name, "name"),
             with_note(chip(t, state), explain(t, node, state, newest)),
@@ -72,10 +70,10 @@ class _Nodes:
         )
 
     def _draw_actions(self, name: str) -> Callable[[Member], None]:
-        t, place = self._t, self._section
+        t = self._t
         with ui.element("td").classes("number"):
-            promote = row_button(place, t("Promote {name}", name=name), partial(self._promote, name), t("Promote"))
-            remove = row_button(place, t("Remove {name}", name=name), partial(self._remove, name), t("Remove"))
+            promote = row_button(t("Promote {name}", name=name), partial(self._promote, name), t("Promote"))
+            remove = row_button(t("Remove {name}", name=name), partial(self._remove, name), t("Remove"))
 
         def show(node: Member) -> None:
             is_admin = self._ctx.has_role("admin")
@@ -86,7 +84,7 @@ class _Nodes:
 
     async def _promote(self, name: str) -> None:
         t = self._t
-        primary = next((one for one in self._rows.values() if one.role == "primary" and one.reachable), None)
+        primary = next((one for one in self._table.current.values() if one.role == "primary" and one.reachable), None)
         if primary:
             warning = t("It takes over from {primary}, which then follows it. No change is lost.", primary=primary.name)
         else:

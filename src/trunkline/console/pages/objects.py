@@ -22,9 +22,9 @@ from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import OBJECT_PATHS, display_name, object_path, shorten_list
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
 from trunkline.console.parts.relative_time import countdown, format_time
-from trunkline.console.parts.state import StateChip, state_of
+from trunkline.console.parts.state import chip, state_of
 from trunkline.console.parts.widgets import Text
-from trunkline.console.unsaved_input import forget_input
+from trunkline.console.unsaved_input import leave_page
 from trunkline.results.status import AddressStatus, OverrideStatus
 
 
@@ -37,7 +37,7 @@ async def build_list(ctx: PageContext, kind: str) -> None:
 
 async def build_object(ctx: PageContext, kind: str) -> None:
     """The page of one object; later changes update it in place."""
-    await ObjectPage(ctx, kind).start()
+    await ObjectPage(ctx, kind).session.start()
 
 
 class ObjectPage:
@@ -46,16 +46,12 @@ class ObjectPage:
     def __init__(self, ctx: PageContext, kind: str) -> None:
         self._ctx, self._t, self._id = ctx, ctx.t, (kind, ctx.path["name"])
         self._missing = Text("p", ctx.t("There is no object of this name."), "notices")
-        self._session = DraftSession(ctx, self._id, self._redraw)
+        self.session = DraftSession(ctx, self._id, self._redraw)
         self._content = ui.element("div")
         self._sections: list[Update] = []
 
-    async def start(self) -> None:
-        """Shows the object before the page is sent, and all changes later."""
-        await self._session.start()
-
     def _redraw(self) -> None:
-        state = self._session.state
+        state = self.session.state
         exists = self._id in state.rows and self._id in state.documents
         self._missing.set_visibility(not exists)
         self._content.set_visibility(exists)
@@ -73,36 +69,31 @@ class ObjectPage:
         with ui.element("div").classes("object-page"):
             for draw in SECTIONS[self._id[0]]:
                 with ui.element("section").classes("panel"):
-                    if show := draw(self._session, self._id):
+                    if show := draw(self.session, self._id):
                         self._sections.append(show)
 
     def _draw_state(self) -> Update:
         t = self._t
         Text("h2", t("State"), "visually-hidden")
-        chip, because = StateChip(t), Text("p", classes="object-reason")
-        note, shown = MarkupElement("p", classes="override-note"), None
-        note.set_visibility(False)
+        label, because = MarkupElement("span"), Text("p", classes="object-reason")
+        note = MarkupElement("p", classes="override-note")
 
         def show(state: ConsoleState) -> None:
-            nonlocal shown
-            if row := state.rows.get(self._id):
-                chip.show(state_of(row))
-                because.set_text(reason_text(t, row))
-            if isinstance(row, AddressStatus) and row.override != shown:  # the countdown goes on in the browser
-                shown, parts = row.override, [*_override_note(t, row.override)]
-                note.show(*parts)
-                note.set_visibility(bool(parts))
+            row = state.rows[self._id]
+            label.show(chip(t, state_of(row)))
+            because.set_text(reason_text(t, row))
+            note.show(*_override_note(t, row.override if isinstance(row, AddressStatus) else None))
+            note.set_visibility(bool(note.markup))
 
         return show
 
     def _draw_buttons(self) -> Update:
+        ctx, t, id = self._ctx, self._t, self._id
         with ui.element("div").classes("row object-actions"):
             with ui.element("div").classes("row row-actions"):
-                edit = ui.button(self._t("Edit …"), icon="edit", on_click=lambda: open_form(self._ctx, *self._id))
-                edit.props("dense no-caps")
-                rename = ui.button(self._t("Rename …"), on_click=lambda: rename_object(self._ctx, self._id))
-                rename.props("outline dense no-caps")
-            return OperationButtons(self._session).draw(self._id)
+                ui.button(t("Edit …"), icon="edit", on_click=lambda: open_form(ctx, *id)).props("dense")
+                ui.button(t("Rename …"), on_click=lambda: rename_object(ctx, id)).props("outline dense")
+            return OperationButtons(self.session).draw(self._id)
 
 
 def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[Markup]:
@@ -136,8 +127,7 @@ async def rename_object(ctx: PageContext, id: DocumentId) -> None:
         return rename
 
     if renamed := await fill_in(ctx, t("Rename {name}", name=name), t("Rename"), draw):
-        forget_input()
-        ui.navigate.to(object_path(kind, renamed))
+        leave_page(object_path(kind, renamed))
 
 
 def _pages(kind: str, title: str, one: str, icon: str, position: int) -> tuple[Page, Page]:

@@ -17,8 +17,9 @@ from trunkline.console.diagnostics.regions import RegionGrid
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import Rows, draw_titles
-from trunkline.console.parts.pager import Pager
+from trunkline.console.parts.data_table import Cell, TableRows, draw_titles
+from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
+from trunkline.console.parts.pager import ListPager
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.widgets import Text
 from trunkline.results.diagnostics import ProbeRow
@@ -47,7 +48,7 @@ class _Probe:
         with ui.element("div").classes("panel"):
             with ui.element("div").classes("row query-row"):
                 self._question = QueryForm(ctx, question, self._start)
-                ui.button(t("Query again"), icon="refresh", on_click=self._start).props("no-caps")
+                ui.button(t("Query again"), icon="refresh", on_click=self._start)
                 repeated = ui.switch(t("Repeat every {count} s", count=int(EVERY)))
             self._status = Text("p", t("Querying …"), "quiet message").props("role=status")
             self._inquiry = Inquiry(ctx, self._ask)
@@ -114,10 +115,9 @@ class LineTable:
             Text("caption", t("Answers by line"), "visually-hidden")
             named = t("Line"), t("Client"), t("Answer"), t("Reason"), t("TTL"), t("ECS scope"), t("ms")
             draw_titles(named, numbers=named[-3:])
-            self._rows = Rows(ui.element("tbody"), self._draw_row)
-        self._pager = Pager(t, self._draw, ROWS)
-        self._none = Text("p", t("No matching lines."), "quiet")
-        self._none.set_visibility(False)
+            self._rows = TableRows[object, SameAnswer](ui.element("tbody"), self._cells, draw=_follow_change)
+        self._pager = ListPager[SameAnswer](t, self._show_page, ROWS)
+        self._none = Text("p", t("No matching lines."), "quiet").set_visibility(False)
 
     def show(self, now: ProbeRun, before: ProbeRun) -> None:
         """Shows the results and highlights answers that differ from `before`."""
@@ -127,56 +127,52 @@ class LineTable:
     def search(self, text: str) -> None:
         """Shows only rows that contain the text in any column."""
         self._search_text = text.casefold().strip()
-        self._pager.reset()
-        self._draw()
+        self._draw(restart=True)
 
-    def _draw(self) -> None:
+    def _draw(self, *, restart: bool = False) -> None:
         found = [row for row in self._now.rows.values() if self._search_text in self._row_text(row)]
         before = {row.line: self._before.previous_answer(row, self._now.revision) for row in found}
         # The line of everyone else says more about a group than any other, so it is the first.
-        groups = [
-            sorted(group, key=lambda row: row.line != "default")
-            for group in self._pager.current_rows(same_answers(found, before))
-        ]
-        self._rows.show({tuple(row.line for row in group): (group, before[group[0].line]) for group in groups})
+        groups = [sorted(group, key=lambda row: row.line != "default") for group in same_answers(found, before)]
+        self._pager.show([(group, before[group[0].line]) for group in groups], restart=restart)
         self._none.set_visibility(bool(self._now.rows) and not found)
 
     def _row_text(self, row: ProbeRow) -> str:
         words = row.line, self._t.line(row.line), row.asker, answer_text(row), self._t.reason(row.reason)
         return " ".join(words).casefold()
 
-    def _draw_row(self, lines: tuple[str, ...]) -> Callable[[SameAnswer], None]:
-        t, (title, *others) = self._t, map(self._t.line, lines)
-        with ui.element("tr") as tr:
-            with ui.element("th").props("scope=row"):
-                Text("span", title)
-                with ui.element("details" if others else "span"):
-                    if others:
-                        Text("summary", t("and {count} more lines", count=len(others)))
-                        Text("span", ", ".join(others), "line-names")
-                    Text("span", ", ".join(lines), "code quiet mono")
-            client = Text("td", "", "mono")
-            with ui.element("td").classes("answer-cell"):
-                answer, previous = Text("span", "", "answer"), Text("span", "", "previous")
-            because = Text("td", "", "because")
-            ttl, scope, duration = (Text("td", "", "number") for _ in range(3))
-        for cell, name in ((client, t("Client")), (ttl, t("TTL")), (scope, t("ECS scope")), (duration, t("ms"))):
-            cell.props["data-title"] = name
+    def _show_page(self, groups: Sequence[SameAnswer]) -> None:
+        self._rows.show({tuple(row.line for row in group[0]): group for group in groups})
 
-        def show(group: SameAnswer) -> None:
-            rows, before = group
-            row, scopes = rows[0], {one.scope for one in rows}
-            client.set_text("" if others else row.asker)
-            answer.set_text(answer_text(row) or t("no records"))
-            because.set_text(t.reason(row.reason))
-            ttl.set_text("" if row.ttl is None else str(row.ttl))
-            scope.set_text("" if row.scope is None or len(scopes) > 1 else f"/{row.scope}")
-            longest = max((one.milliseconds for one in rows if one.milliseconds is not None), default=None)
-            duration.set_text("" if longest is None else f"{longest:.1f}")
-            previous.set_text("" if before is None else t("was {answer}", answer=before or t("no records")))
-            tr.classes(add="updated" if before is not None else "", remove="" if before is not None else "updated")
+    def _cells(self, group: SameAnswer) -> tuple[Cell, ...]:
+        t, (rows, before) = self._t, group
+        row, scopes = rows[0], {one.scope for one in rows}
+        was = "" if before is None else t("was {answer}", answer=before or t("no records"))
+        answer = join_markup(span(answer_text(row) or t("no records"), "answer"), span(was, "previous"))
+        longest = max((one.milliseconds for one in rows if one.milliseconds is not None), default=None)
+        return (
+            Cell(_line_names(t, [one.line for one in rows]), tag="th"),
+            Cell("" if len(rows) > 1 else row.asker, "mono", title=t("Client")),
+            Cell(answer, "answer-cell"),
+            Cell(t.reason(row.reason), "because"),
+            Cell("" if row.ttl is None else str(row.ttl), "number", title=t("TTL")),
+            Cell("" if row.scope is None or len(scopes) > 1 else f"/{row.scope}", "number", title=t("ECS scope")),
+            Cell("" if longest is None else f"{longest:.1f}", "number", title=t("ms")),
+        )
 
-        return show
+
+def _line_names(t: Translator, lines: Sequence[str]) -> Markup:
+    (title, *others), codes = map(t.line, lines), span(", ".join(lines), "code quiet mono")
+    if not others:
+        return join_markup(span(title), span(codes))
+    more = html_tag("summary", {}, t("and {count} more lines", count=len(others)))
+    return join_markup(span(title), html_tag("details", {}, more, span(", ".join(others), "line-names"), codes))
+
+
+def _follow_change(key: object) -> Callable[[SameAnswer], object]:
+    """Highlights the current row while its answer differs from the previous one."""
+    row = ui.context.slot.parent
+    return lambda group: row.classes(replace="" if group[1] is None else "updated")
 
 
 @dataclass(frozen=True, slots=True)

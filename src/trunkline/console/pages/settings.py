@@ -20,9 +20,17 @@ from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.markup import MarkupElement, facts, span, with_note
 from trunkline.console.parts.relative_time import ago, format_time, time_zone_name
 from trunkline.console.parts.state import State, chip
-from trunkline.console.parts.widgets import Text, dialog_result, panel, row_button, section_links, titled_dialog
+from trunkline.console.parts.widgets import (
+    Text,
+    dialog_result,
+    panel,
+    row_button,
+    section_links,
+    title_row,
+    titled_dialog,
+)
 from trunkline.console.settings.server_options import draw_server_options
-from trunkline.console.settings.tokens import Tokens, role_description
+from trunkline.console.settings.tokens import ROLES, Tokens
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.checks import LocationStatus
 
@@ -58,7 +66,7 @@ async def build(ctx: PageContext) -> None:
         case "tokens":
             Tokens(ctx)
         case "places":
-            Locations(ctx)
+            _draw_locations(ctx)
         case "nodes":
             await draw_server_options(ctx)
         case "about":
@@ -75,7 +83,7 @@ async def _draw_token(ctx: PageContext) -> None:
             t("Time zone"): time_zone_name(t),
         }
         MarkupElement("dl", facts(shown), classes="facts")
-        Text("p", role_description(t, me.role), "quiet")
+        Text("p", t(ROLES.get(me.role, me.role)), "quiet")
 
 
 def _draw_choices(t: Translator) -> None:
@@ -87,49 +95,41 @@ def _draw_choices(t: Translator) -> None:
         theme.on_value_change(lambda: save_choice("theme", theme.value))
 
 
-class Locations:
+def _draw_locations(ctx: PageContext) -> None:
     """The list of locations. Operators can add, change and delete them."""
+    t, own = ctx.t, {one.name for one in ctx.state.locations if one.here}
+    note = t("A server can be down for one network and up for others, so agents check it from several locations.")
 
-    def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t, t = ctx, ctx.t, ctx.t
-        self._own = {one.name for one in ctx.state.locations if one.here}
-        with ui.element("section").classes("panel") as self._section:
-            with ui.element("div").classes("row between"):
-                Text("h2", t("Locations"))
-                if ctx.has_role("operator"):
-                    new = ui.button(t("New location"), icon="add", on_click=lambda: edit_location(ctx))
-                    new.props("no-caps unelevated")
-            Text(
-                "p",
-                t("A server can be down for one network and up for others, so agents check it from several locations."),
-                "quiet",
-            )
-            titles = (t("Name"), t("State"), t("Checks"), t("Last report"), "")
-            rows = DataTable(titles, self._cells, t("No locations yet."), self._draw_actions)
-        ctx.on_update(lambda state: rows.show({one.name: one for one in state.locations}))
-
-    def _cells(self, location: LocationStatus) -> tuple[str | Cell, ...]:
-        t, (state, explanation) = self._t, agent_state(self._t, location)
-        about = " · ".join(filter(None, (location.city, location.carrier, location.remark)))
-        return (
-            with_note(span(location.name, "name"), about),
-            with_note(chip(t, state), explanation),
-            str(location.tasks),
-            t("none yet") if location.heard is None else ago(t, location.heard),
-        )
-
-    def _draw_actions(self, name: str) -> None:
-        t, ctx, place = self._t, self._ctx, self._section
-        consequence = t("The results of its agent are no longer used.")
-        delete = partial(delete_document, ctx, "place", name, consequence)
+    def draw_actions(name: str) -> None:
+        delete = partial(delete_document, ctx, "place", name, t("The results of its agent are no longer used."))
         with ui.element("td").classes("number"):
-            if name in self._own:
+            if name in own:
                 return
-            start = t("Start an agent for {name}", name=name)
-            row_button(place, start, partial(show_start, ctx, name), t("Start an agent"))
+            row_button(t("Start an agent for {name}", name=name), partial(show_start, ctx, name), t("Start an agent"))
             if ctx.has_role("operator"):
-                row_button(place, t("Edit {name}", name=name), partial(edit_location, ctx, name), t("Edit"))
-                row_button(place, t("Delete {name}", name=name), delete, t("Delete"))
+                row_button(t("Edit {name}", name=name), partial(edit_location, ctx, name), t("Edit"))
+                row_button(t("Delete {name}", name=name), delete, t("Delete"))
+
+    with ui.element("section").classes("panel"):
+        with title_row(t("Locations")):
+            if ctx.has_role("operator"):
+                ui.button(t("New location"), icon="add", on_click=lambda: edit_location(ctx)).props("unelevated")
+        Text("p", note, "quiet")
+        titles = (t("Name"), t("State"), t("Checks"), t("Last report"), "")
+        rows = DataTable(titles, partial(_location_cells, t), t("No locations yet."), draw_actions)
+    ctx.on_update(lambda state: rows.show({one.name: one for one in state.locations}))
+
+
+def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell, ...]:
+    state, explanation = agent_state(t, location)
+    about = " · ".join(filter(None, (location.city, location.carrier, location.remark)))
+    heard = t("none yet") if location.heard is None else ago(t, location.heard)
+    return (
+        with_note(span(location.name, "name"), about),
+        with_note(chip(t, state), explanation),
+        str(location.tasks),
+        heard,
+    )
 
 
 async def edit_location(ctx: PageContext, name: str = "") -> None:
@@ -160,7 +160,7 @@ async def show_start(ctx: PageContext, name: str) -> None:
         Text("p", t("2. On the agent's machine, start the agent. Use a URL that reaches the node from there over TLS."))
         Text("pre", start, "command mono").props("tabindex=0")
         with ui.row().classes("actions"):
-            ui.button(t("Close"), on_click=lambda: dialog.submit(None)).props("no-caps autofocus")
+            ui.button(t("Close"), on_click=dialog.close).props("autofocus")
     await dialog_result(dialog)
 
 

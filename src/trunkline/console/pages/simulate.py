@@ -17,8 +17,9 @@ from trunkline.console.page import Group, Page
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.confirm import draw_answer_rows, draw_answer_table
 from trunkline.console.parts.formatting import line_title
-from trunkline.console.parts.pager import Pager
-from trunkline.console.parts.search_select import search_names, search_select
+from trunkline.console.parts.markup import MarkupElement, html_tag, item, span
+from trunkline.console.parts.pager import ListPager
+from trunkline.console.parts.search_select import search_select
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Simulation
@@ -40,8 +41,7 @@ async def build(ctx: PageContext) -> None:
 
 class _Simulate:
     def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t = ctx, ctx.t
-        self._found, t = tuple[AnswerGroup[AnswerChange], ...](), ctx.t
+        self._ctx, self._t, t = ctx, ctx.t, ctx.t
         with ui.element("div").classes("panel"):
             Text("p", t("Choose what fails. This is a simulation and changes nothing."), "quiet")
             with ui.element("div").classes("columns"):
@@ -52,14 +52,12 @@ class _Simulate:
                 }
             self._status = Text("p", "", "message").props("role=status")
             self._inquiry = Inquiry(ctx, self._ask)
-        with panel(t("Answers that change")) as self._answers:
+        with panel(t("Answers that change")).set_visibility(False) as self._answers:
             self._chart = ui.echart({}, renderer="svg").classes("sankey").props("aria-hidden=true")
             self._rows = draw_answer_table(t, t("Answers that change"))
-            self._pager = Pager(t, self._draw_rows)
-        with panel(t("Side effects")) as self._effects:
-            self._list = ui.element("ul").classes("effects")
-        self._answers.set_visibility(False)
-        self._effects.set_visibility(False)
+            self._pager = ListPager(t, self._draw_rows)
+        with panel(t("Side effects")).set_visibility(False) as self._effects:
+            self._list = MarkupElement("ul", classes="effects")
 
     def _choice(self, field: str, label: str, options: Sequence[str] = ()) -> ui.select:
         chosen = [one for one in self._ctx.query.get(field, "").split(",") if one]
@@ -68,7 +66,7 @@ class _Simulate:
         drawn = ui.select(called, value=chosen, label=label, multiple=True, with_input=True)
         drawn.props("use-chips outlined dense").on_value_change(self._start)
         if field != "line":
-            search_select(drawn, search_names(self._ctx, field))
+            search_select(self._ctx, drawn, field)
         return drawn
 
     def _start(self) -> None:
@@ -92,21 +90,16 @@ class _Simulate:
         self._status.set_text(
             t("{count} answers would change", count=count) if count else t("No answers would change.")
         )
-        self._found = groups
-        self._pager.reset()
-        self._draw_rows()
+        self._pager.show(groups, restart=True)
         drawn = [_named(t, group, names) for group in groups[:DRAWN]]
         self._chart.options.clear()
         self._chart.options.update(sankey(drawn, (t("before"), t("after"), t("no records")), INK))
-        self._chart.style(f"height: {80 + HEIGHT * len(drawn)}px")
-        self._chart.set_visibility(bool(count))
-        self._chart.update()
+        self._chart.style(f"height: {80 + HEIGHT * len(drawn)}px").set_visibility(bool(count)).update()
         self._show_effects(found)
 
-    def _draw_rows(self) -> None:
-        self._rows.clear()
-        with self._rows:
-            draw_answer_rows(self._t, self._pager.current_rows(self._found))
+    def _draw_rows(self, groups: Sequence[AnswerGroup[AnswerChange]]) -> None:
+        with self._rows.clear():
+            draw_answer_rows(self._t, groups)
 
     def _show_effects(self, found: Simulation) -> None:
         t = self._t
@@ -124,15 +117,9 @@ class _Simulate:
             ],
             t("Held back by the brake"): [t.reason(found.brake_reason)] if found.brake_reason else [],
         }
-        self._list.clear()
-        with self._list:
-            for title, names in effects.items():
-                if names:
-                    with ui.element("li"):
-                        Text("strong", f"{title}: ")
-                        Text("span", ", ".join(names))
-            if not any(effects.values()):
-                Text("li", "–")
+        found_effects = {title: ", ".join(names) for title, names in effects.items() if names}
+        items = [item(html_tag("strong", {}, f"{title}: "), span(text)) for title, text in found_effects.items()]
+        self._list.show(*items or [item("–")])
 
 
 def _named(t: Translator, group: AnswerGroup[AnswerChange], state: ConsoleState) -> AnswerChange:

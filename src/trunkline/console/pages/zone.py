@@ -15,10 +15,10 @@ from trunkline.console.page import Page
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.confirm import confirm_by_name, confirm_plan
 from trunkline.console.parts.fields import Fields
-from trunkline.console.parts.formatting import zone_path
+from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
-from trunkline.console.parts.widgets import Text, upload_button
-from trunkline.console.unsaved_input import forget_input
+from trunkline.console.parts.widgets import Text, focus, upload_button
+from trunkline.console.unsaved_input import leave_page
 from trunkline.console.zone.sections import DynamicRecords, SigningSection, draw_unconfirmed, is_only_updated
 from trunkline.console.zone.table import RecordTable, RowActions
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
@@ -39,11 +39,11 @@ async def build(ctx: PageContext) -> None:
 class _ZonePage:
     def __init__(self, ctx: PageContext, found: Fetched[Zone]) -> None:
         self._ctx, self._t = ctx, ctx.t
-        self._stored = KeptDraft(ctx, zone_path(found.body.name), self._take_saved)
+        self._stored = KeptDraft(ctx, object_path("zone", found.body.name), self._take_saved)
         self._draft, conflicts = ZoneDraft.of(found.body, found.revision).with_saved_changes(self._stored.read())
         self._access_domains = frozenset[tuple[str, str]]()
         self._marks = DocumentUpdates(ctx, self._possible_access_domains, self._show_access_domains)
-        self._check, self._checked = RefreshTask(self._read_current), ctx.state.revision
+        self._check = RefreshTask(self._read_current, ctx.state.revision)
         self._may_write, self._is_secondary = ctx.has_role("operator"), bool(found.body.primaries)
         self._may_edit = self._may_write and not self._is_secondary
         self._draw_head()
@@ -53,7 +53,6 @@ class _ZonePage:
                 ui.space()
                 if self._may_edit:
                     self._first_button = ui.button(self._t("Add records"), icon="add", on_click=self._add)
-                    self._first_button.props("no-caps")
             if self._is_secondary:
                 Text("p", self._t("The records come from the primary servers. Change them there."), "quiet")
             actions = RowActions(self._save_row, self._delete_row, self._undo_row)
@@ -98,10 +97,8 @@ class _ZonePage:
     def _update(self, state: ConsoleState) -> None:
         if self._draft.zone.secondaries:
             self._unconfirmed.request()
-        if state.revision != self._checked:
-            self._checked = state.revision
-            self._check.request()
-            self._signing.request()
+        self._check.request_for(state.revision)
+        self._signing.request_for(state.revision)
 
     async def _read_current(self) -> None:
         """Shows changes of others at once if there is no draft, else a notice."""
@@ -110,18 +107,13 @@ class _ZonePage:
         except NotFound:
             self._notice.set_text(self._t("Someone else has deleted this zone."))
             return
-        except TrunklineError:
-            self._checked = -1  # try again with the next state
-            raise
         if found.revision < self._draft.revision or found.body == self._draft.zone:
             return  # an older version does not contain what was written here
         if is_only_updated(self._draft.zone, found.body):  # by a tool, which does not concern the draft
             self._draft = replace(self._draft, zone=found.body, revision=found.revision)
             self._dynamic.show(found.body)
         elif self._draft.changes or self._table.editing:
-            self._notice.set_text(
-                self._t("Someone else has changed this zone. Your draft is based on the older version.")
-            )
+            self._notice.text = self._t("Someone else has changed this zone. Your draft is based on the older version.")
             self._merge_button.set_visibility(True)
         else:
             self._show_version(found)
@@ -155,12 +147,12 @@ class _ZonePage:
                 ui.link(self._t("All zones"), "/zones")
                 ui.space()
                 self._first_button = ui.button(self._t("Download zone file"), icon="download", on_click=self._export)
-                self._first_button.props("flat no-caps")
+                self._first_button.props("flat")
                 if self._may_edit:
                     upload_button(self._t, self._t("Import zone file"), self._import)
                 if self._may_write:
                     drop = ui.button(self._t("Delete zone"), icon="delete", on_click=self._delete, color=None)
-                    drop.props("flat no-caps").classes("danger")
+                    drop.props("flat").classes("danger")
             self._fields = Fields(self._t)
             labels = {
                 "ttl": self._t("Default TTL (seconds)"),
@@ -183,16 +175,15 @@ class _ZonePage:
         return drawn if self._may_write else drawn.props("readonly")
 
     def _draw_bar(self) -> None:
+        t = self._t
         with ui.element("div").classes("zone-bar"):
             self._notice = Text("span", classes="refused").props("role=status")
             self._count = Text("span").props("role=status")
             ui.space()
-            self._merge_button = ui.button(
-                self._t("Move my draft to the new version"), on_click=self._move_to_new_version
-            ).props("flat no-caps")
-            self._merge_button.set_visibility(False)
-            self._discard_button = ui.button(self._t("Discard draft"), on_click=self._discard).props("flat no-caps")
-            self._review_button = ui.button(self._t("Review and apply"), on_click=self._apply).props("no-caps")
+            self._merge_button = ui.button(t("Move my draft to the new version"), on_click=self._move_to_new_version)
+            self._merge_button.props("flat").set_visibility(False)
+            self._discard_button = ui.button(t("Discard draft"), on_click=self._discard).props("flat")
+            self._review_button = ui.button(t("Review and apply"), on_click=self._apply)
 
     def _show(self) -> None:
         changes = self._draft.changes
@@ -228,7 +219,7 @@ class _ZonePage:
 
     def _focus(self) -> None:
         """Moves the keyboard focus to a button that always exists, because the pressed one is gone."""
-        self._first_button.client.run_javascript(f"getHtmlElement({self._first_button.id})?.focus()")
+        focus(self._first_button)
 
     def _undo_row(self, number: int) -> None:
         self._replace_draft(self._draft.with_row_reset(number))
@@ -286,12 +277,10 @@ class _ZonePage:
     async def _delete(self) -> None:
         t, name = self._t, self._draft.name
         warning = t("Its names no longer resolve. You can restore the zone from the history.")
-        if await confirm_by_name(t, t("Delete zone"), warning, name, t("Delete")) and await self._ctx.try_call(
-            self._ctx.client.delete, "zone", name, expected=self._draft.revision
-        ):
+        confirmed = await confirm_by_name(t, t("Delete zone"), warning, name, t("Delete"))
+        if confirmed and await self._ctx.try_call(self._ctx.client.delete, "zone", name, expected=self._draft.revision):
             self._stored.save(None)
-            forget_input()
-            ui.navigate.to("/zones")
+            leave_page("/zones")
 
 
 def _zone_of(draft: ZoneDraft) -> Zone:

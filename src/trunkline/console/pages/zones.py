@@ -11,13 +11,14 @@ from trunkline.client import Json, StatusPage
 from trunkline.console.drafts.zone import read_servers
 from trunkline.console.page import Group, Page
 from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import Rows, draw_table
+from trunkline.console.parts.data_table import Cell, TableRows, draw_table
 from trunkline.console.parts.document_form import fill_in
 from trunkline.console.parts.fields import Fields
-from trunkline.console.parts.formatting import zone_path
+from trunkline.console.parts.formatting import object_path
+from trunkline.console.parts.markup import html_tag
 from trunkline.console.parts.pager import StatusPager
 from trunkline.console.parts.widgets import Text, search_input
-from trunkline.console.unsaved_input import forget_input
+from trunkline.console.unsaved_input import leave_page
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.zones.targets import nameserver_problems
 from trunkline.documents.zones.zone import Zone
@@ -33,32 +34,22 @@ async def build(ctx: PageContext) -> None:
             Text("h2", t("Zones of this node"))
             ui.space()
             if ctx.has_role("operator"):
-                ui.button(t("New zone"), icon="add", on_click=lambda: _new_zone(ctx)).props("no-caps")
+                ui.button(t("New zone"), icon="add", on_click=lambda: _new_zone(ctx))
         search = search_input(t("Search"), lambda: pages.restart())
         numbers = t("Record sets"), t("Access domains")
-        rows = Rows[str, ZoneStatus](draw_table((t("Zone"), *numbers, t("Remark")), numbers=numbers), _draw_row)
-        none = Text("p", t("No zones found."), "quiet")
+        body = draw_table((t("Zone"), *numbers, t("Remark")), numbers=numbers)
+        rows = TableRows[str, ZoneStatus](body, _cells, t("No zones found."))
 
         def show(page: StatusPage[ZoneStatus]) -> None:
             rows.show({row.name: row for row in page.rows})
-            none.set_visibility(not page.rows)
 
         pages = StatusPager(ctx, ZoneStatus, show, lambda: {"order": "", "contains": (search.value or "").strip()})
     await pages.follow(ctx)
 
 
-def _draw_row(name: str) -> Callable[[ZoneStatus], None]:
-    with ui.element("tr"):
-        with ui.element("td"):
-            ui.link(name, zone_path(name))
-        records, access_domains, remark = Text("td", classes="number"), Text("td", classes="number"), Text("td")
-
-    def show(row: ZoneStatus) -> None:
-        records.set_text(str(row.records))
-        access_domains.set_text(str(row.access_domains))
-        remark.set_text(row.remark)
-
-    return show
+def _cells(row: ZoneStatus) -> tuple[str | Cell, ...]:
+    link = html_tag("a", {"href": object_path("zone", row.name)}, row.name)
+    return link, Cell(str(row.records), "number"), Cell(str(row.access_domains), "number"), row.remark
 
 
 async def _new_zone(ctx: PageContext) -> None:
@@ -89,8 +80,7 @@ async def _new_zone(ctx: PageContext) -> None:
         return create
 
     if name := await fill_in(ctx, t("New zone"), t("Create"), draw):
-        forget_input()
-        ui.navigate.to(zone_path(name))
+        leave_page(object_path("zone", name))
 
 
 def first_document(name: str, server: str, address: str) -> dict[str, Any]:

@@ -11,7 +11,8 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext, Written
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import document_title, domain_list
-from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
+from trunkline.console.parts.markup import MarkupElement, icon, item, span
+from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
 from trunkline.documents.differences import difference_lines
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import ChangeKind, Plan
@@ -26,9 +27,7 @@ async def confirm_plan(t: Translator, plan: Plan, reason: str = "") -> str | Non
         draw_plan(t, plan)
         why = ui.input(t("Reason (saved in the history)"), value=reason)
         why.props("autofocus autocomplete=off").classes("wide")
-        with ui.row().classes("actions"):
-            ui.button(t("Back"), on_click=lambda: dialog.submit(None)).props("flat no-caps")
-            ui.button(t("Apply"), on_click=lambda: dialog.submit(why.value)).props("no-caps")
+        dialog_buttons(dialog, t("Back"), t("Apply"), lambda: dialog.submit(why.value))
         why.on("keydown.enter", lambda: dialog.submit(why.value))
     result: str | None = await dialog_result(dialog)
     return result
@@ -49,9 +48,9 @@ async def confirm_action(t: Translator, title: str, warning: str, action: str) -
     """Whether the user pressed `action` after reading the warning."""
     with titled_dialog(title, role="alertdialog") as dialog:
         ui.label(warning)
-        with ui.row().classes("actions"):
-            ui.button(t("Cancel"), on_click=lambda: dialog.submit(False)).props("flat no-caps autofocus")
-            ui.button(action, on_click=lambda: dialog.submit(True)).props("color=negative no-caps")
+        cancel, confirm = dialog_buttons(dialog, t("Cancel"), action, lambda: dialog.submit(True))
+        cancel.props("autofocus")
+        confirm.props("color=negative")
     return bool(await dialog_result(dialog))
 
 
@@ -64,10 +63,8 @@ async def confirm_by_name(
         if plan is not None:
             draw_plan(t, plan)
         typed = ui.input(t("Type {name} to confirm", name=name)).props("autofocus autocomplete=off").classes("wide")
-        with ui.row().classes("actions"):
-            ui.button(t("Cancel"), on_click=lambda: dialog.submit(False)).props("flat no-caps")
-            confirm = ui.button(action, on_click=lambda: dialog.submit(True)).props("color=negative no-caps")
-            confirm.bind_enabled_from(typed, "value", backward=lambda value: value == name)
+        _, confirm = dialog_buttons(dialog, t("Cancel"), action, lambda: dialog.submit(True))
+        confirm.props("color=negative").bind_enabled_from(typed, "value", backward=lambda value: value == name)
     return bool(await dialog_result(dialog))
 
 
@@ -77,32 +74,32 @@ def draw_plan(t: Translator, plan: Plan) -> None:
     if not changed:
         Text("p", t("Nothing changes: the node already has this configuration."))
     for one in changed:
-        Text("h3", f"{document_title(t, one.kind, one.key)} · {_change_name(t, one.what)}")
+        Text("h3", f"{document_title(t, one.kind, one.key)} · {t(one.what)}")
         if one.timing:
             Text("p", t.reason(one.timing), "quiet")
         if lines := difference_lines(one.differences, one.fields):
-            with ui.element("ul").classes("plan-fields mono"):
-                for line in lines:
-                    Text("li", line)
+            MarkupElement("ul", *map(item, lines), classes="plan-fields mono")
     draw_answers(t, plan.answers)
-    draw_later_answers(t, plan)
-    draw_warnings(t, plan)
+    draw_consequences(t, plan)
 
 
-def draw_warnings(t: Translator, plan: Plan) -> None:
-    """Draws the warnings of a plan."""
+def draw_consequences(t: Translator, plan: Plan) -> None:
+    """Draws the answers of a plan that depend on new checks, if there are any, and its warnings."""
+    if later := plan.answers_when_up:
+        draw_answers(t, later, t("Answers that change if the next checks of the changed servers succeed"))
     for warning in plan.warnings:
-        with ui.element("p").classes("warned"):
-            ui.icon("warning").props("aria-hidden=true")
-            Text("span", t.located_problem(warning))
+        draw_warning(t.located_problem(warning))
 
 
-def draw_later_answers(t: Translator, plan: Plan) -> None:
-    """Draws the answers of a plan that depend on new checks, if there are any."""
-    if plan.answers_when_up:
-        draw_answers(
-            t, plan.answers_when_up, t("Answers that change if the next checks of the changed servers succeed")
-        )
+def draw_warning(text: str, classes: str = "") -> None:
+    """Draws a sentence with a warning sign."""
+    MarkupElement("p", icon("warning"), span(text), classes=f"warned {classes}")
+
+
+def draw_rest(t: Translator, count: int) -> None:
+    """Says how many entries of a list were left out, if any were."""
+    if count > 0:
+        Text("p", t("… and {count} more", count=count), "quiet")
 
 
 def draw_answers(t: Translator, answers: Sequence[AnswerChange], title: str = "") -> None:
@@ -114,8 +111,7 @@ def draw_answers(t: Translator, answers: Sequence[AnswerChange], title: str = ""
     Text("h3", title or t("Answers that change"))
     with draw_answer_table(t):
         draw_answer_rows(t, groups[:MAX_ANSWERS])
-    if len(groups) > MAX_ANSWERS:
-        Text("p", t("… and {count} more", count=len(groups) - MAX_ANSWERS), "quiet")
+    draw_rest(t, len(groups) - MAX_ANSWERS)
 
 
 def draw_answer_table(t: Translator, name: str = "") -> ui.element:
@@ -130,7 +126,3 @@ def draw_answer_rows(t: Translator, groups: Sequence[AnswerGroup[AnswerChange]])
         before, after = (answer_text(group.row, after=side) or "–" for side in (False, True))
         domains, line = domain_list(t, group.access_domains), t.line(group.row.line)
         draw_row(domains, line, Cell(before, "answer"), Cell(after, "answer"), t.reason(group.row.reason))
-
-
-def _change_name(t: Translator, what: str) -> str:
-    return t({"created": "created", "changed": "changed", "deleted": "deleted"}[what])

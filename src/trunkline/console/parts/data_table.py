@@ -7,29 +7,31 @@ from typing import Generic, NamedTuple, TypeVar
 
 from nicegui import ui
 
-from trunkline.client import Json
 from trunkline.console.parts.markup import MarkupElement
-from trunkline.console.parts.widgets import Text, scroll_region
+from trunkline.console.parts.widgets import Text, named
 
 K = TypeVar("K", bound=Hashable)
 R = TypeVar("R")
 
-Show = Callable[[Json], object]
-
 
 class Rows(Generic[K, R]):
     """The rows in an element. `draw` creates one by its key, and returns a function that fills it if it can change. A
-    row keeps its element, and what is open in it, as long as its key is shown.
+    row keeps its element, and what is open in it, as long as its key is shown. `none` is shown if there are no rows.
 
-    Handlers of buttons in a row should run `with` an element outside the list: the row may be gone meanwhile.
+    Handlers of buttons in a row should run `on_page`: the row may be gone meanwhile.
     """
 
-    def __init__(self, parent: ui.element, draw: Callable[[K], Callable[[R], object] | None]) -> None:
+    def __init__(self, parent: ui.element, draw: Callable[[K], Callable[[R], object] | None], none: str = "") -> None:
         self._parent, self._draw = parent, draw
+        self.current: Mapping[K, R] = {}
+        self._none = Text("p", none, "quiet").set_visibility(False) if none else None  # unknown until the first rows
         self._shown: dict[K, tuple[ui.element, Callable[[R], object] | None]] = {}
 
     def show(self, rows: Mapping[K, R]) -> None:
         """Shows these rows in this order."""
+        self.current = rows
+        if self._none:
+            self._none.set_visibility(not rows)
         for key in self._shown.keys() - rows.keys():
             self._shown.pop(key)[0].delete()
         with self._parent:
@@ -52,7 +54,9 @@ def draw_table(
 
     `name` is the table's, for screen readers. `numbers` are the titles of columns with numbers.
     """
-    region = scroll_region(name) if name else ui.element("div").classes("scroll")
+    region = ui.element("div").classes("scroll")
+    if name:
+        named(region, name).props("tabindex=0 role=region")  # scrolls by keyboard too
     with region, ui.element("table").classes(f"plain {classes}"):
         if caption:
             Text("caption", caption)
@@ -71,11 +75,13 @@ def draw_titles(titles: Sequence[str], numbers: Sequence[str] = ()) -> None:
 
 
 class Cell(NamedTuple):
-    """The text or markup of a cell and its classes. The tag `th` is for the title of a row."""
+    """The text or markup of a cell and its classes. The tag `th` is for the title of a row. `title` is that of
+    the column, for phones, which show no head of the table."""
 
     text: str
     classes: str = ""
     tag: str = "td"
+    title: str = ""
 
 
 def draw_row(*cells: str | Cell) -> ui.element:
@@ -87,42 +93,33 @@ def draw_row(*cells: str | Cell) -> ui.element:
 
 
 def _draw_cell(cell: str | Cell) -> MarkupElement:
-    text, classes, tag = cell if isinstance(cell, Cell) else Cell(cell)
-    return MarkupElement(tag, text, classes=classes).props("scope=row" if tag == "th" else "")
+    text, classes, tag, title = cell if isinstance(cell, Cell) else Cell(cell)
+    drawn = MarkupElement(tag, text, classes=classes).props("scope=row" if tag == "th" else "")
+    drawn.props.set_optional("data-title", title or None)
+    return drawn
 
 
-class DataTable(Generic[R]):
-    """A table of `Rows`. `cells` returns the texts and markup of a row.
+class TableRows(Rows[K, R]):
+    """The rows of a table. `cells` returns the texts and markup of a row. Each cell is an element of its own, so that a
+    link keeps the keyboard focus while other cells change.
 
     `draw` adds the other cells of a row by its key: buttons and inputs, and returns a function that fills them if they
-    can change. `none` is shown instead if there are no rows.
+    can change.
     """
 
     def __init__(
         self,
-        titles: Sequence[str],
+        body: ui.element,
         cells: Callable[[R], Sequence[str | Cell]],
-        none: str,
-        draw: Callable[[str], Callable[[R], object] | None] = lambda key: None,
+        none: str = "",
+        draw: Callable[[K], Callable[[R], object] | None] = lambda key: None,
     ) -> None:
+        super().__init__(body, self._draw_row, none)
         self._cells, self._draw_others = cells, draw
-        self._current: Mapping[str, R] = {}
-        scroll = ui.element("div").classes("scroll").props("tabindex=0")  # scrolls by keyboard too
-        with scroll, ui.element("table").classes("plain listed") as self._table:
-            draw_titles(titles)
-            self._rows = Rows[str, R](ui.element("tbody"), self._draw)
-        self._none = Text("p", none, "quiet")
 
-    def show(self, rows: Mapping[str, R]) -> None:
-        """Shows these rows in this order."""
-        self._current = rows
-        self._rows.show(rows)
-        self._table.set_visibility(bool(rows))
-        self._none.set_visibility(not rows)
-
-    def _draw(self, key: str) -> Callable[[R], object]:
+    def _draw_row(self, key: K) -> Callable[[R], object]:
         with ui.element("tr"):
-            drawn = [_draw_cell(cell) for cell in self._cells(self._current[key])]
+            drawn = [_draw_cell(cell) for cell in self._cells(self.current[key])]
             fill_others = self._draw_others(key)
 
         def fill(row: R) -> None:
@@ -132,3 +129,25 @@ class DataTable(Generic[R]):
                 fill_others(row)
 
         return fill
+
+
+class DataTable(TableRows[str, R]):
+    """A table with these column titles, which is hidden while it has no rows."""
+
+    def __init__(
+        self,
+        titles: Sequence[str],
+        cells: Callable[[R], Sequence[str | Cell]],
+        none: str,
+        draw: Callable[[str], Callable[[R], object] | None],
+    ) -> None:
+        scroll = ui.element("div").classes("scroll").props("tabindex=0")  # scrolls by keyboard too
+        with scroll, ui.element("table").classes("plain listed") as self._table:
+            draw_titles(titles)
+            body = ui.element("tbody")
+        super().__init__(body, cells, none, draw)
+
+    def show(self, rows: Mapping[str, R]) -> None:
+        """Shows these rows in this order."""
+        super().show(rows)
+        self._table.set_visibility(bool(rows))

@@ -5,14 +5,12 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 from typing import TypeVar, cast
 
-from nicegui import ui
-
 from trunkline.client import Fetched, Json
 from trunkline.console.console_state import D
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.confirm import confirm_by_name, confirm_write
 from trunkline.console.parts.fields import Fields
-from trunkline.console.parts.widgets import dialog_result, titled_dialog
+from trunkline.console.parts.widgets import dialog_buttons, dialog_result, titled_dialog
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.reading.read import read_data
@@ -42,9 +40,7 @@ async def fill_in(
 
         fields.submit = submit
         work = draw(fields)
-        with ui.row().classes("actions"):
-            ui.button(ctx.t("Cancel"), on_click=lambda: dialog.submit(None)).props("flat no-caps")
-            ui.button(action, on_click=submit).props("no-caps")
+        dialog_buttons(dialog, ctx.t("Cancel"), action, submit)
     result: T | None = await dialog_result(dialog)
     return result
 

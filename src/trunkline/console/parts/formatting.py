@@ -5,25 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from urllib.parse import quote, unquote
 
-from trunkline.console.i18n import Translator
-from trunkline.console.parts.markup import Markup, html_tag, span
+from trunkline.console.i18n import KINDS, Translator
+from trunkline.console.parts.markup import Markup, html_tag, item, span
 
 MAX_LISTED = 4
 
-KINDS: Mapping[str, str] = {
-    "zone": "Zone",
-    "monitor": "Monitor",
-    "address": "Address",
-    "pool": "Pool",
-    "access_domain": "Access domain",
-    "line": "Line",
-    "override": "Override",
-    "place": "Location",
-    "contact_group": "Contact group",
-    "settings": "Settings",
-    "token": "Token",
-}
-"""Kinds of documents that people edit."""
 
 OTHER_KINDS: Mapping[str, str] = {
     "node": "Node",
@@ -68,32 +54,22 @@ def shorten_list(items: Sequence[object]) -> str:
     return ", ".join(map(str, items[:MAX_LISTED])) + more
 
 
-def domain_path(name: str, type_: str) -> str:
-    """The page of an access domain. Names are quoted, because DNS names can contain any character."""
-    return f"/domains/{quote(name, safe='')}/{quote(type_, safe='')}"
-
-
-def zone_path(name: str) -> str:
-    """The page of a zone."""
-    return f"/zones/{quote(name, safe='')}"
-
-
 OBJECT_PATHS: Mapping[str, str] = {"pool": "/pools", "address": "/addresses", "monitor": "/monitors"}
 """Kind → path of its list. The pages of its documents are below it."""
 
+_PATHS = {**OBJECT_PATHS, "access_domain": "/domains", "zone": "/zones"}
+
 
 def object_path(kind: str, key: str) -> str:
-    """The page of an access domain, a zone, a pool, an address or a monitor."""
-    if kind == "access_domain":
-        return domain_path(*key.rsplit("/", 1))
-    return zone_path(key) if kind == "zone" else f"{OBJECT_PATHS[kind]}/{quote(key, safe='')}"
+    """The page of a document of these kinds. Names are quoted, because DNS names can contain any character."""
+    parts = key.rsplit("/", 1) if kind == "access_domain" else [key]
+    return "/".join([_PATHS[kind], *(quote(part, safe="") for part in parts)])
 
 
 def document_at(path: str) -> tuple[str, str] | None:
     """Kind and key of the document whose page has this path, which `object_path` returned."""
     start, _, rest = path.removeprefix("/").partition("/")
-    kinds = {"domains": "access_domain", "zones": "zone"} | {one[1:]: kind for kind, one in OBJECT_PATHS.items()}
-    return (kinds[start], unquote(rest)) if start in kinds and rest else None
+    return next(((kind, unquote(rest)) for kind, one in _PATHS.items() if one == f"/{start}" and rest), None)
 
 
 def display_name(kind: str, key: str) -> str:
@@ -111,9 +87,9 @@ def domain_list(t: Translator, names: Sequence[str], suffix: str = "") -> Markup
         return span(names[0] + suffix)
     title = html_tag("summary", {}, t("{count} access domains", count=len(names)) + suffix)
     # The list scrolls, so it takes the keyboard focus.
-    items = [html_tag("li", {}, name) for name in names[:MAX_NAMES]]
+    items = [item(name) for name in names[:MAX_NAMES]]
     if rest := len(names) - len(items):
-        items.append(html_tag("li", {"class": "quiet"}, t("and {count} more access domains", count=rest)))
+        items.append(item(t("and {count} more access domains", count=rest), classes="quiet"))
     return html_tag("details", {"class": "domain-list"}, title, html_tag("ul", {"tabindex": "0"}, *items))
 
 
@@ -135,14 +111,9 @@ def line_title(t: Translator, code: str) -> str:
     return code if title == code else f"{title} ({code})"
 
 
+LINE_FIELDS = ("carrier", "province", "country", "cloud", "search")
+
+
 def field_name(t: Translator, field: str) -> str:
     """The name of a layer's field, in Chinese 运营商 for `carrier`."""
-    names = {
-        "carrier": t("carrier"),
-        "province": t("province"),
-        "country": t("country"),
-        "cloud": t("cloud"),
-        "search": t("search engine"),
-        "line": t("line"),
-    }
-    return names.get(field, field)
+    return t("search engine") if field == "search" else t(field) if field in (*LINE_FIELDS, "line") else field

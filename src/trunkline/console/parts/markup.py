@@ -6,11 +6,15 @@ one element. Only this module creates markup, and it escapes all texts.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from html import escape
 from itertools import chain
 
 from nicegui import ui
+
+_LIVE_TIME = re.compile(r"(<time data-[^>]*>)[^<]*")
+"""A relative time: the browser keeps its text up to date."""
 
 
 class Markup(str):
@@ -22,6 +26,11 @@ class Markup(str):
 def span(text: str | Markup, classes: str = "", title: str = "") -> Markup:
     """A `<span>` with a text or other markup."""
     return html_tag("span", {"class": classes, "title": title}, text)
+
+
+def item(*parts: str | Markup, classes: str = "") -> Markup:
+    """An item of a list."""
+    return html_tag("li", {"class": classes}, *parts)
 
 
 def icon(name: str) -> Markup:
@@ -58,12 +67,10 @@ class MarkupElement(ui.element):
     def __init__(self, tag: str, *parts: str | Markup, classes: str = "") -> None:
         super().__init__(tag)
         self.markup = Markup()
-        if classes:
-            self.classes(classes)
-        self.show(*parts)
+        self.classes(classes).show(*parts)
 
     def show(self, *parts: str | Markup) -> None:
-        """Updates the page only if the content changed."""
+        """Updates the page only if the content changed, apart from relative times that went on."""
         markup = join_markup(*parts)
-        if markup != self.markup:
+        if markup != self.markup and _LIVE_TIME.sub(r"\1", markup) != _LIVE_TIME.sub(r"\1", self.markup):
             self.markup = self.props["innerHTML"] = markup

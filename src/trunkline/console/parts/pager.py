@@ -11,7 +11,7 @@ from trunkline.client import Json, StatusPage
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.widgets import Text, icon_button
 
 T = TypeVar("T")
 
@@ -27,13 +27,10 @@ class Pager:
         self._t, self._on_change, self._rows = t, on_change, rows
         self.first = 0
         """The index of the first row of the current page."""
-        with ui.element("div").classes("row pager") as self._bar:
-            self._previous = ui.button(icon="chevron_left", on_click=lambda: self._change_page(-1))
-            self._previous.props(f'flat round dense aria-label="{t("Previous page")}"')
+        with ui.element("div").classes("row pager").set_visibility(False) as self._bar:
+            self._previous = icon_button("chevron_left", t("Previous page"), lambda: self._change_page(-1))
             self._position = Text("span", "", "quiet").props("aria-live=polite")
-            self._next = ui.button(icon="chevron_right", on_click=lambda: self._change_page(1))
-            self._next.props(f'flat round dense aria-label="{t("Next page")}"')
-        self._bar.set_visibility(False)
+            self._next = icon_button("chevron_right", t("Next page"), lambda: self._change_page(1))
 
     def reset(self) -> None:
         """Returns to the first page, for example after a new search."""
@@ -57,6 +54,21 @@ class Pager:
     def _change_page(self, pages: int) -> None:
         self.first = max(0, self.first + pages * self._rows)
         self._on_change()
+
+
+class ListPager(Generic[T]):
+    """Pages of a list that is known as a whole. `draw` is called with the rows of the current page."""
+
+    def __init__(self, t: Translator, draw: Callable[[Sequence[T]], None], rows: int = ROWS) -> None:
+        self.all: Sequence[T] = ()
+        self._draw, self._pager = draw, Pager(t, lambda: self.show(self.all), rows)
+
+    def show(self, rows: Sequence[T], *, restart: bool = False) -> None:
+        """Replaces the list. With `restart` it returns to the first page, for example after a new search."""
+        if restart:
+            self._pager.reset()
+        self.all = rows
+        self._draw(self._pager.current_rows(rows))
 
 
 class StatusPager(RefreshTask, Generic[T]):

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable
-from contextlib import suppress
 
-from nicegui import context
+from nicegui import background_tasks, context
 
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.page_context import PageContext, run_in_background
+from trunkline.console.page_context import PageContext
 from trunkline.errors import TrunklineError
 
 
@@ -19,8 +18,8 @@ class RefreshTask:
     TrunklineError, the page keeps its content: the frame reports that the node does not respond.
     """
 
-    def __init__(self, work: Callable[[], Awaitable[None]]) -> None:
-        self._work = work
+    def __init__(self, work: Callable[[], Awaitable[None]], version: object = None) -> None:
+        self._work, self._version = work, version
         self._client = context.client
         self._requested = self._running = False
 
@@ -29,7 +28,13 @@ class RefreshTask:
         self._requested = True
         if not self._running:
             self._running = True
-            run_in_background(self._run())
+            background_tasks.create(self._run())
+
+    def request_for(self, version: object) -> None:
+        """The same if `version`, such as a revision, is another one than before, or if the last run failed."""
+        if version != self._version:
+            self._version = version
+            self.request()
 
     async def follow(self, ctx: PageContext) -> None:
         """Does the work before the page is sent, and again after each change of the node."""
@@ -39,8 +44,10 @@ class RefreshTask:
 
     async def now(self) -> None:
         """Does the work once, and returns when it is done."""
-        with suppress(TrunklineError):
+        try:
             await self._work()
+        except TrunklineError:
+            self._version = None
 
     async def _run(self) -> None:
         try:

@@ -8,7 +8,7 @@ import time
 from datetime import UTC, datetime
 
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
+from trunkline.console.parts.markup import Markup, html_tag
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
 
@@ -67,22 +67,6 @@ def _relative(t: Translator, at: float, form: str, forms: tuple[str, ...], later
     attributes = {"data-form": form, "data-at": f"{at:.0f}", "data-later": later, "title": format_time(t, at)}
     attributes["aria-live"] = "off"  # screen readers would read each second aloud
     return html_tag("time", attributes, text)
-
-
-class DurationLabel(MarkupElement):
-    """How long a status has lasted. The page is updated only if the start time changes."""
-
-    def __init__(self, t: Translator, classes: str = "") -> None:
-        super().__init__("span", classes=classes)
-        self._t = t
-        self._shown: float | str = ""
-
-    def show_duration(self, at: float | None, unknown: str = "") -> None:
-        """`at` is Unix time; `unknown` is the text without one."""
-        shown = unknown if at is None else at
-        if shown != self._shown:
-            self._shown = shown
-            self.show(span(unknown) if at is None else duration(self._t, at))
 
 
 def keep_current(t: Translator) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable
 
 from nicegui import events, ui
 
@@ -13,36 +13,32 @@ from trunkline.console.parts.refresh import RefreshTask
 OFFERED = 50
 """Names that are offered at a time."""
 
-Search = Callable[[str], Awaitable[Sequence[str]]]
 
+def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:
+    """Offers the documents of a kind with the typed text in their name. The selected names stay first, so that they
+    keep their positions."""
 
-def search_names(ctx: PageContext, kind: str) -> Search:
-    """Finds documents of a kind by a part of their name."""
-
-    async def search(text: str) -> Sequence[str]:
-        found = await ctx.statuses(STATUS_TYPES[kind], OFFERED, order="key", contains=text)
-        return [row.name for row in found.rows]
-
-    return search
-
-
-def search_select(select: ui.select, search: Search) -> None:
-    """Offers what `search` finds for the typed text. The selected names stay first, so that they keep their
-    positions."""
-    typed = ""
-
-    async def update() -> None:
+    async def update(typed: str) -> None:
+        found = await ctx.statuses(STATUS_TYPES[kind], OFFERED, order="key", contains=typed.strip())
         selected = [*select.value] if isinstance(select.value, list) else [select.value] if select.value else []
-        options = [*dict.fromkeys((*selected, *await search(typed.strip())))]
+        options = [*dict.fromkeys((*selected, *(row.name for row in found.rows)))]
         if options != select.options:
             select.set_options(options)
 
-    refresh = RefreshTask(update)
+    select.on("popup-show", follow_typing(select, "input-value", update).request)
 
-    def take(event: events.GenericEventArguments) -> None:
+
+def follow_typing(
+    field: ui.element, event: str, update: Callable[[str], Awaitable[None]], js_handler: str = "(text) => emit(text)"
+) -> RefreshTask:
+    """Calls `update` with the newest text that the event has sent, one run at a time."""
+    typed = ""
+
+    def take(sent: events.GenericEventArguments) -> None:
         nonlocal typed
-        typed = str(event.args or "")
+        typed = str(sent.args or "")
         refresh.request()
 
-    select.on("input-value", take)
-    select.on("popup-show", refresh.request)
+    refresh = RefreshTask(lambda: update(typed))
+    field.on(event, take, js_handler=js_handler)
+    return refresh

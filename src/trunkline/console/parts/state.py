@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.markup import Markup, MarkupElement, icon, join_markup, span
+from trunkline.console.parts.markup import Markup, icon, join_markup, span
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import AddressStatus, LocationReport, MonitorStatus, TaskStatus
 
@@ -79,29 +79,5 @@ def line_state(rule: str) -> State:
 
 
 def chip(t: Translator, state: State) -> Markup:
-    """A label with icon and text, as markup."""
-    return span(_inside(t, state), f"chip state-{state.code}")
-
-
-class StateChip:
-    """A label with icon and text; `show` changes its state."""
-
-    def __init__(self, t: Translator, state: State = UNKNOWN) -> None:
-        self._t, self._state = t, state
-        self._chip = MarkupElement("span", _inside(t, state), classes=f"chip state-{state.code}")
-
-    def show(self, state: State) -> None:
-        """Updates the page only if the state changed."""
-        if state is self._state:
-            return
-        old, self._state = self._state, state
-        self._chip.classes(add=f"state-{state.code}", remove=f"state-{old.code}")
-        self._chip.show(_inside(self._t, state))
-
-    def set_visibility(self, visible: bool) -> None:
-        """Hides or shows the label."""
-        self._chip.set_visibility(visible)
-
-
-def _inside(t: Translator, state: State) -> Markup:
-    return join_markup(icon(state.icon), span(t(state.label)))
+    """A label with icon and text."""
+    return span(join_markup(icon(state.icon), span(t(state.label))), f"chip state-{state.code}")

@@ -4,13 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager
-from typing import Any
+from functools import wraps
+from typing import Any, ParamSpec, TypeVar
 
 from nicegui import events, ui
 from nicegui.elements.mixins.text_element import TextElement
 
 from trunkline.console.i18n import Translator
 from trunkline.documents.reading.text_length import MAX_BODY
+
+E = TypeVar("E", bound=ui.element)
+P = ParamSpec("P")
 
 _COPY = """() => {{
   const field = getHtmlElement({id});
@@ -25,8 +29,30 @@ class Text(TextElement):
 
     def __init__(self, tag: str, text: str = "", classes: str = "") -> None:
         super().__init__(tag=tag, text=text)
-        if classes:
-            self.classes(classes)
+        self.classes(classes)
+
+
+def named(element: E, name: str) -> E:
+    """The element with a name for screen readers. It is not set by `props`, which would parse quotes in it."""
+    element.props["aria-label"] = name
+    return element
+
+
+def focus(element: ui.element) -> None:
+    """Moves the keyboard focus there."""
+    element.client.run_javascript(f"getHtmlElement({element.id})?.focus()")
+
+
+def on_page(action: Callable[P, Awaitable[object]]) -> Callable[P, Awaitable[None]]:
+    """A handler that runs in the page as a whole, because the element that it belongs to may be redrawn meanwhile."""
+    content = ui.context.client.content
+
+    @wraps(action)
+    async def run(*given: P.args, **others: P.kwargs) -> None:
+        with content:
+            await action(*given, **others)
+
+    return run
 
 
 def search_input(label: str, on_change: Callable[[], None], value: str = "") -> ui.input:
@@ -42,20 +68,19 @@ def panel(title: str, classes: str = "") -> ui.element:
     return section
 
 
+def title_row(title: str) -> ui.element:
+    """The title of a section, in a row for buttons and links."""
+    with ui.element("div").classes("row between") as row:
+        Text("h2", title)
+    return row
+
+
 def section_links(label: str, url: str, sections: Mapping[str, str], current: str) -> None:
     """Links to the sections of a page, which have a name and a title. `url` is followed by the name, `label` is for
     screen readers."""
-    with ui.element("nav").classes("sections") as nav:
-        nav.props["aria-label"] = label
+    with named(ui.element("nav"), label).classes("sections"):
         for name, title in sections.items():
             ui.link(title, url + name).props("aria-current=page" if name == current else "")
-
-
-def scroll_region(name: str) -> ui.element:
-    """A region for a wide table, which scrolls by mouse and by keyboard. Screen readers read its name."""
-    region = ui.element("div").classes("scroll").props("tabindex=0 role=region")
-    region.props["aria-label"] = name
-    return region
 
 
 @contextmanager
@@ -64,10 +89,18 @@ def titled_dialog(title: str, classes: str = "", role: str = "dialog") -> Iterat
 
     The dialog belongs to the page, so it stays open when the element with its button is redrawn.
     """
-    with ui.context.client.content, ui.dialog() as dialog, ui.card().classes(f"dialog {classes}"):
-        dialog.props["aria-label"], dialog.props["role"] = title, role
+    with ui.context.client.content, named(ui.dialog(), title) as dialog, ui.card().classes(f"dialog {classes}"):
+        dialog.props["role"] = role
         Text("h2", title)
         yield dialog
+
+
+def dialog_buttons(
+    dialog: ui.dialog, cancel: str, action: str, on_click: Callable[[], object] | None = None
+) -> tuple[ui.button, ui.button]:
+    """The buttons at the end of a dialog, with these labels. The first one closes it."""
+    with ui.row().classes("actions"):
+        return ui.button(cancel, on_click=dialog.close).props("flat"), ui.button(action, on_click=on_click)
 
 
 async def dialog_result(dialog: ui.dialog) -> Any:
@@ -84,7 +117,7 @@ def copy_button(t: Translator, field: ui.element, copied: Text) -> ui.button:
     def show(done: bool) -> None:
         copied.set_text(t("Copied.") if done else t("Press Ctrl+C to copy it."))
 
-    button = ui.button(t("Copy"), icon="content_copy").props("no-caps outline")
+    button = ui.button(t("Copy"), icon="content_copy").props("outline")
     return button.on("click", lambda event: show(bool(event.args)), js_handler=_COPY.format(id=field.id))
 
 
@@ -104,25 +137,19 @@ def upload_button(
         upload.reset()
         await on_upload(event)
 
-    upload = ui.upload(on_upload=receive, on_rejected=show_too_large, auto_upload=True, max_file_size=max_size)
+    upload = ui.upload(on_upload=on_page(receive), on_rejected=show_too_large, auto_upload=True, max_file_size=max_size)
     upload.style("display: none")
-    button = ui.button(label, icon="upload_file").props("flat no-caps")
-    button.on("click", js_handler=f"() => runMethod({upload.id}, 'pickFiles', [])")
-    return button
+    button = ui.button(label, icon="upload_file").props("flat")
+    return button.on("click", js_handler=f"() => runMethod({upload.id}, 'pickFiles', [])")
 
 
-def row_button(
-    place: ui.element, label: str, action: Callable[[], Awaitable[object]], text: str = "", icon: str = ""
-) -> ui.button:
-    """A button in a row of a table, with a text or an icon. The action runs in `place`, an element outside the table,
-    because the row may be redrawn meanwhile."""
+def icon_button(icon: str, label: str, on_click: Callable[[], object] | None = None) -> ui.button:
+    """A round button without a text. `label` is for screen readers."""
+    return named(ui.button(icon=icon, on_click=on_click), label).props("flat round dense")
 
-    async def run() -> None:
-        with place:
-            await action()
 
-    button = ui.button(text, icon=icon or None, on_click=run).props(
-        "flat no-caps dense" if text else "flat round dense"
-    )
-    button.props["aria-label"] = label
-    return button
+def row_button(label: str, action: Callable[[], Awaitable[object]], text: str = "", icon: str = "") -> ui.button:
+    """A button in a row of a table, with a text or an icon."""
+    if icon:
+        return icon_button(icon, label, on_page(action))
+    return named(ui.button(text, on_click=on_page(action)), label).props("flat dense")

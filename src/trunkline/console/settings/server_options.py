@@ -2,30 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping
 from itertools import groupby
-from typing import Any
 
 from nicegui import ui
 
 from trunkline.client import Fetched, Json
-from trunkline.console.i18n import Translator
+from trunkline.console.console_state import stored_document
+from trunkline.console.forms import layout
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.document_form import review_and_save
-from trunkline.console.parts.fields import Fields
+from trunkline.console.parts.fields import Fields, Schema, input_text
 from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text, panel
-from trunkline.console.unsaved_input import forget_input
+from trunkline.console.unsaved_input import leave_page
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.documents.document import Part
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotFound, TrunklineError
 
 APART = ("name", "remark", "rate_limit")
 """Fields that are not in the form. `floods` has the same values as `rate_limit`."""
-
-Field = ui.select | ui.input | ui.textarea
 
 
 async def draw_server_options(ctx: PageContext) -> None:
@@ -46,17 +42,13 @@ async def draw_server_options(ctx: PageContext) -> None:
         return
 
     async def apply() -> None:
-        body = body_of(form.values(), found.body)
+        body = body_of(form.values(), stored_document(Settings, found.body).remark)
         if await form.fields.attempt(review_and_save(ctx, "settings", body, found.revision)):
-            reload()
-
-    def reload() -> None:
-        forget_input()
-        ui.navigate.reload()
+            leave_page()
 
     with ui.element("div").classes("actions"):
-        ui.button(t("Discard changes"), on_click=reload).props("flat no-caps")
-        ui.button(t("Preview"), on_click=apply).props("no-caps unelevated")
+        ui.button(t("Discard changes"), on_click=lambda: leave_page()).props("flat")
+        ui.button(t("Preview"), on_click=apply).props("unelevated")
 
 
 class _Form:
@@ -66,157 +58,90 @@ class _Form:
         self._ctx, self._t = ctx, ctx.t
         self.fields = Fields(ctx.t)
         self._readers: dict[str, Callable[[], Json]] = {}
-        for group, found in groupby(sorted(setting_fields(), key=_position), key=_panel):
+        schemas = setting_fields()
+        for group, paths in groupby(sorted(schemas, key=_position), key=_panel):
             with panel(self._t(GROUPS.get(group, group))), ui.element("div").classes("settings-form"):
-                for field in found:
-                    self._draw(field, value_at(body, field)).set_enabled(may)
+                for path in paths:
+                    self._draw(path, schemas[path], value_at(body, path, schemas[path].default)).set_enabled(may)
 
     def values(self) -> dict[str, Json]:
         """Path → value of all fields."""
         return {path: reader() for path, reader in self._readers.items()}
 
-    def _draw(self, field: SettingField, value: Json) -> Field:
-        label, hint = _label(self._t, field), self._hint(field)
-        if field.path in CHOICES or field.choices or field.kind == "boolean":
-            drawn = ui.select(self._choices(field, value), label=label, value=value, multiple=field.kind == "array")
-            drawn.classes("wide")
-            self._readers[field.path] = lambda: drawn.value
-            return self.fields.add(field.path, drawn, hint)
-        typed = (self.fields.lines if field.kind == "array" else self.fields.text)(
-            field.path, label, value=format_value(value) if value != field.default else "", hint=hint
+    def _draw(self, path: str, schema: Schema, value: Json) -> ui.select | ui.input:
+        """A new field without a label is called by its name, so that the page works all the same."""
+        t, default = self._t, input_text(schema.default)
+        label, hint = (
+            t(LABELS[path]) if path in LABELS else field_label(t, path.rpartition(".")[2]),
+            t(schema.description),
         )
-        typed.props["placeholder"] = format_value(field.default)
-        typed.props("stack-label")
-        self._readers[field.path] = lambda: parse_value(field, typed.value or "")
+        if schema.type in ("integer", "number") and default:
+            hint = t("{hint}; default: {value}", hint=hint, value=default)
+        if (choices := self._choices(path, schema, value)) is not None:
+            drawn = ui.select(choices, label=label, value=value, multiple=schema.type == "array").classes("wide")
+            self._readers[path] = lambda: drawn.value
+            return self.fields.add(path, drawn, hint)
+        draw = self.fields.lines if schema.type == "array" else self.fields.text
+        typed = draw(path, label, value=input_text(value) if value != schema.default else "", hint=hint)
+        typed.props("stack-label").props["placeholder"] = default
+        self._readers[path] = lambda: parse_value(schema, typed.value or "")
         return typed
 
-    def _choices(self, field: SettingField, value: Json) -> dict[Any, str]:
-        if field.kind == "boolean":
+    def _choices(self, path: str, schema: Schema, value: Json) -> dict[Json, str] | None:
+        """Value → label; None if the value is typed."""
+        if schema.type == "boolean":
             return {True: self._t("On"), False: self._t("Off")}
-        if field.choices:
-            return {None: self._t("Default"), **{one: self._t(OPTIONS.get(one, one)) for one in field.choices}}
-        if field.path == "alert_events":
+        if schema.enum:
+            return {None: self._t("Default"), **{one: self._t(OPTIONS.get(one, str(one))) for one in schema.enum}}
+        if path == "alert_events":
             return {event: self._t(label) for event, label in EVENTS.items()}
-        names = self._ctx.state.of_kind(ContactGroup)
-        return {name: name for name in (*names, *value)}
-
-    def _hint(self, field: SettingField) -> str:
-        hint = self._t(field.hint)
-        if field.kind in ("integer", "number") and field.default is not None:
-            return self._t("{hint}; default: {value}", hint=hint, value=format_value(field.default))
-        return hint
+        if path == "alert_groups":
+            return {name: name for name in (*self._ctx.state.of_kind(ContactGroup), *value)}
+        return None
 
 
-def _label(t: Translator, field: SettingField) -> str:
-    """A new field without a label is called by its name, so that the page works all the same."""
-    return t(LABELS[field.path]) if field.path in LABELS else field_label(t, field.path.rpartition(".")[2])
-
-
-def _position(field: SettingField) -> int:
+def _position(path: str) -> int:
     """The form has the order of LABELS; fields without a label come last."""
-    return [*LABELS].index(field.path) if field.path in LABELS else len(LABELS)
+    return [*LABELS].index(path) if path in LABELS else len(LABELS)
 
 
-def _panel(field: SettingField) -> str:
-    """The key of its panel in GROUPS."""
-    return field.path if field.path in GROUPS else field.group
+def _panel(path: str) -> str:
+    """The key of its panel in GROUPS: usually the section of the document, which is empty for top-level fields."""
+    return path if path in GROUPS else path.rpartition(".")[0]
 
 
-@dataclass(frozen=True, slots=True)
-class SettingField:
-    """`path` is dotted, `kind` is the type in JSON Schema, `hint` the schema's description. `choices` are the allowed
-    texts, empty if any is allowed."""
-
-    path: str
-    kind: str
-    hint: str
-    default: Json
-    choices: tuple[str, ...] = ()
-
-    @property
-    def group(self) -> str:
-        """The section of the document; empty for top-level fields."""
-        return self.path.rpartition(".")[0]
+def setting_fields() -> dict[str, Schema]:
+    """All fields by their dotted paths, in the order of the document."""
+    found: dict[str, Schema] = {}
+    for name, schema in Schema.of(Settings.model_json_schema()).properties.items():
+        if name not in APART:
+            found |= {f"{name}.{inner}": one for inner, one in schema.properties.items()} or {name: schema}
+    return found
 
 
-def setting_fields() -> tuple[SettingField, ...]:
-    """All fields, in the order of the document."""
-    return tuple(_fields_of(Settings, ""))
-
-
-def _fields_of(model: type[Part], prefix: str) -> Iterator[SettingField]:
-    schemas = model.model_json_schema()["properties"]
-    for name, field in model.model_fields.items():
-        if not prefix and name in APART:
-            continue
-        if isinstance(field.annotation, type) and issubclass(field.annotation, Part):
-            yield from _fields_of(field.annotation, f"{prefix}{name}.")
-        else:
-            schema = schemas[name]
-            kinds = [one for one in schema.get("anyOf", [schema]) if one["type"] != "null"]
-            hint, default = schema["description"], schema.get("default")
-            yield SettingField(f"{prefix}{name}", kinds[0]["type"], hint, default, tuple(kinds[0].get("enum", ())))
-
-
-def value_at(body: Json, field: SettingField) -> Json:
+def value_at(body: Json, path: str, default: Json) -> Json:
     """The value of a field in the document, or its default."""
-    for step in field.path.split("."):
+    for step in path.split("."):
         body = (body or {}).get(step)
-    return field.default if body is None else body
+    return default if body is None else body
 
 
-def body_of(values: Mapping[str, Json], before: Json) -> dict[str, Json]:
-    """The document with these values (path → value); fields that are not in the form keep their value."""
-    body: dict[str, Json] = {"name": "global"}
-    if before.get("remark"):
-        body["remark"] = before["remark"]
-    for field in setting_fields():
-        value = values.get(field.path, field.default)
-        if value != field.default:
-            *groups, name = field.path.split(".")
-            inner = body
-            for group in groups:
-                inner = inner.setdefault(group, {})
-            inner[name] = value
+def body_of(values: Mapping[str, Json], remark: str) -> dict[str, Json]:
+    """The document with these values (path → value), and with the remark, which is not in the form."""
+    body: dict[str, Json] = {"name": "global", "remark": remark}
+    for path, schema in setting_fields().items():
+        if values[path] != schema.default:
+            group, _, name = path.rpartition(".")
+            (body.setdefault(group, {}) if group else body)[name] = values[path]
     return body
 
 
-def parse_value(field: SettingField, text: str) -> Json:
-    """The value of an input; empty means the default. Text that is not a number stays text, and the node reports the
-    error."""
-    text = text.strip()
-    if field.kind == "array":
-        return [line.strip() for line in text.splitlines() if line.strip()]
-    if not text:
-        return field.default
-    if field.kind in ("integer", "number"):
-        try:
-            return int(text) if field.kind == "integer" or text.isdecimal() else float(text)
-        except ValueError:
-            return text
-    return text
+def parse_value(schema: Schema, text: str) -> Json:
+    """The value of an input; empty means the default."""
+    return schema.read(text) if text.strip() or schema.type == "array" else schema.default
 
 
-def format_value(value: Json) -> str:
-    """The text of a value in an input."""
-    if isinstance(value, list):
-        return "\n".join(map(str, value))
-    if isinstance(value, float) and value.is_integer():
-        return str(int(value))
-    return "" if value is None else str(value)
-
-
-CHOICES = ("alert_groups", "alert_events")
-"""List fields with a fixed set of choices."""
-
-EVENTS = {
-    "addr_alert": "Address down",
-    "addr_resume": "Address up again",
-    "addr_pool_unavailable": "Pool unavailable",
-    "addr_pool_available": "Pool available again",
-    "node_problem": "Node problem",
-    "node_recovered": "Node problem solved",
-}
+EVENTS = {**layout.EVENTS, "node_problem": "Node problem", "node_recovered": "Node problem solved"}
 
 OPTIONS = {"down": "It counts as down", "keep": "It keeps its last status"}
 """Choice → label."""

@@ -8,7 +8,6 @@ from functools import partial
 
 from nicegui import ui
 
-from trunkline.console.console_state import ConsoleState
 from trunkline.console.i18n import Translator
 from trunkline.console.page_context import PageContext
 from trunkline.console.parts.confirm import confirm_by_name
@@ -17,13 +16,20 @@ from trunkline.console.parts.document_form import fill_in
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.markup import MarkupElement, facts, span, with_note
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.relative_time import ago, format_time
-from trunkline.console.parts.widgets import Text, copy_button, dialog_result, panel, row_button, titled_dialog
+from trunkline.console.parts.relative_time import DAY, ago, format_time
+from trunkline.console.parts.widgets import (
+    Text,
+    copy_button,
+    dialog_result,
+    named,
+    panel,
+    row_button,
+    title_row,
+    titled_dialog,
+)
 from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.reasons.reason import reason_of
 from trunkline.results.security import MadeToken, TokenInfo
-
-DAY = 86_400
 
 LOCAL = "local"
 """The token in the state folder. It cannot be revoked here, because the node would create it again."""
@@ -34,13 +40,12 @@ class Tokens:
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx, self._t = ctx, ctx.t
-        self._revision, self._refresh = -1, RefreshTask(self._read)
+        self._refresh = RefreshTask(self._read)
         t, self._may = ctx.t, ctx.has_role("admin")
-        with ui.element("section").classes("panel") as self._section:
-            with ui.element("div").classes("row between"):
-                Text("h2", t("Tokens"))
+        with ui.element("section").classes("panel"):
+            with title_row(t("Tokens")):
                 if self._may:
-                    ui.button(t("New token"), icon="add", on_click=self._create).props("no-caps unelevated")
+                    ui.button(t("New token"), icon="add", on_click=self._create).props("unelevated")
             Text("p", t("Tokens give access to the API, the command line and this console."), "quiet")
             titles = t("Name"), t("Role"), t("Created"), t("Expires"), t("Last used"), ""
             self._rows = DataTable(titles, self._cells, t("No tokens yet."), self._draw_actions)
@@ -48,16 +53,10 @@ class Tokens:
             Text("p", t("Only admins can create and revoke tokens."), "quiet")
         with panel(t("Roles")):
             MarkupElement("dl", facts({t(role): t(text) for role, text in ROLES.items()}), classes="facts")
-        ctx.on_update(self._update)
-
-    def _update(self, state: ConsoleState) -> None:
-        if state.revision != self._revision:
-            self._refresh.request()
+        ctx.on_update(lambda state: self._refresh.request_for(state.revision))
 
     async def _read(self) -> None:
-        revision = self._ctx.state.revision
         self._rows.show({one.name: one for one in await self._ctx.call(self._ctx.client.tokens)})
-        self._revision = revision
 
     def _cells(self, one: TokenInfo) -> tuple[str | Cell, ...]:
         t = self._t
@@ -73,7 +72,7 @@ class Tokens:
         label = self._t("Revoke {name}", name=name)
         with ui.element("td").classes("number"):
             if self._may and name != LOCAL:
-                row_button(self._section, label, partial(self._revoke, name), self._t("Revoke"))
+                row_button(label, partial(self._revoke, name), self._t("Revoke"))
 
     async def _revoke(self, name: str) -> None:
         t = self._t
@@ -100,17 +99,13 @@ async def ask_new_token(ctx: PageContext) -> MadeToken | None:
         name = fields.text("name", t("Name"), hint=t("Who or what uses it. The history shows this name."))
         name.props("autofocus").on("keydown.enter", fields.submit)
         Text("h3", t("Role"))
-        role = ui.radio({one: f"{t(one)}: {role_description(t, one)}" for one in ROLES}, value="viewer")
-        role.classes("choices").props["aria-label"] = t("Role")
+        role = ui.radio({one: f"{t(one)}: {t(text)}" for one, text in ROLES.items()}, value="viewer")
+        named(role, t("Role")).classes("choices")
         names = {one.name: one.name for one in ctx.state.locations if not one.here}
         location = ui.select({"": t("All locations"), **names}, label=t("Location"), value="").classes("wide")
         fields.add("place", location.bind_visibility_from(role, "value", value="agent"))
-        days = ui.select(
-            {0: t("Never"), **{one: t("In {count} days", count=one) for one in (1, 7, 30, 90, 365)}},
-            label=t("Expires"),
-            value=90,
-        )
-        fields.add("expires", days.classes("wide"))
+        periods = {0: t("Never"), **{one: t("In {count} days", count=one) for one in (1, 7, 30, 90, 365)}}
+        days = fields.add("expires", ui.select(periods, label=t("Expires"), value=90).classes("wide"))
 
         async def create() -> MadeToken:
             ends = time.time() + days.value * DAY if days.value else None
@@ -137,7 +132,7 @@ async def show_secret(t: Translator, made: MadeToken) -> None:
 
         with ui.row().classes("actions"):
             copy_button(t, secret, copied)
-            ui.button(t("I have saved it"), on_click=lambda: dialog.submit(True)).props("no-caps")
+            ui.button(t("I have saved it"), on_click=lambda: dialog.submit(True))
     await dialog_result(dialog)
 
 
@@ -147,11 +142,6 @@ def expiry_text(t: Translator, token: TokenInfo) -> str:
         return t("Never")
     when = format_time(t, token.expires)
     return t("Expired {when}", when=when) if token.expired else when
-
-
-def role_description(t: Translator, role: str) -> str:
-    """What a role may do."""
-    return t(ROLES.get(role, role))
 
 
 ROLES = {

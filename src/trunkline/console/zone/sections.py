@@ -13,7 +13,7 @@ from trunkline.console.page_context import PageContext
 from trunkline.console.parts.confirm import confirm_action
 from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.widgets import Text, copy_button, row_button
+from trunkline.console.parts.widgets import Text, copy_button, panel, row_button
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.results.security import KeyStatus, ZoneSigningStatus
@@ -29,8 +29,7 @@ class SigningSection(RefreshTask):
         self._ctx, self._t, self._zone = ctx, ctx.t, zone
         self._may_write = ctx.has_role("operator")
         self._shown: ZoneSigningStatus | None = None
-        with ui.element("section").classes("panel"):
-            Text("h2", "DNSSEC")
+        with panel("DNSSEC"):
             self.switch = ui.switch(self._t("Sign this zone"), value=on, on_change=lambda event: on_switch(event.value))
             self.switch.set_enabled(self._may_write)
             self._body = ui.element("div")
@@ -43,8 +42,7 @@ class SigningSection(RefreshTask):
             found = await self._ctx.call(self._ctx.client.dnssec, self._zone)
         if found != self._shown:
             self._shown = found
-            self._body.clear()
-            with self._body:
+            with self._body.clear():
                 self._draw(found)
 
     def _draw(self, found: ZoneSigningStatus | None) -> None:
@@ -57,11 +55,11 @@ class SigningSection(RefreshTask):
         for key in keys:
             self._draw_key(key, is_old=key is not keys[-1])
         with ui.row().classes("actions"):
-            ui.button(self._t("Check the parent"), on_click=self._check_parent).props("flat no-caps")
+            ui.button(self._t("Check the parent"), on_click=self._check_parent).props("flat")
             if self._may_write and len(keys) == 1:
-                ui.button(self._t("Add a new key"), on_click=self._roll).props("flat no-caps")
+                ui.button(self._t("Add a new key"), on_click=self._roll).props("flat")
             elif self._may_write and not keys[0].ends:
-                ui.button(self._t("Retire the old key"), on_click=self._retire).props("flat no-caps")
+                ui.button(self._t("Retire the old key"), on_click=self._retire).props("flat")
 
     def _draw_key(self, key: KeyStatus, *, is_old: bool) -> None:
         label = self._t("DS record of the old key {tag}" if is_old else "DS record of key {tag}", tag=key.tag)
@@ -116,9 +114,7 @@ class DynamicRecords:
 
     def __init__(self, ctx: PageContext, zone: Zone) -> None:
         self._ctx, self._t, self._zone = ctx, ctx.t, zone.name
-        self._section = ui.element("section").classes("panel")
-        with self._section:
-            Text("h2", self._t("Records from dynamic updates"))
+        with panel(self._t("Records from dynamic updates")) as self._section:
             self._keys = Text("p", classes="quiet")
             titles = (self._t("Host"), self._t("Record type"), self._t("TTL"), self._t("Value"), "")
             self._table = DataTable(titles, self._cells, self._t("No records found."), self._draw_actions)
@@ -140,8 +136,7 @@ class DynamicRecords:
         name, _, type_ = key.rpartition(" ")
         with ui.element("td").classes("row-actions"):
             if self._ctx.has_role("operator"):
-                label = self._t("Delete {name}", name=key)
-                row_button(self._section, label, partial(self._delete, name, type_), icon="delete")
+                row_button(self._t("Delete {name}", name=key), partial(self._delete, name, type_), icon="delete")
 
     async def _delete(self, name: str, type_: str) -> None:
         title = self._t("Delete {name}", name=f"{name} {type_}")

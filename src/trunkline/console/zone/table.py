@@ -11,9 +11,9 @@ from nicegui import ui
 from trunkline.console.drafts.zone import RecordInput, RecordRow, ZoneDraft, absolute
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.fields import Fields
-from trunkline.console.parts.formatting import domain_path
+from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.pager import Pager
-from trunkline.console.parts.widgets import Text
+from trunkline.console.parts.widgets import Text, focus, named, search_input
 from trunkline.errors import TrunklineError
 
 
@@ -58,9 +58,7 @@ class RecordRowView:
     def show(self, row: RecordRow) -> None:
         """Shows the row as text."""
         self.row, self._fields = row, None
-        self._tr.clear()
-        self._tr.classes(replace=f"record {row.mark}")
-        with self._tr:
+        with self._tr.clear().classes(replace=f"record {row.mark}"):
             with ui.element("td").classes("mono"):
                 Text("span", row.shown.name, "message")
                 self._draw_marks()
@@ -75,9 +73,7 @@ class RecordRowView:
     def edit(self, typed: RecordInput | None = None) -> None:
         """Shows inputs with the row's content, or with `typed`."""
         shown = typed or self.row.shown
-        self._tr.clear()
-        self._tr.classes(replace="record editing")
-        with self._tr:
+        with self._tr.clear().classes(replace="record editing"):
             with ui.element("td"):
                 self._fields = Fields(self._t)
                 self._draw_field("name", ui.input(value=shown.name), self._t("Host"))
@@ -90,8 +86,8 @@ class RecordRowView:
                 value.props["hint"] = self._t("One value per line. Ctrl+Enter saves the row.")
                 self._draw_field("data", value, self._t("Value"))
             with ui.element("td").classes("row-actions"):
-                ui.button(self._t("Save"), on_click=self.save).props("no-caps")
-                ui.button(self._t("Cancel"), on_click=self._leave).props("flat no-caps")
+                ui.button(self._t("Save"), on_click=self.save)
+                ui.button(self._t("Cancel"), on_click=self._leave).props("flat")
         if typed is None:
             self._inputs["name"].run_method("focus")
 
@@ -120,7 +116,7 @@ class RecordRowView:
         if self.editing:
             self.show(self.row)
         if self._first and not self._first.is_deleted:
-            self._first.client.run_javascript(f"getHtmlElement({self._first.id})?.focus()")
+            focus(self._first)
 
     def _draw_field(self, name: str, field: ui.input | ui.textarea, label: str) -> None:
         assert self._fields is not None
@@ -135,7 +131,7 @@ class RecordRowView:
             labels = {"new": self._t("New"), "changed": self._t("Changed"), "deleted": self._t("Will be deleted")}
             Text("span", labels[self.row.mark], f"mark {self.row.mark}")
         for name, type_ in self.access_domains:
-            with ui.link(target=domain_path(name, type_)).classes("mark access-domain"):
+            with ui.link(target=object_path("access_domain", f"{name}/{type_}")).classes("mark access-domain"):
                 Text("span", self._t("Access domain {type}", type=type_))
 
     def _draw_buttons(self) -> None:
@@ -152,9 +148,7 @@ class RecordRowView:
     def _button(self, icon: str, label: str, action: Callable[[], None]) -> Text:
         """A plain HTML button, because there are many, and the framework's cost three times as much."""
         button = Text("button", icon, "material-icons icon-button").props("type=button")
-        button.props["aria-label"] = label
-        button.on("click", action, [])
-        return button
+        return named(button, label).on("click", action, [])
 
 
 TYPES = ("A", "AAAA", "CNAME", "MX", "TXT", "NS", "SRV", "CAA", "PTR", "HTTPS", "SVCB")
@@ -173,8 +167,7 @@ class RecordTable:
         self._draft: ZoneDraft | None = None
         self._access_domains: Collection[tuple[str, str]] = frozenset()
         self._drawn: dict[int, RecordRowView] = {}
-        self._search = ui.input(t("Search records"), on_change=self._seek).classes("search")
-        self._search.props("dense outlined clearable debounce=100 type=search")
+        self._search = search_input(t("Search records"), self._seek)
         with ui.element("div").classes("scroll"), ui.element("table").classes("plain records"):
             with ui.element("thead"), ui.element("tr"):
                 for title in (t("Host"), t("Record type"), t("TTL"), t("Value")):
@@ -221,8 +214,7 @@ class RecordTable:
     def edit(self, number: int) -> None:
         """Opens a row for editing and moves the keyboard focus there. Clears the search, so that the row is visible."""
         self._search.set_value("")
-        self._pager.reset()
-        self._draw()
+        self._seek()
         self._drawn[number].edit()
 
     async def save(self) -> bool:
@@ -242,8 +234,7 @@ class RecordTable:
         cut = self._pager.current_rows(found)
         open_rows = [row for row in self._draft.rows if row.number in typed and row not in cut]
         self._none.set_visibility(not found)
-        self._body.clear()
-        with self._body:
+        with self._body.clear():
             self._drawn = {row.number: self._row(row, typed.get(row.number)) for row in (*open_rows, *cut)}
         self._on_draw()
 
