@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState, stored_documents
-from trunkline.console.diagnostics.legend import names_by_endpoint
+from trunkline.console.diagnostics.query_form import names_by_endpoint
 from trunkline.reasons.reason import text
 from trunkline.results.status import AddressStatus
 

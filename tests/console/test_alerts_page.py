@@ -16,8 +16,7 @@ from playwright.sync_api import expect
 from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.client import Client
-from trunkline.console.alerts.channels import SERVICES
-from trunkline.console.alerts.contacts import USUAL, channel_of
+from trunkline.console.contacts import SERVICES, USUAL, channel_of
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.pages.alerts import DELIVERED, NOBODY, NOT_DELIVERED, PENDING, alert_rows
 from trunkline.documents.contact_group import Channel

@@ -10,9 +10,8 @@ from playwright.sync_api import expect
 
 from console.conftest import Open
 from console.console_server import TutorialConsole
-from trunkline.console.charts.queries import line_curves
-from trunkline.console.charts.time_chart import SHORTEST, Axis, Curve, Mark, round_up, time_chart
-from trunkline.console.health.health_history import uptime_strip
+from trunkline.console.charts import SHORTEST, Axis, Curve, Mark, line_curves, round_up, time_chart
+from trunkline.console.health import uptime_strip
 from trunkline.console.i18n import Translator, zone_of
 from trunkline.results.series import Day, Series, SeriesKind
 

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from trunkline.console.health.checks import (
+from trunkline.console.health import (
     find_cell,
     latencies,
     location_names,
     milliseconds,
+    periods,
 )
-from trunkline.console.health.health_history import periods
 from trunkline.console.i18n import Translator
 from trunkline.reasons.reason import text
 from trunkline.results.checks import Check, CheckedTask, LocationStatus, TaskState

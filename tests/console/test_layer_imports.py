@@ -13,8 +13,7 @@ from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.client.line_table import import_file, layer_name
 from trunkline.console.i18n import Translator
-from trunkline.console.lines.confirm import counts_text, step_text
-from trunkline.console.lines.layers import created_text
+from trunkline.console.line_table import counts_text, created_text, step_text
 from trunkline.results.line_table import TableInfo
 
 CLIENT = "221.130.33.52"

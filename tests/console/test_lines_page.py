@@ -12,7 +12,7 @@ from playwright.sync_api import expect
 from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.console.i18n import Translator
-from trunkline.console.lines.layers import age_text
+from trunkline.console.line_table import age_text
 from trunkline.console.pages.lines import document_of, facts_text, share
 from trunkline.console.parts.formatting import line_title, shorten_list
 from trunkline.results.line_table import CatalogueLine, LayerStatus

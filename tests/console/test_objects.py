@@ -8,8 +8,9 @@ import pytest
 
 from trunkline.console.console_state import ConsoleState, ObjectStatus
 from trunkline.console.i18n import Translator
-from trunkline.console.objects.object_rows import main_settings, reason_text, summary
+from trunkline.console.object_sections import main_settings, reason_text
 from trunkline.console.page import all_pages
+from trunkline.console.pages.objects import summary
 from trunkline.console.parts.state import state_of
 from trunkline.console.search_dialog import find
 from trunkline.documents.kinds import KINDS

@@ -11,8 +11,7 @@ from playwright.sync_api import Locator, Page, expect
 
 from console.conftest import Open
 from console.console_server import TutorialConsole
-from trunkline.console.diagnostics.legend import answer_text
-from trunkline.console.diagnostics.regions import MAINLAND, MAP_ROWS, PROVINCES, region_layout
+from trunkline.console.diagnostics.regions import MAINLAND, MAP_ROWS, PROVINCES, answer_text, region_layout
 from trunkline.console.i18n import Translator
 from trunkline.console.pages.probe import ProbeRun, same_answers
 from trunkline.lines.catalogue import catalogue

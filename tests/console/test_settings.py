@@ -11,9 +11,9 @@ from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.client import Client
 from trunkline.console.i18n import CHINESE, Translator
-from trunkline.console.pages.settings import commands
+from trunkline.console.pages.settings import ROLES, commands, expiry_text
 from trunkline.console.parts.fields import Schema
-from trunkline.console.settings.server_options import (
+from trunkline.console.server_options import (
     EVENTS,
     GROUPS,
     LABELS,
@@ -23,7 +23,6 @@ from trunkline.console.settings.server_options import (
     setting_fields,
     value_at,
 )
-from trunkline.console.settings.tokens import ROLES, expiry_text
 from trunkline.documents.contact_group import Event
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Role

@@ -20,8 +20,7 @@ from trunkline.console.browser_login import LOGIN, REFUSED, end_of_login, log_ou
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.content_policy import allowed
 from trunkline.console.i18n import LANGUAGES, Translator
-from trunkline.console.page import Page
-from trunkline.console.page_context import TIME_ZONE_COOKIE, PageContext, browser_storage, save_choice
+from trunkline.console.page import TIME_ZONE_COOKIE, Page, PageContext, browser_storage, save_choice
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
 from trunkline.console.parts.relative_time import ago, duration, format_time, keep_current
 from trunkline.console.parts.widgets import Text, icon_button, named

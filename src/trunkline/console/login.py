@@ -17,7 +17,7 @@ from trunkline.client import Client
 from trunkline.console.browser_login import REFUSED, store_login, stored_token
 from trunkline.console.frame import start_page
 from trunkline.console.i18n import LANGUAGES, Translator
-from trunkline.console.page_context import ROLE_ORDER, browser_storage, client_host, save_choice, translator_for
+from trunkline.console.page import ROLE_ORDER, browser_storage, client_host, save_choice, translator_for
 from trunkline.console.parts.widgets import Text
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.reasons.reason import Reason, read_reason, reason_of

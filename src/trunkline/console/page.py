@@ -1,16 +1,42 @@
-"""The type of a page, and the list of all pages."""
+"""The type of a page, the list of all pages, and what an open page needs: the user's role and language, the node's
+state, and calls of the API."""
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
+import asyncio
+from collections.abc import Awaitable, Callable, Iterable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
 from enum import StrEnum
+from functools import cache
 from importlib import import_module
 from pkgutil import iter_modules
+from typing import Any, ParamSpec, Protocol, TypeVar
+from urllib.parse import unquote
 
+from fastapi import Request
+from nicegui import app, ui
+from nicegui import context as page_context
+from nicegui.storage import request_contextvar
+
+from trunkline.client import Client, Fetched, Json, StatusPage
 from trunkline.console import pages
-from trunkline.console.console_state import ConsoleState
-from trunkline.console.page_context import PageContext
+from trunkline.console.console_state import ConsoleState, D, DocumentId, stored_document
+from trunkline.console.feed import Feed, Listener
+from trunkline.console.i18n import Translator, preferred, zone_of
+from trunkline.errors import TrunklineError
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+TIME_ZONE_COOKIE = "zone"
+"""Name of the cookie with the browser's time zone."""
+
+RESEND_CHECK_INTERVAL = 0.02
+"""Seconds between two checks whether all messages have been sent again to a browser that reconnected."""
+
+ROLE_ORDER = ("viewer", "operator", "admin")
+"""Roles, the weakest first. The API enforces them; pages only hide what it would refuse."""
 
 
 class Group(StrEnum):
@@ -49,3 +75,172 @@ def all_pages() -> tuple[Page, ...]:
     return tuple(
         sorted(found, key=lambda page: (page.position is None, groups.index(page.group), page.position or 0, page.path))
     )
+
+
+class Written(Protocol):
+    """The result of a write."""
+
+    @property
+    def revision(self) -> int:
+        """That of the documents after it."""
+
+
+W = TypeVar("W", bound=Written)
+
+
+@dataclass(frozen=True, slots=True)
+class PageContext:
+    """`path` and `query` are parameters of the page's URL. `name` is the name of the token, `role` one of
+    ROLE_ORDER. `updates` read and show parts of the page."""
+
+    t: Translator
+    feed: Feed
+    name: str
+    role: str
+    path: Mapping[str, str]
+    query: Mapping[str, str]
+    updates: list[Callable[[], Awaitable[None]]] = field(default_factory=list)
+
+    @property
+    def client(self) -> Client:
+        """The API client with this user's token. Its calls block, so use `call`."""
+        return self.feed.client
+
+    @property
+    def state(self) -> ConsoleState:
+        """The newest state of the node; an empty one until there is one."""
+        return self.feed.state or ConsoleState()
+
+    def has_role(self, role: str) -> bool:
+        """Whether the user has that role or a stronger one."""
+        return self.role in ROLE_ORDER and ROLE_ORDER.index(self.role) >= ROLE_ORDER.index(role)
+
+    async def call(self, work: Callable[P, T], *given: P.args, **named: P.kwargs) -> T:
+        """Runs a method of the client in a thread and returns its result. Raises TrunklineError."""
+        return await asyncio.to_thread(work, *given, **named)
+
+    async def statuses(self, shape: type[T], limit: int, **filters: Json) -> StatusPage[T]:
+        """Some status rows of that type, read once for all pages. `filters` are those of `NodeReader.statuses`. Raises
+        TrunklineError."""
+        read_at = self.state.read_at
+        return await self.call(lambda: self.feed.reader.statuses(read_at, shape, limit=limit, **filters))
+
+    async def get(self, model: type[D], key: str) -> Fetched[D]:
+        """A document as it is now, and its revision. Raises NotFound and other TrunklineErrors."""
+        found = await self.call(self.client.get, model.kind, key)
+        return Fetched(await self.call(stored_document, model, found.body), found.revision)
+
+    async def read_documents(self, ids: Iterable[DocumentId]) -> ConsoleState:
+        """The state with these documents as they are now, and everything that they use. Raises TrunklineError."""
+        return await self.call(self.feed.reader.read_documents, self.state, ids)
+
+    async def write(self, work: Callable[P, W], *given: P.args, **named: P.kwargs) -> W:
+        """The same for methods that change documents. It returns when the pages show the change."""
+        done = await self.call(work, *given, **named)
+        await self.wait_for_revision(done.revision)
+        return done
+
+    async def wait_for_revision(self, revision: int) -> None:
+        """Returns when this page shows that revision of the documents, or after WRITE_TIMEOUT."""
+        await self.feed.wait_for_revision(revision)
+        for update in self.updates:
+            await update()
+
+    async def try_call(self, work: Callable[P, Any], *given: P.args, **named: P.kwargs) -> bool:
+        """The same, but shows errors to the user. Returns whether it succeeded."""
+        try:
+            await self.call(work, *given, **named)
+        except TrunklineError as error:
+            self.show_error(error)
+            return False
+        self.feed.refresh_now()
+        return True
+
+    def show_error(self, error: Exception) -> None:
+        """Also for exceptions that were not caught, so that a button never seems to do nothing."""
+        if isinstance(error, TrunklineError):
+            self.show_error_text(self.t.refusal_with_advice(error))
+        else:
+            self.show_error_text(self.t("Internal error. Details are in the console's log: {fault}", fault=repr(error)))
+
+    def show_error_text(self, text: str) -> None:
+        """Shows a message that stays until the user closes it."""
+        ui.notify(text, type="negative", multi_line=True, timeout=0, close_button=self.t("Close"), position="top")
+
+    def on_update(self, listener: Listener) -> None:
+        """Calls `listener` with the current state, and with each new one while a browser shows the page.
+
+        A browser that reconnects, for example after sleep, gets the newest state then.
+        """
+        client, feed, shown = page_context.client, self.feed, self.feed.state
+
+        def update(state: ConsoleState) -> None:
+            nonlocal shown
+            if state is not shown:
+                shown = state
+                request_contextvar.set(client.request)  # buttons that are created now may need the browser's storage
+                with client:
+                    listener(state)
+
+        async def begin() -> None:
+            # Messages that were lost are sent again first. They would overwrite newer updates.
+            while client.outbox.messages and client.has_socket_connection:  # noqa: ASYNC110  there is no event for it
+                await asyncio.sleep(RESEND_CHECK_INTERVAL)
+            if not client.has_socket_connection:
+                return
+            feed.subscribe(update)
+            if feed.state is not None:
+                update(feed.state)
+
+        def end() -> None:
+            if not client.has_socket_connection:
+                feed.unsubscribe(update)
+
+        client.on_connect(begin)
+        client.on_disconnect(end)
+        client.on_delete(lambda: feed.unsubscribe(update))
+        if client.has_socket_connection:  # this part of the page was created after the page was loaded
+            feed.subscribe(update)
+        if shown is not None:
+            listener(shown)
+
+    def run_every(self, seconds: float, work: Callable[[], Awaitable[None]]) -> None:
+        """Runs `work` at this interval while a browser shows the page; updates for a disconnected browser would be
+        lost. Errors are ignored: the frame reports that the node does not respond."""
+        client, element = page_context.client, page_context.slot.parent
+
+        async def try_call() -> None:
+            if client.has_socket_connection:
+                with suppress(TrunklineError):
+                    await work()
+
+        @cache  # once, although the browser may reconnect
+        def start() -> None:
+            with element:
+                ui.timer(seconds, try_call)
+
+        client.on_connect(start)  # with an earlier timer, the framework would send the page before it is complete
+        if client.has_socket_connection:
+            start()
+
+
+def browser_storage() -> dict[str, Any]:
+    """Data stored on this machine for this browser: token, language, theme, drafts."""
+    return app.storage.user
+
+
+def save_choice(name: str, value: str) -> None:
+    """Saves the language or the theme for this browser, and shows the page with it."""
+    browser_storage()[name] = value
+    ui.navigate.reload()
+
+
+def client_host(request: Request) -> str:
+    """The address of the browser."""
+    return request.client.host if request.client else ""
+
+
+def translator_for(request: Request) -> Translator:
+    """The chosen language, or the browser's; times in the browser's time zone."""
+    language = browser_storage().get("language") or preferred(request.headers.get("accept-language", ""))
+    return Translator(language, zone_of(unquote(request.cookies.get(TIME_ZONE_COOKIE, ""))))

@@ -1,14 +1,14 @@
-"""The buttons for a document: immediate actions, and those that open forms."""
+"""The buttons for a document: immediate actions, overrides of an address, and those that open forms."""
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Literal
 
 from nicegui import ui
 
-from trunkline.console.canvas.override_dialog import ask_override
 from trunkline.console.console_state import STATUS_TYPES, DocumentId, row_key
 from trunkline.console.drafts.draft import (
     REFERENCES,
@@ -25,13 +25,15 @@ from trunkline.console.forms.dialog import FormDialog, SavedForm
 from trunkline.console.forms.layout import NEW_LABELS, Values
 from trunkline.console.forms.related import RelatedDocuments
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.confirm import confirm_by_name
+from trunkline.console.page import PageContext
+from trunkline.console.parts.confirm import confirm_by_name, confirm_write
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
-from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
+from trunkline.console.parts.relative_time import HOUR
+from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
-from trunkline.documents.pool import Address, Pool
+from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import MonitorReference
 
 Action = Callable[[], object]
@@ -39,6 +41,9 @@ Action = Callable[[], object]
 
 MAX_USERS = 20
 """Documents that are listed; of the others only the number is shown."""
+
+HOURS = (0, 1, 4, 24, 168)
+"""Offered durations; 0 means until it is removed."""
 
 
 class OperationButtons:
@@ -197,3 +202,34 @@ class FormButtons:
             return
         for change in saved.changes.changes.values():
             self._session.add_change(change)
+
+
+async def ask_override(t: Translator, name: str, state: Literal["up", "down", "drain"]) -> Override | None:
+    """Opens the dialog for an override of the address; None if the user cancelled."""
+    title, meaning = {
+        "drain": (
+            t("Drain {name}", name=name),
+            t("DNS stops answering with it. Clients that know it already can use it until the TTL expires."),
+        ),
+        "down": (t("Force {name} down", name=name), t("It is treated as down, whatever its health checks report.")),
+        "up": (t("Force {name} up", name=name), t("It is treated as up, whatever its health checks report.")),
+    }[state]
+    with titled_dialog(title) as dialog:
+        Text("p", meaning)
+        reason = ui.input(t("Reason (everyone can read it)")).props("autofocus autocomplete=off").classes("wide")
+        lengths = {hours: t("{hours} h", hours=hours) if hours else t("until it is removed") for hours in HOURS}
+        until = ui.select(lengths, value=0, label=t("Duration")).classes("wide")
+        _, go = dialog_buttons(dialog, t("Cancel"), t("Preview"), lambda: dialog.submit(True))
+        go.bind_enabled_from(reason, "value", backward=lambda text: bool(text.strip()))
+    if not await dialog_result(dialog):
+        return None
+    end = round(time.time()) + until.value * HOUR if until.value else None
+    return Override(name=name, state=state, reason=reason.value, expires=end)
+
+
+async def drain_address(ctx: PageContext, name: str) -> None:
+    """Asks for the reason and the duration, shows what changes, and drains the address if the user agrees."""
+    client = ctx.client
+    if override := await ask_override(ctx.t, name, "drain"):
+        plan = await ctx.call(client.plan, [override])
+        await confirm_write(ctx, plan, client.put, override, reason=override.reason)

@@ -1,17 +1,20 @@
-"""Inputs for a domain name and a record type."""
+"""What the diagnostic pages share: inputs for a domain name and a record type, their URL, names of addresses."""
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections import defaultdict
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import suppress
 from typing import NamedTuple
 from urllib.parse import urlencode
 
 from nicegui import ui
 
-from trunkline.console.page_context import PageContext
+from trunkline.console.console_state import ConsoleState
+from trunkline.console.drafts.draft import members
+from trunkline.console.page import PageContext
+from trunkline.console.parts.fields import search_select
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.search_select import search_select
 from trunkline.console.parts.widgets import Text
 from trunkline.errors import TrunklineError
 from trunkline.results.status import DomainStatus
@@ -86,3 +89,18 @@ def page_url(path: str, parameters: Mapping[str, str]) -> str:
     """The URL of a page with these parameters."""
     given = {field: value for field, value in parameters.items() if value}
     return f"{path}?{urlencode(given)}" if given else path
+
+
+async def read_names(ctx: PageContext, access_domains: Iterable[str]) -> ConsoleState:
+    """A state with the addresses of these access domains, for `names_by_endpoint`. Raises TrunklineError."""
+    return await ctx.call(ctx.feed.reader.documents, ctx.state, {("access_domain", key) for key in access_domains})
+
+
+def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> Mapping[str, str]:
+    """Endpoint → name of its address. If there are several, those that this access domain uses, else all of them."""
+    pools = members(state.documents.get(("access_domain", f"{name}/{type}")))
+    used = {address for pool in pools for _, address in members(state.documents.get(pool))}
+    found = defaultdict[str, list[str]](list)
+    for row in state.addresses:
+        found[row.endpoint].append(row.name)
+    return {endpoint: " / ".join([one for one in names if one in used] or names) for endpoint, names in found.items()}

@@ -1,19 +1,21 @@
-"""The view by region: a map, a grid of provinces and carriers, and groups of all other lines."""
+"""The view by region: a map, a grid of provinces and carriers, groups of all other lines, and their legend."""
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from string import ascii_uppercase
 
 from nicegui import ui
 
-from trunkline.console.diagnostics.legend import AnswerLetters, answer_text, legend, names_by_endpoint, read_names
+from trunkline.console.diagnostics.query_form import names_by_endpoint, read_names
 from trunkline.console.i18n import Translator
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Cell, TableRows, draw_table, draw_titles
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, join_markup, span
 from trunkline.console.parts.widgets import Text, named
+from trunkline.results.diagnostics import ProbeRow
 
 MAINLAND = "cn_region_"
 
@@ -50,6 +52,11 @@ BATCH_SIZE = 100
 
 MAX_NAMED = 4
 """Lines of a group that are listed by name; of more only the number is shown."""
+
+NOERROR = "NOERROR"
+
+COLORS = 8
+"""Colours in the style sheet. They repeat; letters do not."""
 
 
 class RegionGrid:
@@ -220,3 +227,44 @@ class ProvinceMap:
             return span("·")
         answer = answers[line]
         return span(letters.letter(answer), letters.css_class(answer), f"{self._t.line(line)}: {answer}")
+
+
+class AnswerLetters:
+    """Answer → letter. Answers keep their letters, so that colours change only where the answer does."""
+
+    def __init__(self) -> None:
+        self._numbers: dict[str, int] = {}
+
+    def add(self, answers: Iterable[str]) -> None:
+        """Gives letters to new answers, the most frequent first."""
+        for answer, _ in Counter(answers).most_common():
+            self._numbers.setdefault(answer, len(self._numbers))
+
+    def letter(self, answer: str) -> str:
+        """A to Z, then A2 and so on. Raises KeyError for an unknown answer."""
+        cycle, index = divmod(self._numbers[answer], len(ascii_uppercase))
+        return ascii_uppercase[index] + (str(cycle + 1) if cycle else "")
+
+    def css_class(self, answer: str) -> str:
+        """The class in the style sheet."""
+        return f"answer-{self._numbers[answer] % COLORS}"
+
+    def badge(self, answer: str) -> Markup:
+        """The letter in its colour."""
+        return span(self.letter(answer), f"letter {self.css_class(answer)}")
+
+
+def legend(t: Translator, letters: AnswerLetters, answers: Iterable[str], names: Mapping[str, str]) -> Iterator[Markup]:
+    """Items with letter, answer, names of the addresses, and number of lines. `answers` has one for each line; `names`
+    is endpoint → name of the address."""
+    for answer, count in Counter(answers).most_common():
+        name = ", ".join(names[one] for one in answer.split(", ") if one in names)
+        texts = span(answer or t("no records"), "answer"), span(name, "quiet") if name else ""
+        yield item(letters.badge(answer), *texts, html_tag("strong", {}, t("{count} lines", count=count)))
+
+
+def answer_text(row: ProbeRow) -> str:
+    """The answer as a text: sorted addresses, because rotation changes their order, or the error code."""
+    if row.answer:
+        return ", ".join(sorted(row.answer))
+    return "" if row.rcode == NOERROR else row.rcode

@@ -13,7 +13,7 @@ from collections.abc import Callable, Mapping
 from nicegui import app, context
 
 from trunkline.client import Json
-from trunkline.console.page_context import PageContext, browser_storage
+from trunkline.console.page import PageContext, browser_storage
 
 PREFIX = "draft of"
 

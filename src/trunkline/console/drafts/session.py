@@ -12,7 +12,7 @@ from nicegui import ui
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import Change, Draft, members
 from trunkline.console.drafts.kept import KeptDraft
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import PageContext
 from trunkline.console.parts.confirm import confirm_plan, confirm_write
 from trunkline.console.parts.formatting import document_title, object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask

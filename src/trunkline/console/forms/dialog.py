@@ -17,7 +17,7 @@ from trunkline.console.forms.controls import Controls
 from trunkline.console.forms.layout import DEFAULTS, NEW_LABELS, Values
 from trunkline.console.forms.related import FormContent, RelatedDocuments, references
 from trunkline.console.i18n import Translator
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import PageContext
 from trunkline.console.parts.confirm import draw_answers, draw_consequences
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog

@@ -12,9 +12,9 @@ from trunkline.console.drafts.draft import REFERENCES, move_by, move_onto
 from trunkline.console.forms.layout import NEW_LABELS, uses_lines, uses_weights
 from trunkline.console.forms.related import FormContent, detail_of
 from trunkline.console.i18n import Translator
+from trunkline.console.parts.data_table import Pager
+from trunkline.console.parts.fields import follow_typing
 from trunkline.console.parts.markup import MarkupElement, html_tag
-from trunkline.console.parts.pager import Pager
-from trunkline.console.parts.search_select import follow_typing
 from trunkline.console.parts.widgets import Text, icon_button
 from trunkline.documents.line_names import code_of_line
 

@@ -11,7 +11,7 @@ from trunkline.console.console_state import STATUS_TYPES, ConsoleState, Document
 from trunkline.console.drafts.draft import REFERENCES, Change, Draft, members, parse_document
 from trunkline.console.forms.layout import Values
 from trunkline.console.i18n import Translator
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import PageContext
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document

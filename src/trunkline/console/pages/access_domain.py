@@ -9,17 +9,16 @@ from nicegui import ui
 
 from trunkline.console.canvas.drawing import Drawing
 from trunkline.console.canvas.graph import EMPTY, Card, Graph, build_graph
-from trunkline.console.canvas.history_panel import draw_history
 from trunkline.console.canvas.operations import FormButtons, OperationButtons
-from trunkline.console.charts.queries import draw_queries_of
+from trunkline.console.charts import draw_queries_of
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.drafts.draft import members, move_onto, with_members
 from trunkline.console.drafts.session import DraftSession, Update
-from trunkline.console.health.checks import draw_checks
+from trunkline.console.health import draw_checks
 from trunkline.console.i18n import Translator
-from trunkline.console.page import Page
-from trunkline.console.page_context import PageContext
+from trunkline.console.object_sections import draw_history
+from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.formatting import OBJECT_PATHS, kind_name, object_path
 from trunkline.console.parts.markup import MarkupElement
 from trunkline.console.parts.state import chip

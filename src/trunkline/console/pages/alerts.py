@@ -9,11 +9,9 @@ from dataclasses import dataclass
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.alerts.channels import SERVICES, SendResults, choice_for, set_alerted
-from trunkline.console.alerts.contacts import Contacts
+from trunkline.console.contacts import SERVICES, Contacts, SendResults, choice_for, set_alerted
 from trunkline.console.i18n import Translator
-from trunkline.console.page import Group, Page
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.markup import MarkupElement, span

@@ -12,8 +12,7 @@ from nicegui import ui
 from trunkline.client.answer_groups import AnswerGroup
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.i18n import KINDS, Translator
-from trunkline.console.page import Group, Page
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, Rows, draw_row, draw_titles
 from trunkline.console.parts.formatting import document_title, domain_list, kind_name
 from trunkline.console.parts.markup import html_tag, join_markup

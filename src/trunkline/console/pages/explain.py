@@ -11,8 +11,7 @@ from trunkline.console.canvas.graph import Card, Edge, Graph
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import QueryForm, Question, first_question, page_url
 from trunkline.console.i18n import Translator
-from trunkline.console.page import Group, Page
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import policy_name
 from trunkline.console.parts.markup import html_tag, join_markup, span

@@ -10,8 +10,7 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.i18n import Translator
-from trunkline.console.page import Page
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.data_table import Cell, Rows, draw_row, draw_table
 from trunkline.console.parts.fields import Schema
 from trunkline.console.parts.formatting import display_name, field_label, kind_name, object_path

@@ -11,8 +11,7 @@ from typing import Any
 from nicegui import ui
 
 from trunkline.console.i18n import KINDS, Translator
-from trunkline.console.page import Group, Page
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.confirm import confirm_write, draw_rest
 from trunkline.console.parts.data_table import Cell, Rows, draw_row, draw_table
 from trunkline.console.parts.formatting import document_title

@@ -6,21 +6,21 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import lru_cache, partial
-from urllib.parse import unquote
+from urllib.parse import quote, unquote
 
 from nicegui import ui
 
 from trunkline.client import Json, StatusPage
 from trunkline.client.answer_groups import AnswerGroup
-from trunkline.console.charts.queries import draw_queries_by_line
-from trunkline.console.console_state import CACHED_STATES, row_key
+from trunkline.console.canvas.operations import drain_address
+from trunkline.console.charts import draw_queries_by_line
+from trunkline.console.console_state import CACHED_STATES, DocumentId, row_key
 from trunkline.console.drafts.kept import draft_paths
 from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator
-from trunkline.console.objects.object_rows import UNAVAILABLE
-from trunkline.console.page import Page
-from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import Rows, draw_table
+from trunkline.console.page import Page, PageContext
+from trunkline.console.pages.objects import UNAVAILABLE
+from trunkline.console.parts.data_table import Rows, StatusPager, draw_table
 from trunkline.console.parts.formatting import (
     OBJECT_PATHS,
     document_at,
@@ -30,15 +30,14 @@ from trunkline.console.parts.formatting import (
     policy_name,
     shorten_list,
 )
-from trunkline.console.parts.incidents import IncidentSection
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, span
-from trunkline.console.parts.pager import StatusPager
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.relative_time import ago
-from trunkline.console.parts.state import NORMAL, chip, line_state, state_of
-from trunkline.console.parts.widgets import Text, panel, search_input, title_row
+from trunkline.console.parts.relative_time import ago, duration
+from trunkline.console.parts.state import DOWN, DRAINING, FORCED_DOWN, NORMAL, State, chip, line_state, state_of
+from trunkline.console.parts.widgets import Text, on_page, panel, search_input, title_row
 from trunkline.console.readers import MAX_ENTRIES, Rates, RecentActivity
 from trunkline.errors import TrunklineError
+from trunkline.results.answers import AnswerEffect, Incident
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.logs import LoggedSwitch
 from trunkline.results.status import DomainStatus, LineStatus, StatusCount
@@ -51,6 +50,17 @@ ROWS = 15
 
 EVERY = 2.0
 """Seconds between two updates of query rates and recent changes."""
+
+SHOWN = 5
+"""Incidents that are shown at first."""
+
+STATES = {
+    "down": DOWN,
+    "forced_down": FORCED_DOWN,
+    "drain": DRAINING,
+    "held": State("down", "cancel", "Down, but still in answers"),
+    "empty": State("down", "cancel", "Nothing to answer with"),
+}
 
 
 async def build(ctx: PageContext) -> None:
@@ -256,6 +266,82 @@ def _write(t: Translator, row: HistoryEntry) -> tuple[float, str, str]:
     changed = ", ".join(document_title(t, one.kind, one.key) for one in row.changes)
     more = f" +{row.left_out}" if row.left_out else ""
     return row.at, f"{row.by}: {changed}{more}", t.change_reason(row.why)
+
+
+class IncidentSection(RefreshTask):
+    """Draws itself into the current element. It is hidden until the first response."""
+
+    def __init__(self, ctx: PageContext) -> None:
+        super().__init__(self._read)
+        self._ctx, self._t = ctx, ctx.t
+        self._shows_all = False
+        with ui.element("section").classes("panel incidents").set_visibility(False) as self._section:
+            self._title = Text("h2", self._t("Problems"))
+            self._fine = Text("p", self._t("No problems: everything in use is available."), "all-up")
+            self._list = ui.element("ul").classes("incident-list")
+            self._more = ui.button(on_click=self._show_all).props("flat dense")
+        self._rows = Rows[DocumentId, Incident](self._list, partial(_draw_incident, ctx))
+
+    async def _read(self) -> None:
+        state = self._ctx.state
+        found = await self._ctx.call(self._ctx.feed.reader.incidents, state.read_at)
+        incidents = found.incidents[: None if self._shows_all else SHOWN]
+        self._section.set_visibility(state.has_domains or bool(incidents))
+        for element in (self._title, self._list):
+            element.set_visibility(bool(incidents))
+        self._fine.set_visibility(not incidents)
+        rest = found.count - len(incidents)
+        self._more.set_text(self._t("Show {count} more", count=rest)).set_visibility(rest > 0 and not self._shows_all)
+        self._rows.show({(one.kind, one.name): one for one in incidents})
+
+    def _show_all(self) -> None:
+        self._shows_all = True
+        self.request()
+
+
+def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], None]:
+    t, (kind, name) = ctx.t, id
+    link = html_tag(
+        "a", {"class": "name", "href": object_path(*id)}, name if kind == "address" else document_title(t, *id)
+    )
+    with ui.element("li"):
+        cause, effect = MarkupElement("p", classes="incident-cause"), MarkupElement("div", classes="incident-effect")
+        with ui.element("div").classes("row incident-actions"):
+            canvas = ui.button(t("Canvas")).props("outline dense")
+            drain = ui.button(t("Drain …"), on_click=on_page(partial(drain_address, ctx, name))).props("outline dense")
+            events = ui.button(t("Events")).props("outline dense")
+            events.props["href"] = f"/events?log=standings&sought={quote(name, safe='')}"
+
+    def show(row: Incident) -> None:
+        endpoint = f" ({row.endpoint})" if row.endpoint else ""
+        since = (duration(t, row.since), t(": ")) if row.since else ()
+        why = html_tag("span", {}, *since, t.reason(row.reason))
+        cause.show(link, span(endpoint, "quiet"), chip(t, STATES.get(row.state, DOWN)), why)
+        effect.show(span(t.reason(row.effect_reason)), details(t, row))
+        drain.set_visibility(kind == "address" and row.state in ("down", "held") and ctx.has_role("operator"))
+        canvas.set_visibility(bool(row.examples))
+        if row.examples:
+            canvas.props(f'href="{object_path("access_domain", row.examples[0])}"')
+
+    return show
+
+
+def details(t: Translator, row: Incident) -> Markup:
+    """An element that opens; empty if the incident has no effect."""
+    if not row.access_domains:
+        return Markup()
+    changes = [item(_change(t, one)) for one in row.changes]
+    names = [item(html_tag("a", {"href": object_path("access_domain", key)}, key)) for key in row.examples]
+    if rest := row.access_domains - len(names):
+        names.append(item(t("and {count} more access domains", count=rest), classes="quiet"))
+    title = html_tag("summary", {}, t("Details"))
+    return html_tag("details", {}, title, html_tag("ul", {}, *changes), html_tag("ul", {}, *names))
+
+
+def _change(t: Translator, one: AnswerEffect) -> Markup:
+    lines = ", ".join(map(t.line, one.lines))
+    answers = f"{shorten_list(one.before)} → {shorten_list(one.after)}"
+    return html_tag("span", {}, span(f"{lines}: "), span(answers, "answer"), span(f" × {one.access_domains}", "quiet"))
 
 
 PAGE = Page("/", "Home", "home", build, position=0)

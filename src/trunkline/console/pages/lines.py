@@ -11,15 +11,12 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.i18n import Translator
-from trunkline.console.lines.layers import LineTablePanel
-from trunkline.console.page import Group, Page
-from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import Cell, DataTable, draw_row, draw_table
-from trunkline.console.parts.document_form import delete_document, edit_document
-from trunkline.console.parts.fields import Fields
+from trunkline.console.line_table import LineTablePanel
+from trunkline.console.page import Group, Page, PageContext
+from trunkline.console.parts.data_table import Cell, DataTable, ListPager, draw_row, draw_table
+from trunkline.console.parts.fields import Fields, delete_document, edit_document
 from trunkline.console.parts.formatting import field_name, line_title, shorten_list
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, join_markup, span
-from trunkline.console.parts.pager import ListPager
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, panel, row_button, search_input, title_row
 from trunkline.documents.line import CustomLine

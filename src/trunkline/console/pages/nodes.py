@@ -10,8 +10,7 @@ from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.i18n import Translator
-from trunkline.console.page import Group, Page
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.confirm import confirm_by_name
 from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.markup import with_note

@@ -11,15 +11,12 @@ from dataclasses import dataclass, field
 
 from nicegui import ui
 
-from trunkline.console.diagnostics.legend import answer_text
 from trunkline.console.diagnostics.query_form import Inquiry, QueryForm, Question, first_question, set_page_url
-from trunkline.console.diagnostics.regions import RegionGrid
+from trunkline.console.diagnostics.regions import RegionGrid, answer_text
 from trunkline.console.i18n import Translator
-from trunkline.console.page import Group, Page
-from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import Cell, TableRows, draw_titles
+from trunkline.console.page import Group, Page, PageContext
+from trunkline.console.parts.data_table import Cell, ListPager, TableRows, draw_titles
 from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
-from trunkline.console.parts.pager import ListPager
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.widgets import Text
 from trunkline.results.diagnostics import ProbeRow

@@ -10,16 +10,14 @@ from nicegui import ui
 
 from trunkline.client.answer_groups import AnswerGroup, group_answers
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.diagnostics.legend import names_by_endpoint, read_names
-from trunkline.console.diagnostics.query_form import Inquiry, set_page_url
+from trunkline.console.diagnostics.query_form import Inquiry, names_by_endpoint, read_names, set_page_url
 from trunkline.console.i18n import Translator
-from trunkline.console.page import Group, Page
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.confirm import draw_answer_rows, draw_answer_table
+from trunkline.console.parts.data_table import ListPager
+from trunkline.console.parts.fields import search_select
 from trunkline.console.parts.formatting import line_title
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, span
-from trunkline.console.parts.pager import ListPager
-from trunkline.console.parts.search_select import search_select
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Simulation

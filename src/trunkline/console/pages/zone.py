@@ -11,8 +11,7 @@ from trunkline.client import Fetched, Json
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.drafts.kept import KeptDraft
 from trunkline.console.drafts.zone import SIGNED, RecordInput, ZoneDraft
-from trunkline.console.page import Page
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.confirm import confirm_by_name, confirm_plan
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import object_path

@@ -9,14 +9,11 @@ from nicegui import ui
 
 from trunkline.client import Json, StatusPage
 from trunkline.console.drafts.zone import read_servers
-from trunkline.console.page import Group, Page
-from trunkline.console.page_context import PageContext
-from trunkline.console.parts.data_table import Cell, TableRows, draw_table
-from trunkline.console.parts.document_form import fill_in
-from trunkline.console.parts.fields import Fields
+from trunkline.console.page import Group, Page, PageContext
+from trunkline.console.parts.data_table import Cell, StatusPager, TableRows, draw_table
+from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.markup import html_tag
-from trunkline.console.parts.pager import StatusPager
 from trunkline.console.parts.widgets import Text, search_input
 from trunkline.console.unsaved_input import leave_page
 from trunkline.documents.reading.read import read_document

@@ -8,7 +8,7 @@ from nicegui import ui
 
 from trunkline.client.answer_groups import AnswerGroup, answer_text, group_answers
 from trunkline.console.i18n import Translator
-from trunkline.console.page_context import PageContext, Written
+from trunkline.console.page import PageContext, Written
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import document_title, domain_list
 from trunkline.console.parts.markup import MarkupElement, icon, item, span

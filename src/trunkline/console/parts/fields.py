@@ -1,18 +1,30 @@
-"""Inputs of a form that show errors of the node."""
+"""Forms: inputs that show errors of the node, their values, and dialogs with them, in particular for one document,
+which is read, checked by the node, previewed and saved."""
 
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
-from typing import Protocol, TypeVar
+from typing import Protocol, TypeVar, cast
 
-from nicegui import ui
+from nicegui import events, ui
 from pydantic import BaseModel
 
-from trunkline.client import Json
+from trunkline.client import Fetched, Json
+from trunkline.console.console_state import STATUS_TYPES, D
 from trunkline.console.i18n import Translator
+from trunkline.console.page import PageContext
+from trunkline.console.parts.confirm import confirm_by_name, confirm_write
 from trunkline.console.parts.markup import MarkupElement, html_tag
+from trunkline.console.parts.refresh import RefreshTask
+from trunkline.console.parts.widgets import dialog_buttons, dialog_result, titled_dialog
+from trunkline.documents.document import Document
+from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.reading.read import read_data
 from trunkline.errors import DocumentError, TrunklineError
+
+OFFERED = 50
+"""Names that are offered at a time. The node searches them, because there can be too many to send to the browser."""
 
 
 class ShowsError(Protocol):
@@ -144,3 +156,91 @@ def _resolved(schema: Json, parts: Mapping[str, Json]) -> Json:
         case {"properties": fields}:
             return schema | {"properties": {name: _resolved(one, parts) for name, one in fields.items()}}
     return schema
+
+
+Inputs = Callable[[Fields, D], Callable[[], Json]]
+"""Draws the inputs for a document; a new one has only the defaults. Returns a function that reads them."""
+
+
+async def fill_in(
+    ctx: PageContext,
+    title: str,
+    action: str,
+    draw: Callable[[Fields], Callable[[], Awaitable[T | None]]],
+    classes: str = "",
+) -> T | None:
+    """Opens a form. `draw` draws its inputs and returns what the button `action` does: the result closes the form,
+    unless it is None. Errors are shown at their fields. Returns None if the user cancelled."""
+    with titled_dialog(title, classes) as dialog:
+        fields = Fields(ctx.t)
+
+        async def submit() -> None:
+            result = await fields.attempt(work())
+            if result is not None:
+                dialog.submit(result)
+
+        fields.submit = submit
+        work = draw(fields)
+        dialog_buttons(dialog, ctx.t("Cancel"), action, submit)
+    result: T | None = await dialog_result(dialog)
+    return result
+
+
+async def edit_document(
+    ctx: PageContext, model: type[D], name: str, new: str, inputs: Inputs[D], action: str = "", classes: str = ""
+) -> Document | None:
+    """Opens the form for the document of that name, or with the title `new` if the name is empty. Returns the document
+    that was saved, None if the user cancelled."""
+    t, found = ctx.t, await ctx.get(model, name) if name else Fetched(cast(D, model.model_construct(name="")), 0)
+
+    def draw(fields: Fields) -> Callable[[], Awaitable[Document | None]]:
+        read = inputs(fields, found.body)
+        return lambda: review_and_save(ctx, model.kind, read(), found.revision)
+
+    return await fill_in(ctx, t("Edit {name}", name=name) if name else new, action or t("Preview"), draw, classes)
+
+
+async def review_and_save(ctx: PageContext, kind: str, body: Json, expected: int) -> Document | None:
+    """Shows a preview, saves the document and returns it; None if the user went back. `expected` is the revision that
+    was edited, 0 for a new document. Raises TrunklineError."""
+    document = read_data({SECTION_OF[kind]: [body]})[0].document
+    plan = await ctx.call(ctx.client.plan, [document])
+    return document if await confirm_write(ctx, plan, ctx.client.put, document, expected=expected) else None
+
+
+async def delete_document(ctx: PageContext, kind: str, name: str, consequence: str) -> None:
+    """Deletes a document after the user typed its name, unless others change it meanwhile. `consequence` is the
+    warning, in the user's language."""
+    t, found = ctx.t, await ctx.call(ctx.client.get, kind, name)
+    if await confirm_by_name(t, t("Delete {name}", name=name), consequence, name, t("Delete")):
+        await ctx.try_call(ctx.client.delete, kind, name, expected=found.revision)
+
+
+def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:
+    """Offers the documents of a kind with the typed text in their name. The selected names stay first, so that they
+    keep their positions."""
+
+    async def update(typed: str) -> None:
+        found = await ctx.statuses(STATUS_TYPES[kind], OFFERED, order="key", contains=typed.strip())
+        selected = [*select.value] if isinstance(select.value, list) else [select.value] if select.value else []
+        options = [*dict.fromkeys((*selected, *(row.name for row in found.rows)))]
+        if options != select.options:
+            select.set_options(options)
+
+    select.on("popup-show", follow_typing(select, "input-value", update).request)
+
+
+def follow_typing(
+    field: ui.element, event: str, update: Callable[[str], Awaitable[None]], js_handler: str = "(text) => emit(text)"
+) -> RefreshTask:
+    """Calls `update` with the newest text that the event has sent, one run at a time."""
+    typed = ""
+
+    def take(sent: events.GenericEventArguments) -> None:
+        nonlocal typed
+        typed = str(sent.args or "")
+        refresh.request()
+
+    refresh = RefreshTask(lambda: update(typed))
+    field.on(event, take, js_handler=js_handler)
+    return refresh

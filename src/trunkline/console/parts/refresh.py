@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable, Iterable
 from nicegui import background_tasks, context
 
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import PageContext
 from trunkline.errors import TrunklineError
 
 

@@ -9,7 +9,7 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.console.drafts.zone import RecordInput, absolute
-from trunkline.console.page_context import PageContext
+from trunkline.console.page import PageContext
 from trunkline.console.parts.confirm import confirm_action
 from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.refresh import RefreshTask

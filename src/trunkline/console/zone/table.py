@@ -10,9 +10,9 @@ from nicegui import ui
 
 from trunkline.console.drafts.zone import RecordInput, RecordRow, ZoneDraft, absolute
 from trunkline.console.i18n import Translator
+from trunkline.console.parts.data_table import Pager
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import object_path
-from trunkline.console.parts.pager import Pager
 from trunkline.console.parts.widgets import Text, focus, named, search_input
 from trunkline.errors import TrunklineError
 

@@ -1,34 +1,41 @@
-"""The sections of the page of one object. Each function draws one and returns the function that updates it."""
+"""The sections of the page of a pool, an address or a monitor. Each function draws one and returns its update."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 from typing import NamedTuple
 
 from nicegui import ui
 
-from trunkline.client import StatusPage
-from trunkline.console.canvas.history_panel import draw_history
+from trunkline.client import Json, StatusPage
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus, row_key
-from trunkline.console.drafts.draft import USER_KINDS, Draft, members, values_of
+from trunkline.console.drafts.draft import USER_KINDS, Draft, changed_fields, members, parse_document, values_of
 from trunkline.console.drafts.session import DraftSession, Update
+from trunkline.console.forms.layout import LAYOUTS, Field, Values
 from trunkline.console.forms.related import RelatedDocuments, failover_time
-from trunkline.console.health.checks import draw_checks, draw_monitor_checks
-from trunkline.console.health.health_history import draw_day, draw_health_history, draw_latencies
+from trunkline.console.health import draw_checks, draw_day, draw_health_history, draw_latencies, draw_monitor_checks
 from trunkline.console.i18n import Translator
-from trunkline.console.objects.object_rows import main_settings, reason_text
-from trunkline.console.parts.data_table import Rows
+from trunkline.console.pages.history import change_kind
+from trunkline.console.parts.data_table import ListPager, Rows, StatusPager
 from trunkline.console.parts.formatting import display_name, object_path
 from trunkline.console.parts.markup import MarkupElement, facts, html_tag, span
-from trunkline.console.parts.pager import ListPager, StatusPager
+from trunkline.console.parts.refresh import RefreshTask
+from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import DISABLED, UNKNOWN, UP, chip, state_of
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.document import Document
+from trunkline.documents.kinds import KINDS
 from trunkline.documents.pool import Address, Pool
 from trunkline.policies import find_policy
+from trunkline.results.documents import HistoryEntry
+from trunkline.results.status import AddressStatus, MonitorStatus
 
 ROWS = 10
 """Links per page."""
+
+MAX_REVISIONS = 10
+"""Revisions that are listed, the newest first."""
 
 
 class Link(NamedTuple):
@@ -138,6 +145,81 @@ def draw_results(session: DraftSession, id: DocumentId) -> Update | None:
         return draw_checks(session.ctx.t, id, section)
     session.tasks.append(draw_monitor_checks(session.ctx, id[1], section))
     return None
+
+
+def reason_text(t: Translator, row: ObjectStatus) -> str:
+    """Why a row has its state. For an address that is up, its checks show newer results."""
+    if isinstance(row, MonitorStatus):
+        up = t("{up} of {count} addresses up", up=row.succeeding, count=row.checks)
+        return up if row.checks else t("No address uses it.")
+    return "" if isinstance(row, AddressStatus) and state_of(row) is UP else t.reason(row.reason)
+
+
+def main_settings(t: Translator, kind: str, body: Values) -> Iterator[tuple[str, str]]:
+    """Label and value of the main settings, and of others that are not the default or matter because of another one."""
+    layout, fields = LAYOUTS[kind], KINDS[kind].model_for(body).model_fields
+    for one in (*layout.head, *layout.first, *layout.others):
+        value = body.get(one.name)
+        if one.name in ("name", "enabled") or value in (None, "", [], {}) or not one.applies(body):
+            continue
+        is_conditional = not one.applies({})
+        if one not in layout.others or is_conditional or value != fields[one.name].default:
+            yield t(one.label), _value(t, one, value)
+
+
+def _value(t: Translator, field: Field, value: Json) -> str:
+    if isinstance(value, bool):
+        return t("yes") if value else t("no")
+    if isinstance(value, Mapping):
+        return ", ".join(f"{name}: {one}" for name, one in value.items())
+    if isinstance(value, list):
+        return ", ".join(map(str, value))
+    if value in field.choices:
+        return t(field.choices[value])
+    text = f"{value:g}" if isinstance(value, int | float) else str(value)
+    return f"{text} {t(field.unit)}" if field.unit else text
+
+
+def draw_history(session: DraftSession, id: DocumentId) -> Update:
+    """Draws the history, and reads it again after each change of documents."""
+    if session.document(id) is None:
+        return lambda state: None
+    with ui.element("section"):
+        Text("h3", session.ctx.t("Change history"))
+        rows = ui.element("ul").classes("revisions")
+
+    async def read() -> None:
+        found = await session.ctx.call(session.ctx.client.history, *id, limit=MAX_REVISIONS)
+        if not rows.is_deleted:
+            with rows.clear():
+                for row in found:
+                    _draw_revision(session, id, row, found[0].revision)
+
+    refresh = RefreshTask(read)
+    return lambda state: refresh.request_for(state.revision)
+
+
+def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, newest: int) -> None:
+    """`newest` is the latest revision of the document."""
+    t = session.ctx.t
+    change = next(one for one in row.changes if (one.kind, one.key) == id)
+    before, after = change.before, change.after
+    names = ", ".join(changed_fields(before, after)) if before and after else t(change_kind(change))
+    with ui.element("li"):
+        MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {names}"))
+        if row.why:
+            Text("div", t.change_reason(row.why), "quiet")
+        if before and after:
+            restore = partial(_restore, session, id, before, newest)
+            ui.button(t("Restore previous version"), icon="undo", on_click=restore).props("flat dense size=sm")
+
+
+async def _restore(session: DraftSession, id: DocumentId, body: Json, newest: int) -> None:
+    """Restores a version into the draft. Stored bodies do not repeat the fields of the key."""
+    await session.ctx.wait_for_revision(newest)
+    name, _, type = id[1].partition("/")
+    key = {"name": name, "type": type} if type else {"name": name}
+    session.change_document(parse_document(id[0], key | body))
 
 
 Section = Callable[[DraftSession, DocumentId], Update | None]

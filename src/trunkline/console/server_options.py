@@ -1,4 +1,4 @@
-"""The section Nodes: a form for the settings of all nodes, with a field for each in the schema of the document."""
+"""The section Nodes of the page Settings: a form with a field for each in the schema of the document."""
 
 from __future__ import annotations
 
@@ -10,9 +10,8 @@ from nicegui import ui
 from trunkline.client import Fetched, Json
 from trunkline.console.console_state import stored_document
 from trunkline.console.forms import layout
-from trunkline.console.page_context import PageContext
-from trunkline.console.parts.document_form import review_and_save
-from trunkline.console.parts.fields import Fields, Schema, input_text
+from trunkline.console.page import PageContext
+from trunkline.console.parts.fields import Fields, Schema, input_text, review_and_save
 from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.console.unsaved_input import leave_page

@@ -1,1 +1,0 @@
-"""Charts of the last 24 hours."""

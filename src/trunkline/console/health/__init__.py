@@ -1,1 +1,0 @@
-"""Results of health checks: the last ones, and those before."""

@@ -1,1 +1,0 @@
-"""Lists and pages of pools, addresses and monitors: one implementation for all kinds."""
