@@ -12,7 +12,7 @@ from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.client import Client
 from trunkline.console.i18n import CHINESE, KINDS
-from trunkline.console.pages.history import SIGNS, TIME_SPANS, Difference, differences
+from trunkline.console.pages.history import SIGNS, TIME_SPANS, differences
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.documents import RecordedChange
@@ -21,25 +21,25 @@ from trunkline.results.documents import RecordedChange
 @pytest.mark.parametrize(
     ("kind", "before", "after", "found"),
     [
-        ("zone", {"ttl": 60, "name": "a.test"}, {"name": "a.test"}, [Difference("ttl", "60", "600")]),
+        ("zone", {"ttl": 60, "name": "a.test"}, {"name": "a.test"}, [("ttl", "60", "600")]),
         (
             "pool",
             None,
             {"name": "a", "enabled": True},
-            [Difference("name", "", "a"), Difference("enabled", "", "true")],
+            [("name", "", "a"), ("enabled", "", "true")],
         ),
-        ("settings", {"dns": {"nsid": True}}, {"dns": {"cookies": True}}, [Difference("dns.nsid", "true", "false")]),
-        ("pool", {"name": "a"}, {"name": "a", "addresses": ["x"]}, [Difference("addresses.x", "", "x")]),
+        ("settings", {"dns": {"nsid": True}}, {"dns": {"cookies": True}}, [("dns.nsid", "true", "false")]),
+        ("pool", {"name": "a"}, {"name": "a", "addresses": ["x"]}, [("addresses.x", "", "x")]),
         (
             "contact_group",
             {"name": "a", "channels": [{"title": "chat", "url": "json://127.0.0.1/s3cret"}]},
             {"name": "a", "channels": [{"title": "chat", "url": "json://127.0.0.1/other"}]},
-            [Difference("channels.chat.url", "(hidden)", "(hidden)")],
+            [("channels.chat.url", "(hidden)", "(hidden)")],
         ),
         ("token", {}, {}, []),
     ],
 )
-def test_differences_are_listed_by_field(kind: str, before: Any, after: Any, found: list[Difference]) -> None:
+def test_differences_are_listed_by_field(kind: str, before: Any, after: Any, found: list[tuple[str, ...]]) -> None:
     assert [*differences(RecordedChange(kind, "name", before, after))] == found
 
 

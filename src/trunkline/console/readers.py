@@ -20,10 +20,10 @@ from trunkline.console.console_state import (
     row_key,
     stored_documents,
 )
-from trunkline.results.answers import Incidents, Traffic
+from trunkline.results.answers import Traffic
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.logs import LoggedSwitch
-from trunkline.results.status import StatusCount, StatusRows
+from trunkline.results.status import StatusRows
 
 T = TypeVar("T")
 
@@ -33,8 +33,6 @@ MAX_KEYS = 100
 MAX_RESULTS = 200
 """Results that are kept at a time, however long nothing changes."""
 
-MAX_INCIDENTS = 100
-"""Incidents that are read; of the others only the number is known."""
 
 FRESH = 1.8
 """Seconds for which a result is reused."""
@@ -67,13 +65,9 @@ class NodeReader:
             duration, self._duration = self._duration, 0.0
         return duration
 
-    def counts(self, read_at: float) -> Mapping[str, StatusCount]:
-        """The numbers of enabled and available access domains, pools and addresses, by section."""
-        return self._once(read_at, "counts", lambda: self._client.summary().status)
-
-    def incidents(self, read_at: float) -> Incidents:
-        """What is wrong now, the worst first."""
-        return self._once(read_at, "incidents", lambda: self._client.incidents(limit=MAX_INCIDENTS))
+    def result(self, read_at: float, method: Callable[[Client], T]) -> T:
+        """The result of a method of the client that needs no arguments."""
+        return self._once(read_at, method, partial(method, self._client))
 
     def statuses(
         self, read_at: float, shape: type[T], *, limit: int, order: str = "severity", **filters: Json

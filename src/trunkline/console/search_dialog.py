@@ -176,7 +176,8 @@ def find(
     """The best results, with these documents among them. Without a text, the pages of the menu."""
     text = text.strip().lower()
     offered = [one for one in pages if one.position is not None and one.is_useful(state)]
-    found_pages = [Result(t(one.title), t("Page"), "", one.path) for one in offered if text in _names(t, one.title)]
+    matching = [one for one in offered if text in f"{one.title} {t(one.title)}".lower()]
+    found_pages = [Result(t(one.title), t("Page"), "", one.path) for one in matching]
     if not text:
         return found_pages
     best = nsmallest(LIMIT, documents, key=lambda one: _rank(one[1].name.lower(), text))
@@ -209,7 +210,3 @@ def _lines_of_client(t: Translator, text: str) -> Iterator[Result]:
     except ValueError:
         return
     yield Result(t("Lines of {address}", address=address), t("Page"), "", page_url("/lines", {"address": address}))
-
-
-def _names(t: Translator, title: str) -> str:
-    return f"{title} {t(title)}".lower()

@@ -70,7 +70,7 @@ class RegionGrid:
         self._layout: RegionLayout | None = None
         self._progress = Text("p", ctx.t("Loading regions …"), "quiet").props("role=status")
         self._legend = named(MarkupElement("ul", classes="legend"), ctx.t("Answers"))
-        self._map = ProvinceMap(ctx.t)
+        self._map = MarkupElement("div", classes="province-map").props("aria-hidden=true").set_visibility(False)
         self._content = ui.element("div")
 
     async def query(self, name: str, type: str) -> None:
@@ -92,7 +92,7 @@ class RegionGrid:
     def _show(self, names: Mapping[str, str]) -> None:
         self._letters.add(self._answers.values())
         self._legend.show(*legend(self._t, self._letters, self._answers.values(), names))
-        self._map.show(self._letters, self._answers)
+        self._map.set_visibility(True).show(province_map(self._t, self._letters, self._answers))
         for show in self._cells:
             show()
 
@@ -193,40 +193,25 @@ def region_layout(t: Translator, with_networks: Collection[str]) -> RegionLayout
     return RegionLayout(carriers, rows, {title: codes for title, codes in found.items() if codes})
 
 
-class ProvinceMap:
-    """A map of the mainland's provinces as tiles, coloured by the answer for each of the three large carriers. Screen
-    readers skip it, because the table below has the same answers."""
+def province_map(t: Translator, letters: AnswerLetters, answers: Mapping[str, str]) -> Markup:
+    """The mainland's provinces as tiles, coloured by the answer for each of the three large carriers. Screen readers
+    skip the map, because the table below has the same answers. `answers` is line → answer."""
 
-    def __init__(self, t: Translator) -> None:
-        self._t = t
-        order = ", ".join(map(t.line, MAP_CARRIERS))
-        explanation = t("In each province from left to right: {carriers} (a dot: no networks known)", carriers=order)
-        with ui.element("div").classes("province-map").props("aria-hidden=true").set_visibility(False) as self._element:
-            Text("p", explanation, "quiet")
-            self._tiles = MarkupElement("div", classes="tiles")
-
-    def show(self, letters: AnswerLetters, answers: Mapping[str, str]) -> None:
-        """`answers` is line → answer."""
-        self._element.set_visibility(True)
-        codes = (code for row in MAP_ROWS for code in row.split())
-        self._tiles.show(*(self._tile(code, letters, answers) for code in codes))
-
-    def _tile(self, code: str, letters: AnswerLetters, answers: Mapping[str, str]) -> Markup:
-        if code not in PROVINCES:
-            return span("")
-        title = self._t.line(MAINLAND + PROVINCES[code])
-        parts = [self._part(f"cn_{carrier}_{PROVINCES[code]}", letters, answers) for carrier in MAP_CARRIERS]
-        name = span(title if self._t.language == "zh" else code, "tile-name")
-        return html_tag(
-            "div", {"class": "tile", "title": title}, name, html_tag("div", {"class": "tile-parts"}, *parts)
-        )
-
-    def _part(self, line: str, letters: AnswerLetters, answers: Mapping[str, str]) -> Markup:
-        """The letter of an answer, or a dot for a line without networks."""
+    def part(line: str) -> Markup:
         if line not in answers:
             return span("·")
-        answer = answers[line]
-        return span(letters.letter(answer), letters.css_class(answer), f"{self._t.line(line)}: {answer}")
+        return span(letters.letter(answers[line]), letters.css_class(answers[line]), f"{t.line(line)}: {answers[line]}")
+
+    def tile(code: str) -> Markup:
+        title = t.line(MAINLAND + PROVINCES[code])
+        name = span(title if t.language == "zh" else code, "tile-name")
+        parts = html_tag("div", {"class": "tile-parts"}, *(part(f"cn_{one}_{PROVINCES[code]}") for one in MAP_CARRIERS))
+        return html_tag("div", {"class": "tile", "title": title}, name, parts)
+
+    order = ", ".join(map(t.line, MAP_CARRIERS))
+    explanation = t("In each province from left to right: {carriers} (a dot: no networks known)", carriers=order)
+    tiles = [tile(code) if code in PROVINCES else span("") for row in MAP_ROWS for code in row.split()]
+    return join_markup(html_tag("p", {"class": "quiet"}, explanation), html_tag("div", {"class": "tiles"}, *tiles))
 
 
 class AnswerLetters:

@@ -29,14 +29,10 @@ class Controls:
 
     def show_error(self, error: TrunklineError) -> None:
         """Shows an error beside its fields."""
-        self._fields.show_error(error)
+        self.fields.show_error(error)
         fields = {one.field for one in error.problems} if isinstance(error, DocumentError) else set()
         if fields & {one.name for one in LAYOUTS[self._kind].others}:
             self._more.props("open")
-
-    def clear_errors(self) -> None:
-        """Removes all errors."""
-        self._fields.clear_errors()
 
     def draw(self) -> None:
         """Draws everything again: for other content, and because another protocol has other fields."""
@@ -47,12 +43,12 @@ class Controls:
         named = {one.name for one in (*layout.head, *layout.first, *layout.others)}
         unnamed = [one for one in self._schemas if one not in named and one != layout.members]
         with self._body:
-            self._fields = Fields(self._t)
+            self.fields = Fields(self._t)
             self._draw_fields(layout.head)
             self._members: MemberTable | None = None
             if layout.members:
                 self._members = MemberTable(replace(self._form, changed=self._changed))
-                self._fields.add(layout.members, self._members)
+                self.fields.add(layout.members, self._members)
             self._draw_fields(layout.first)
             self._failover = Text("p", "", "failover quiet").props("role=status")
             with ui.element("details").classes("more") as self._more:
@@ -77,7 +73,7 @@ class Controls:
             return ui.switch(label, value=bool(value), on_change=lambda event: self._set(field.name, bool(event.value)))
         if field.documents or field.choices or schema.enum:
             return self._draw_choice(field, schema, label, hint, value)
-        draw = self._fields.lines if schema.type in ("array", "object") else self._fields.text
+        draw = self.fields.lines if schema.type in ("array", "object") else self.fields.text
         text = draw(field.name, label, value=input_text(value), hint=hint)
         text.props.set_optional("suffix", self._t(field.unit) if field.unit else None)
         return text.on_value_change(lambda event: self._set(field.name, schema.read(event.value or "")))
@@ -90,7 +86,7 @@ class Controls:
         choices |= {one: str(one or "–") for one in (value or () if several else (value,)) if one not in choices}
         drawn = ui.select(choices, value=value, label=label, multiple=several, with_input=bool(field.documents))
         drawn.classes("wide").props("use-chips" if several else "")
-        self._fields.add(field.name, drawn, hint)
+        self.fields.add(field.name, drawn, hint)
         return drawn.on_value_change(lambda event: self._set(field.name, event.value))
 
     def _set(self, name: str, value: Json) -> None:

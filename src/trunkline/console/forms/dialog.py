@@ -167,7 +167,7 @@ class FormDialog:
             if self._shows_errors:
                 self._controls.show_error(error)
             return None
-        self._controls.clear_errors()
+        self._controls.fields.clear_errors()
         return plan
 
     async def _return_changes(self) -> None:

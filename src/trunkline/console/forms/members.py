@@ -48,7 +48,8 @@ class MemberTable:
             self._pager = Pager(self._t, self._draw, ROWS)
             self._message = Text("p", "", "refused").props("role=alert")
             with ui.element("div").classes("row"):
-                draw_search(add, self._add, lambda text: form.related.suggestions(form.ctx, self._kind, text))
+                self._found = Suggestions({})
+                follow_typing(self._found.input(add, self._add), "input", self._suggest, SEARCH).request()
                 ui.button(new, icon="add", on_click=self._add_new).props("flat dense")
         self._draw()
 
@@ -140,6 +141,9 @@ class MemberTable:
         share["lines"] = [one for one in share["lines"] if one != code]
         self._redraw()
 
+    async def _suggest(self, typed: str) -> None:
+        self._found.show(await self._form.related.suggestions(self._form.ctx, self._kind, typed))
+
     async def _add(self, entered: str) -> None:
         related = self._form.related
         await related.read_entered(self._form.ctx, self._kind, entered)
@@ -156,8 +160,7 @@ class MemberTable:
         return {"weight": 1, "lines": ["default"] if uses_lines(self._form.values) and not has_default else []}
 
     async def _add_new(self) -> None:
-        name = await self._form.create(self._kind)
-        if name is not None:
+        if name := await self._form.create(self._kind):
             await self._add(name)
 
     def _remove(self, index: int) -> None:
@@ -243,15 +246,3 @@ class Suggestions:
     def show(self, names: Mapping[str, str]) -> None:
         """Replaces the names."""
         self._list.show(*(html_tag("option", {"value": name}, text) for name, text in names.items()))
-
-
-def draw_search(
-    label: str, add: Callable[[str], Awaitable[None]], search: Callable[[str], Awaitable[Mapping[str, str]]]
-) -> None:
-    """An input with suggestions that `search` finds for what the user has typed so far."""
-    suggestions = Suggestions({})
-
-    async def update(typed: str) -> None:
-        suggestions.show(await search(typed))
-
-    follow_typing(suggestions.input(label, add), "input", update, SEARCH).request()

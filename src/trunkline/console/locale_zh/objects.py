@@ -31,7 +31,6 @@ WORDS = {
     "No pool uses it.": "没有地址池使用它。",
     "{name} is in use": "{name} 正在使用中",
     "It can be deleted when nothing refers to it any more. Remove it first from:": "没有其他对象引用它时才能删除。请先从以下对象中移除：",
-    "Type": "类型",
     "Policy": "调度策略",
     "Protocol": "协议",
     "every {seconds} s": "每 {seconds} 秒",

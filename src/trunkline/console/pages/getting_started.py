@@ -36,6 +36,8 @@ LISTS_OF_MORE = ("nameservers", "nameserver_addresses", "weights")
 LATER = {"enable"}
 """Parameters that are not in the form: enabling is the fourth step."""
 
+COME_TO = "setTimeout(() => { const h = getHtmlElement(%d); h.scrollIntoView({block: 'start'}); h.focus() }, 60)"
+
 
 async def build(ctx: PageContext) -> None:
     """Each step appears below the last one, which stays visible."""
@@ -56,7 +58,7 @@ class _Steps:
 
     async def choose_preset(self, presets: Sequence[Preset]) -> None:
         t = self.ctx.t
-        with _step(t("1. Choose a scenario")), ui.element("div").classes("presets").props("role=list"):
+        with _step(t("1. Choose a scenario"), is_first=True), ui.element("div").classes("presets").props("role=list"):
             for one in presets:
                 with ui.element("div").props("role=listitem"):
                     button = ui.element("button").classes("preset").props("type=button")
@@ -72,7 +74,7 @@ class _Steps:
         servers = [name for name in properties if properties[name].type == "array" and name not in LISTS_OF_MORE]
         more = [name for name in properties if name not in {*FIRST, *CHECKS, *servers, *LATER}]
         self._rest.clear()
-        with self._rest, _step(t("2. {preset}: domain name and servers", preset=t(TITLES.get(self.preset, "")))) as top:
+        with self._rest, _step(t("2. {preset}: domain name and servers", preset=t(TITLES.get(self.preset, "")))):
             with ui.element("div").classes("form"):
                 for name in (*FIRST, *servers, *CHECKS):
                     if name in properties:
@@ -84,7 +86,6 @@ class _Steps:
             with ui.element("div").classes("actions"):
                 ui.button(t("Preview"), on_click=self._show_preview).props("unelevated")
             self._preview = ui.element("div")
-        _come_to(top)
 
     def _parameters(self) -> dict[str, Json]:
         return {name: value for name, read in self.fields.items() if (value := read()) not in (None, "", [])}
@@ -100,7 +101,7 @@ class _Steps:
             return
         created = ConsoleState(documents=stored_documents(found.documents))
         (domain,) = created.of_kind(AccessDomain).values()
-        with self._preview, _step(t("3. Check what will be created")) as top:
+        with self._preview, _step(t("3. Check what will be created")):
             with ui.element("ul").classes("created-documents"):
                 for (kind, key), one in created.documents.items():
                     with ui.element("li"):
@@ -109,7 +110,6 @@ class _Steps:
                         Text("span", one.endpoint if isinstance(one, Address) else "", "mono")
             with ui.element("div").classes("actions"):
                 ui.button(t("Create"), on_click=lambda: self._create(domain)).props("unelevated")
-        _come_to(top)
 
     def _problems(self, error: TrunklineError) -> list[str]:
         """The message; for each problem with a parameter, after the title of its field."""
@@ -140,14 +140,13 @@ class _Enabling:
 
     async def draw(self) -> None:
         t, id = self._t, ("access_domain", self._domain.key)
-        with _step(t("4. Enable it")) as top:
+        with _step(t("4. Enable it")):
             Text("p", t("Health checks are running. Enable the name when its servers are up."))
             rows = Rows[str, AddressStatus](ui.element("ul").classes("created-documents"), self._draw_address)
             with ui.element("div").classes("actions"):
                 self._enable = ui.button(t("Enable {name}", name=self._domain.name), on_click=self._answer)
                 self._enable.props("unelevated")
             self._answers = ui.element("div")
-        _come_to(top)
         updates = DocumentUpdates(
             self._ctx, lambda: [id], lambda state: rows.show({row.name: row for row in state.addresses})
         )
@@ -174,28 +173,22 @@ class _Enabling:
         t = self._t
         rows = await self._ctx.call(self._ctx.client.probe, self._domain.name, self._domain.type)
         self._answers.clear()
-        with self._answers, _step(t("5. Done: the DNS answer for each line")) as top:
+        with self._answers, _step(t("5. Done: the DNS answer for each line")):
             with draw_table((t("Line"), t("Client"), t("Answer"), t("Reason"))):
                 for row in rows:
                     answer, why = Cell(", ".join(row.answer), "answer"), Cell(t.reason(row.reason), "quiet")
                     draw_row(t.line(row.line), Cell(row.asker, "mono"), answer, why)
             with ui.element("p"):
                 ui.link(t("Open {name}", name=self._domain.name), object_path("access_domain", self._domain.key))
-        _come_to(top)
 
 
-def _step(title: str) -> ui.element:
+def _step(title: str, *, is_first: bool = False) -> ui.element:
+    """The page scrolls to each further step, and the keyboard focus moves there."""
     with ui.element("section").classes("panel step") as section:
-        Text("h2", title).props("tabindex=-1")
+        heading = Text("h2", title).props("tabindex=-1")
+    if not is_first:
+        ui.run_javascript(COME_TO % heading.id)
     return section
-
-
-def _come_to(section: ui.element) -> None:
-    """Scrolls to a new step and moves the keyboard focus there."""
-    heading = f"getHtmlElement({section.id}).querySelector('h2')"
-    ui.run_javascript(
-        f"setTimeout(() => {{ const h = {heading}; h.scrollIntoView({{block: 'start'}}); h.focus() }}, 60)"
-    )
 
 
 def _title(t: Translator, name: str) -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
@@ -138,18 +137,8 @@ def _draw_change(t: Translator, change: RecordedChange) -> None:
             Text("p", t("Its content is not shown here."), "quiet")
             return
         with draw_table((t("Field"), t("Before"), t("After"))):
-            for one in found:
-                sides = (Cell(text or "–", "answer" if text else "quiet") for text in (one.before, one.after))
-                draw_row(one.field, *sides)
-
-
-@dataclass(frozen=True, slots=True)
-class Difference:
-    """A changed field by its dotted path. A missing value is an empty text."""
-
-    field: str
-    before: str
-    after: str
+            for field, *sides in found:
+                draw_row(field, *(Cell(text or "–", "answer" if text else "quiet") for text in sides))
 
 
 def change_kind(change: RecordedChange) -> str:
@@ -159,10 +148,10 @@ def change_kind(change: RecordedChange) -> str:
     return "deleted" if change.after is None else "changed"
 
 
-def differences(change: RecordedChange) -> tuple[Difference, ...]:
-    """The changed fields, as in previews."""
+def differences(change: RecordedChange) -> list[tuple[str, str, str]]:
+    """The changed fields, as in previews: the dotted path, and the values before and after, empty if there is none."""
     found = body_changes(change.kind, change.before, change.after)
-    return tuple(Difference(one.field, _text(one, one.before), _text(one, one.after)) for one in found)
+    return [(one.field, _text(one, one.before), _text(one, one.after)) for one in found]
 
 
 def _text(change: FieldChange, value: object) -> str:

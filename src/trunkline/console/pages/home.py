@@ -10,7 +10,7 @@ from urllib.parse import quote, unquote
 
 from nicegui import ui
 
-from trunkline.client import Json, StatusPage
+from trunkline.client import Client, Json, StatusPage
 from trunkline.client.answer_groups import AnswerGroup
 from trunkline.console.canvas.operations import drain_address
 from trunkline.console.charts import draw_queries_by_line
@@ -51,10 +51,10 @@ ROWS = 15
 EVERY = 2.0
 """Seconds between two updates of query rates and recent changes."""
 
-SHOWN = 5
+INCIDENTS = 5
 """Incidents that are shown at first."""
 
-STATES = {
+INCIDENT_STATES = {
     "down": DOWN,
     "forced_down": FORCED_DOWN,
     "drain": DRAINING,
@@ -135,10 +135,10 @@ class _Figures(RefreshTask):
 
     async def _read(self) -> None:
         state = self._ctx.state
-        counts = await self._ctx.call(self._ctx.feed.reader.counts, state.read_at)
+        summary = await self._ctx.call(self._ctx.feed.reader.result, state.read_at, Client.summary)
         self._revision.set_text(str(state.revision))
         for section, figure in self._counts.items():
-            count = counts.get(section, StatusCount(0, 0, 0))
+            count = summary.status.get(section, StatusCount(0, 0, 0))
             is_well = count.available == count.enabled
             figure.set_text(f"{count.available} / {count.enabled}")
             figure.classes(add="all-up" if is_well else "some-down", remove="some-down" if is_well else "all-up")
@@ -284,8 +284,8 @@ class IncidentSection(RefreshTask):
 
     async def _read(self) -> None:
         state = self._ctx.state
-        found = await self._ctx.call(self._ctx.feed.reader.incidents, state.read_at)
-        incidents = found.incidents[: None if self._shows_all else SHOWN]
+        found = await self._ctx.call(self._ctx.feed.reader.result, state.read_at, Client.incidents)
+        incidents = found.incidents[: None if self._shows_all else INCIDENTS]
         self._section.set_visibility(state.has_domains or bool(incidents))
         for element in (self._title, self._list):
             element.set_visibility(bool(incidents))
@@ -316,8 +316,8 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
         endpoint = f" ({row.endpoint})" if row.endpoint else ""
         since = (duration(t, row.since), t(": ")) if row.since else ()
         why = html_tag("span", {}, *since, t.reason(row.reason))
-        cause.show(link, span(endpoint, "quiet"), chip(t, STATES.get(row.state, DOWN)), why)
-        effect.show(span(t.reason(row.effect_reason)), details(t, row))
+        cause.show(link, span(endpoint, "quiet"), chip(t, INCIDENT_STATES.get(row.state, DOWN)), why)
+        effect.show(span(t.reason(row.effect_reason)), _details(t, row))
         drain.set_visibility(kind == "address" and row.state in ("down", "held") and ctx.has_role("operator"))
         canvas.set_visibility(bool(row.examples))
         if row.examples:
@@ -326,7 +326,7 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
     return show
 
 
-def details(t: Translator, row: Incident) -> Markup:
+def _details(t: Translator, row: Incident) -> Markup:
     """An element that opens; empty if the incident has no effect."""
     if not row.access_domains:
         return Markup()

@@ -1,4 +1,4 @@
-"""Small elements that several pages use: texts, dialogs, scrollable regions and the upload button."""
+"""Small elements that several pages use: texts, panels, dialogs and buttons."""
 
 from __future__ import annotations
 

@@ -13,6 +13,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.parts.data_table import Pager
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import object_path
+from trunkline.console.parts.markup import MarkupElement, html_tag
 from trunkline.console.parts.widgets import Text, focus, named, search_input
 from trunkline.errors import TrunklineError
 
@@ -177,9 +178,7 @@ class RecordTable:
             self._body = ui.element("tbody")
         self._none = Text("p", t("No records found."), "quiet")
         self._pager = Pager(t, self._draw)
-        with ui.element("datalist").props("id=record-types"):
-            for type_ in TYPES:
-                ui.element("option").props(f"value={type_}")
+        MarkupElement("datalist", *(html_tag("option", {"value": one}) for one in TYPES)).props("id=record-types")
 
     @property
     def editing(self) -> bool:
