@@ -123,6 +123,11 @@ def test_a_draft_that_was_saved_with_some_fields_only_is_restored() -> None:
     assert Draft.from_json(saved).documents() == [Override(name="one", state="drain", reason="new disks")]
 
 
+def test_an_invalid_document_in_a_saved_draft_is_left_out() -> None:
+    saved = [["pool", "one", None, {"name": "one", "policy": "fastest"}], ["pool", "two", None, {"name": "two"}]]
+    assert Draft.from_json(saved).documents() == [Pool(name="two")]
+
+
 def test_writes_since_a_form_was_opened_are_a_conflict() -> None:
     begun = Draft().original(world(POOL), ID)
     theirs = changed(POOL, remark="theirs")

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import partial
 from operator import attrgetter
 from typing import TypeVar
 
@@ -114,11 +116,12 @@ class Draft:
 
     @classmethod
     def from_json(cls, saved: Json | None) -> Draft:
-        """The draft that `to_json` returned."""
+        """The draft that `to_json` returned, without documents that are not valid: their page must still open."""
         draft = cls()
         for kind, _, before, after in saved or ():
-            model = KINDS[kind]
-            draft = draft.with_change(Change(before and stored_document(model, before), stored_document(model, after)))
+            with suppress(ValueError):
+                read = partial(stored_document, KINDS[kind])
+                draft = draft.with_change(Change(before and read(before), read(after)))
         return draft
 
     def used(self) -> list[DocumentId]:
