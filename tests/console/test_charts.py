@@ -53,6 +53,12 @@ def test_a_chart_has_its_numbers_and_events_as_text() -> None:
     assert markup.count("chart-mark") == 7
 
 
+def test_an_event_after_the_last_step_is_shown_at_the_end() -> None:
+    markup = time_chart(T, DAY, [Curve("Latency", [1.0] * 12)], [Mark(DAY.start + 12 * DAY.step + 30, "just now")], str)
+    assert "just now" in markup
+    assert "M12.00,0V100" in markup
+
+
 @pytest.mark.parametrize(("missing", "now"), [(1, "2 ms"), (2, "–")], ids=["just begun", "missing"])
 def test_a_step_without_a_value_is_not_shown_as_zero(missing: int, now: str) -> None:
     values = [2.0] * (12 - missing) + [None] * missing

@@ -82,8 +82,8 @@ class Axis:
         return self.start + self.step * self.steps
 
     def position(self, at: float) -> float:
-        """The time in steps since the start."""
-        return (at - self.start) / self.step
+        """The time in steps since the start. The node begins a step up to a minute late: until then it is the end."""
+        return min((at - self.start) / self.step, self.steps)
 
 
 def time_chart(
@@ -94,7 +94,7 @@ def time_chart(
     shown = [Curve(one.title, one.values[-axis.steps :]) for one in curves]
     totals = [sum(value or 0.0 for value in values) for values in zip(*(one.values for one in shown), strict=True)]
     top = round_up(max(totals, default=0.0))
-    seen = [mark for mark in marks if axis.start <= mark.at <= axis.end]
+    seen = [mark for mark in marks if axis.start <= mark.at]
     scale = span(text(top), "chart-top"), span(text(top / 2), "chart-middle")
     plot = html_tag("div", {"class": "chart-plot", "aria-hidden": "true"}, _drawing(axis, shown, seen, top), *scale)
     return join_markup(plot, _times(t, axis), _legend(t, axis, shown, text), _events(t, seen))
