@@ -54,12 +54,10 @@ def _logged_errors(log_format: str) -> Iterator[None]:
 
 
 def _log(log_format: str) -> Any:
-    import structlog  # slow to import
-
-    from trunkline.runtime.logs import set_up_logs
+    from trunkline.runtime.logs import log, set_up_logs  # slow to import
 
     set_up_logs(log_format)
-    return structlog.get_logger("trunkline")
+    return log
 
 
 def serve(**options: Any) -> None:

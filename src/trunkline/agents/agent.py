@@ -16,7 +16,6 @@ from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from typing import Any
 
-import structlog
 import uvloop
 
 from trunkline.client import Client, Json, plain_http_warning
@@ -29,10 +28,8 @@ from trunkline.probes.prober import NetworkProber, Prober
 from trunkline.probes.scheduler import AT_ONCE, CheckScheduler
 from trunkline.results.checks import TaskState
 from trunkline.runtime.destinations import Destinations
-from trunkline.runtime.logs import set_up_logs
+from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.threads import in_daemon_thread
-
-log: Any = structlog.get_logger("trunkline")
 
 WAIT = 25.0
 """Seconds for which the node may hold a request for assignments until they change."""

@@ -10,17 +10,13 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any
-
-import structlog
 
 from trunkline.alerts.attempt import TIMEOUT, Send, begin, error_within, send
 from trunkline.alerts.channels import missing_url, title_of, url_of
 from trunkline.alerts.text import BAD, Alert, message_of_all
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.results.logs import DeliveryResult
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 GAPS = (5.0, 30.0, 120.0, 600.0)
 """Seconds between attempts. An alert that still fails after the last one is given up."""

@@ -11,7 +11,6 @@ from http import HTTPStatus
 from ipaddress import ip_address
 from typing import Any
 
-import structlog
 from fastapi import FastAPI, Request
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import Response
@@ -39,9 +38,7 @@ from trunkline.errors import (
     Unauthorized,
 )
 from trunkline.reasons.reason import Reason, reason_of, text
-from trunkline.runtime.logs import LogLimit
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import LogLimit, log
 
 STATUS: Mapping[type[TrunklineError], HTTPStatus] = {
     DocumentError: HTTPStatus.UNPROCESSABLE_ENTITY,

@@ -14,20 +14,15 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
-
-import structlog
 
 from trunkline.client import plain_http_warning
 from trunkline.documents.ip_text import join_host_port
 from trunkline.errors import AddressInUse
 from trunkline.reasons.reason import Reason
-from trunkline.runtime.logs import set_up_logs
+from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.memory import tune_gc
 from trunkline.runtime.tls import Certificate
 from trunkline.runtime.tls_files import TlsFiles
-
-log: Any = structlog.get_logger("trunkline")
 
 MAX_REQUESTS = 32
 """Simultaneous requests to the node; further ones wait."""

@@ -17,9 +17,6 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import mkdtemp
-from typing import Any
-
-import structlog
 
 from trunkline.errors import Conflict, LayerRefused, LineTableUnreadable
 from trunkline.line_tables.folder import EMBEDDED, Folder, InUse, WaitingTable
@@ -30,8 +27,7 @@ from trunkline.lines.layer import Layer
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import Progress, TableInfo
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 JOB_TIMEOUT = 3600.0
 """Seconds. A file of five million rows takes a few minutes."""

@@ -6,9 +6,7 @@ import time
 from collections import deque
 from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
 from itertools import count
-from typing import Any, Protocol
-
-import structlog
+from typing import Protocol
 
 from trunkline.alerts.channels import title_of, url_of
 from trunkline.alerts.text import Alert
@@ -17,9 +15,8 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.health.events import alert_message, recipients
 from trunkline.node.event_entries import alert_of
 from trunkline.node.status_tracker import StatusChange
+from trunkline.runtime.logs import log
 from trunkline.store.contract import ALERT, DELIVERY, LogEntry, Store
-
-log: Any = structlog.get_logger("trunkline")
 
 RESEND_WINDOW = 3600.0
 """Undelivered alerts are sent after a restart if they are not older than this many seconds."""

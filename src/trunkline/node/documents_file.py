@@ -12,22 +12,18 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import chain
 from pathlib import Path
-from typing import Any
-
-import structlog
 
 from trunkline.documents.config import Config, Key
 from trunkline.errors import StoreReplaced
 from trunkline.node.journal import Journal, Row
 from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.logs import log
 from trunkline.runtime.threads import MOST_IN_LOOP, in_background
 from trunkline.store.contract import Contents, Revision, Store, StoredChange, StoredDocument, Write
 from trunkline.store.document_codec import body_of
 from trunkline.store.json_object import JsonObject, encode
 from trunkline.store.large_texts import EarlierObject, Replaced, replace_in
-
-log: Any = structlog.get_logger("trunkline")
 
 DOCUMENTS = "documents.jsonl"
 """The name of the file, next to the saved snapshot."""

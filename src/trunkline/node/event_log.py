@@ -8,9 +8,6 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
-from typing import Any
-
-import structlog
 
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
@@ -32,11 +29,10 @@ from trunkline.node.publisher import EngineUpdate
 from trunkline.node.status_tracker import StatusChange, Statuses, StatusTracker, log_answers
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
+from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import uninterrupted
 from trunkline.runtime.threads import in_background
 from trunkline.store.contract import STATUS, LogEntry, Store
-
-log: Any = structlog.get_logger("trunkline")
 
 RETRY_DELAY = 5.0
 """Seconds until the next attempt to write the logs after an error."""

@@ -21,9 +21,6 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequen
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
-
-import structlog
 
 from trunkline.alerts.attempt import Send, send
 from trunkline.alerts.delivery import Delivery
@@ -54,13 +51,12 @@ from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import AT_ONCE
 from trunkline.reasons.reason import Reason
 from trunkline.results.logs import DeliveryResult
+from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import Snapshot
 from trunkline.steering.brake import Frozen
 from trunkline.store.contract import Store
-
-log: Any = structlog.get_logger("trunkline")
 
 
 class Node(NodeStatus):

@@ -5,14 +5,9 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any
-
-import structlog
 
 from trunkline.reasons.reason import Reason
-
-log: Any = structlog.get_logger("trunkline")
-
+from trunkline.runtime.logs import log
 
 NOT_PUBLISHED = "publishing"
 """The code for an internal error that prevents changes from being published."""

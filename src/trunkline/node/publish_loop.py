@@ -17,9 +17,6 @@ from __future__ import annotations
 
 import asyncio
 from itertools import islice
-from typing import Any
-
-import structlog
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
@@ -34,10 +31,9 @@ from trunkline.node.staged_documents import StagedDocuments
 from trunkline.node.state_file import StateFile
 from trunkline.reasons.reason import Reason
 from trunkline.runtime import supervise
+from trunkline.runtime.logs import log
 from trunkline.runtime.memory import ignore_present_objects
 from trunkline.runtime.supervise import uninterrupted
-
-log: Any = structlog.get_logger("trunkline")
 
 LAST_PUBLICATION = 60.0
 """Seconds that a stopping node waits until the last write is published."""

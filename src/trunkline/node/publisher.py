@@ -14,9 +14,6 @@ import time
 from collections.abc import Awaitable, Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Any
-
-import structlog
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_keys
@@ -28,6 +25,7 @@ from trunkline.lines.table import LineTable
 from trunkline.node.state_file import HealthChange
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
+from trunkline.runtime.logs import log
 from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
 from trunkline.snapshot.changes import FirstChanges, first_answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
@@ -35,8 +33,6 @@ from trunkline.snapshot.format import whole
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import Snapshot, difference
 from trunkline.steering.brake import Frozen, RecentChanges, frozen_statuses
-
-log: Any = structlog.get_logger("trunkline")
 
 MAX_CHANGES = 10_000
 """Maximum number of changed answers that are logged per update."""

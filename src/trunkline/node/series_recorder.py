@@ -12,11 +12,9 @@ from functools import cache, lru_cache
 from operator import sub
 from pathlib import Path
 from threading import Lock
-from typing import Any
 
 import dns.name
 import dns.rdatatype
-import structlog
 
 from trunkline.engine import Engine
 from trunkline.health.recent import CheckCounts, Recent
@@ -24,8 +22,7 @@ from trunkline.node.journal import write_whole
 from trunkline.node.series import MOST, STEP, SeriesTable, Sums
 from trunkline.results.answers import DomainQueries, Traffic
 from trunkline.results.series import SeriesKind
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 SERIES = "series.bin"
 """The name of the file, next to the saved snapshot."""

@@ -13,15 +13,12 @@ import time
 from collections import deque
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, Protocol
-
-import structlog
+from typing import Protocol
 
 from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.staged import applies_later, delayed, is_staged, staged_changes, with_urgent_changes
 from trunkline.reasons.reason import Reason, several
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 MOST_WAITING = 16
 """Maximum number of revisions that wait. Older ones are kept because the first nodes may have skipped the newest."""

@@ -10,9 +10,6 @@ from collections.abc import Callable, Collection, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
-
-import structlog
 
 from trunkline.engine import Engine
 from trunkline.errors import SnapshotUnreadable
@@ -23,12 +20,11 @@ from trunkline.node.problems import Problems
 from trunkline.node.saved_state import RELEASED, SavedState, health_rows, read_released, rows_of, state_of
 from trunkline.probes.scheduler import Tallies
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.logs import log
 from trunkline.runtime.threads import in_background, is_set_within
 from trunkline.snapshot.format import append_frame, encode, whole
 from trunkline.snapshot.snapshot import Snapshot, difference
 from trunkline.steering.brake import Frozen
-
-log: Any = structlog.get_logger("trunkline")
 
 MIN_DELAY = 2.0
 """Minimum seconds between two saves. After a changed verdict it may be less, if saving is fast."""

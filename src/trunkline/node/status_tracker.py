@@ -7,9 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, cast
-
-import structlog
+from typing import cast
 
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event
@@ -19,8 +17,7 @@ from trunkline.health.events import StatusRecord, Subject, alert_event
 from trunkline.health.tally import UNKNOWN
 from trunkline.node.publisher import EngineUpdate
 from trunkline.results.answers import AnswerChange
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 MOST_LINES = 100
 """Maximum lines of one kind in the log for each update. Further changes are only counted."""

@@ -12,9 +12,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mappin
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, Protocol, TypeVar
-
-import structlog
+from typing import Protocol, TypeVar
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
@@ -22,12 +20,11 @@ from trunkline.errors import Conflict, StoreInUse, StoreNotWritable, StoreReplac
 from trunkline.node.documents_file import DocumentsFile
 from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
 from trunkline.store.contract import ClientToken, Contents, Edit, Recheck, Revision, Store, StoredDocument, Write
 from trunkline.store.document_codec import Parsed, config_after, config_of, edit_of
-
-log: Any = structlog.get_logger("trunkline")
 
 T = TypeVar("T", bound=Exception)
 

@@ -9,9 +9,6 @@ import time
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any
-
-import structlog
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
@@ -20,11 +17,10 @@ from trunkline.documents.zones.serial import corrections
 from trunkline.documents.zones.signing_schedule import schedule
 from trunkline.errors import Conflict
 from trunkline.node.node_status import NodeStatus
+from trunkline.runtime.logs import log
 from trunkline.runtime.threads import is_set_within, off_loop
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, TABLE, Edit, Store
 from trunkline.store.document_codec import edit_of
-
-log: Any = structlog.get_logger("trunkline")
 
 TRIM_EVERY = 3600.0
 """Seconds between two runs of the loops that do not wait for changes."""

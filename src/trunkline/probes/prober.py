@@ -13,9 +13,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from time import monotonic
-from typing import Any, NamedTuple, Protocol, cast
-
-import structlog
+from typing import NamedTuple, Protocol, cast
 
 from trunkline.documents.ip_text import join_host_port
 from trunkline.documents.monitors.monitor import Monitor
@@ -45,8 +43,7 @@ from trunkline.probes.time_limit import TimeLimit
 from trunkline.probes.transports import connect, echo, exchange
 from trunkline.reasons.reason import Reason, reason_of, several
 from trunkline.runtime.destinations import DEFAULT, Destinations
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 GAP = 1.0
 """Minimum seconds between two tests of the references. All checks that fail in between share the next one."""

@@ -10,9 +10,6 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Iter
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass, replace
 from math import inf
-from typing import Any
-
-import structlog
 
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
@@ -23,8 +20,7 @@ from trunkline.probes.check_queue import CheckQueue, Tick, Turn, phase
 from trunkline.probes.prober import Prober
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.checks import TaskState
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 AT_ONCE = 512
 """Maximum number of simultaneous checks. Each needs a socket, and a process has 1,024 file descriptors by default."""

@@ -5,9 +5,6 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Iterable, Sequence
-from typing import Any
-
-import structlog
 
 from trunkline.errors import TrunklineError
 from trunkline.node.node import Node
@@ -19,8 +16,7 @@ from trunkline.replication.exchange import HEARTBEAT
 from trunkline.replication.members import Members
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.results.nodes import Member, NodeRole, RolloutState
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 INTERVAL = 1.0
 """Seconds between checks."""

@@ -13,10 +13,8 @@ from collections.abc import Iterable
 from contextlib import AsyncExitStack, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any, Self
+from typing import Self
 from uuid import uuid4
-
-import structlog
 
 from trunkline.documents.node_documents import KeptSerial, SerialSkip
 from trunkline.documents.zones.zone import Zone
@@ -30,12 +28,11 @@ from trunkline.replication.etcd_transaction import Item
 from trunkline.replication.history import copy_of
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import Copy, WriteRequest
+from trunkline.runtime.logs import log
 from trunkline.store.contract import ClientToken, Recheck, Revision, Write
 from trunkline.store.document_codec import config_of, edit_of
 from trunkline.store.edits import require_store_revision
 from trunkline.store.sqlite import SqliteStore
-
-log: Any = structlog.get_logger("trunkline")
 
 CHECKPOINT_AFTER = 5000
 """Writes after which all documents are saved in etcd again, so that older writes can be deleted there."""

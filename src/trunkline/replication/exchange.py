@@ -12,9 +12,6 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
-from typing import Any
-
-import structlog
 
 from trunkline.control.agents import accept_reports
 from trunkline.control.line_table.jobs import use_table
@@ -26,9 +23,8 @@ from trunkline.replication.primary import PrimaryNode
 from trunkline.replication.report_queue import ReportQueue
 from trunkline.replication.same_name import NAME_TAKEN, can_connect
 from trunkline.results.nodes import Member, NodeRole
+from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
-
-log: Any = structlog.get_logger("trunkline")
 
 GAP = 0.05
 """Seconds between two messages with reports. Reports that arrive in between are sent together."""

@@ -8,8 +8,6 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
-import structlog
-
 from trunkline.control.documents.new_problems import check_again
 from trunkline.control.internal_documents import create_internal_documents
 from trunkline.control.tokens import local_name
@@ -24,8 +22,6 @@ from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.same_name import NAME_TAKEN, can_connect, refuses_connections
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.supervise import restart_on_error
-
-log: Any = structlog.get_logger("trunkline")
 
 RETRY_DELAY = 5.0
 """Seconds between checks that this node is in the shared documents."""

@@ -7,9 +7,6 @@ import asyncio
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
-
-import structlog
 
 from trunkline.control.internal_documents import create_internal_documents
 from trunkline.control.tokens import LOCAL, local_name
@@ -25,11 +22,10 @@ from trunkline.replication.roles import NodeRoles
 from trunkline.replication.same_name import NAME_TAKEN, OWN_URL
 from trunkline.replication.unreplicated import saved_writes
 from trunkline.results.nodes import Member, NodeRole
+from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.threads import is_set_within
 from trunkline.store.contract import Edit
-
-log: Any = structlog.get_logger("trunkline")
 
 INTERVAL = 1.0
 """Seconds between two messages to a node about who is the primary."""

@@ -16,9 +16,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
-
-import structlog
+from typing import TYPE_CHECKING, ParamSpec, TypeVar
 
 from trunkline.control.documents.new_problems import work_for
 from trunkline.errors import (
@@ -33,6 +31,7 @@ from trunkline.errors import (
 )
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.source import Copy, Source, WriteRequest, digest_of
+from trunkline.runtime.logs import log
 from trunkline.runtime.threads import off_loop
 from trunkline.store.contract import ClientToken, Edit, Recheck, Revision, UsedToken, Write
 from trunkline.store.edits import require_distinct
@@ -43,7 +42,6 @@ from trunkline.store.watch import Notifier
 if TYPE_CHECKING:
     from trunkline.replication.roles import NodeRoles
 
-log: Any = structlog.get_logger("trunkline")
 
 P = ParamSpec("P")
 T = TypeVar("T")

@@ -7,9 +7,6 @@ import time
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
-from typing import Any
-
-import structlog
 
 from trunkline.documents.node_documents import NO_SKIP, ClusterNode, Promotion, SerialSkip
 from trunkline.errors import Conflict, NotReady, StoreUnreadable, TrunklineError, Unauthorized
@@ -19,10 +16,9 @@ from trunkline.replication.primary import QUICK, PrimaryNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.unreplicated import give_up_own_writes
 from trunkline.results.nodes import NodeRole
+from trunkline.runtime.logs import log
 from trunkline.store.contract import Contents, Revision
 from trunkline.store.document_codec import edit_of
-
-log: Any = structlog.get_logger("trunkline")
 
 CONFIRMED_WITHIN = 5.0
 """Seconds that writes wait after the start of a primary, until it is known whether another node was promoted."""

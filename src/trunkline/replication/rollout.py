@@ -3,9 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import Any
-
-import structlog
 
 from trunkline.control.diagnostics.probe import query_self
 from trunkline.control.line_table.jobs import publish_table
@@ -16,8 +13,7 @@ from trunkline.node.staged_documents import WaitingRevision
 from trunkline.reasons.reason import Reason, text
 from trunkline.replication.members import Members
 from trunkline.results.nodes import Member
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 RETRY_DELAY = 1.0
 """Seconds until a node that did not answer correctly checks itself again."""

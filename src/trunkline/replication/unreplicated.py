@@ -9,9 +9,6 @@ from collections import deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any
-
-import structlog
 
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.token import Token
@@ -20,10 +17,9 @@ from trunkline.reasons.reason import Reason
 from trunkline.replication.primary import PrimaryNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import digest_of
+from trunkline.runtime.logs import log
 from trunkline.store.contract import Body, StoredChange, Write
 from trunkline.store.json_object import fields_of
-
-log: Any = structlog.get_logger("trunkline")
 
 PREFIX, SUFFIX = "unreplicated-", ".yaml"
 

@@ -19,6 +19,8 @@ from typing import Any
 import structlog
 from structlog.typing import EventDict, Processor, WrappedLogger
 
+log: Any = structlog.get_logger("trunkline")
+
 _BREAKS_A_LINE = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 """Control characters, and those that end a line or reverse the text direction."""
 
@@ -55,9 +57,7 @@ def set_up_logs(form: str) -> None:
             last,
         ],
         logger_factory=_StandardError,
-        cache_logger_on_first_use=True,
     )
-    log = structlog.get_logger("trunkline")
     logging.lastResort = _LibraryLog(logging.WARNING)
     for name in ("engineio.server", "socketio.server"):  # without a level, these add a handler of their own
         logging.getLogger(name).setLevel(logging.ERROR)

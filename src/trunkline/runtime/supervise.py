@@ -6,13 +6,10 @@ import asyncio
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, TypeVar
 
-import structlog
-
 from trunkline.documents.field_problem import internal_error
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreUnreadable
 from trunkline.reasons.reason import Reason
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 T = TypeVar("T")
 

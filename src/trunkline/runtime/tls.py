@@ -10,13 +10,10 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-import structlog
-
 from trunkline.errors import PrivilegeError
 from trunkline.reasons.reason import Reason
+from trunkline.runtime.logs import log
 from trunkline.runtime.tls_files import TlsFiles
-
-log: Any = structlog.get_logger("trunkline")
 
 CHECK_INTERVAL = 1.0
 """Seconds between two looks at the files."""

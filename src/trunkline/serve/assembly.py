@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import socket
 from functools import partial
-from typing import Any
 
-import structlog
 import uvloop
 
 from trunkline.alerts.attempt import sender
@@ -21,7 +19,7 @@ from trunkline.probes.prober import NetworkProber
 from trunkline.replication.mesh import Mesh
 from trunkline.replication.replica_set import ReplicaSet
 from trunkline.runtime.destinations import is_local, plain_http_warning
-from trunkline.runtime.logs import set_up_logs
+from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.memory import tune_gc
 from trunkline.runtime.threads import favor_event_loop
 from trunkline.runtime.tls import Certificate
@@ -36,8 +34,6 @@ from trunkline.serve.systemd import Systemd
 from trunkline.serve.upgrade import ProcessChannel
 from trunkline.serve.url_file import UrlFile, local_url
 from trunkline.snapshot.server_options import ServerIdentity
-
-log: Any = structlog.get_logger("trunkline")
 
 
 def run(

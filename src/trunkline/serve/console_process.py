@@ -7,15 +7,11 @@ import sys
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager, suppress
 from pathlib import Path
-from typing import Any
-
-import structlog
 
 from trunkline.documents.ip_text import join_host_port
+from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.runtime.tls_files import TlsFiles
-
-log: Any = structlog.get_logger("trunkline")
 
 RETRY_DELAY = 5.0
 """Seconds until a console that exited is started again."""

@@ -5,9 +5,6 @@ from __future__ import annotations
 import asyncio
 from functools import partial
 from pathlib import Path
-from typing import Any
-
-import structlog
 
 from trunkline.control.internal_documents import create_internal_documents
 from trunkline.control.tokens import LOCAL, local_name, local_secret
@@ -18,13 +15,12 @@ from trunkline.reasons.reason import Reason
 from trunkline.replication.primary import PrimaryNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.roles import NodeRoles
+from trunkline.runtime.logs import log
 from trunkline.serve.settings import Settings
 from trunkline.store.contract import Store
 from trunkline.store.sqlite import SqliteStore
 
 SNAPSHOT, STORE, TOKEN = "snapshot.bin", "store.sqlite", "token"
-
-log: Any = structlog.get_logger("trunkline")
 
 
 async def open_store(settings: Settings) -> Store:

@@ -11,9 +11,7 @@ import signal
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
-from typing import Any, Protocol
-
-import structlog
+from typing import Protocol
 
 from trunkline.api.app import create_app
 from trunkline.control.agents import LocationWatch
@@ -27,13 +25,12 @@ from trunkline.replication.exchange import NotifiedZones
 from trunkline.replication.members import Members
 from trunkline.replication.rollout import Rollout
 from trunkline.runtime.destinations import DEFAULT, Destinations
+from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.serve.http import HttpServer, HttpSockets
 from trunkline.serve.systemd import Systemd, has_terminal
 from trunkline.serve.upgrade import LOADED, SERVING, ProcessChannel, UpgradeFailed, start_new_process
 from trunkline.serve.url_file import UrlFile
-
-log: Any = structlog.get_logger("trunkline")
 
 DRAIN_TIMEOUT = 0.3
 """Seconds that HTTP requests under way have to end after a hot upgrade. What takes longer is a write that waits for the

@@ -11,12 +11,9 @@ from contextlib import asynccontextmanager, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-import structlog
-
 from trunkline.cli.node_address import URL_FILE, is_locked
 from trunkline.documents.ip_text import join_host_port
-
-log: Any = structlog.get_logger("trunkline")
+from trunkline.runtime.logs import log
 
 RETRY_DELAY = 1.0
 """Seconds between attempts while another node uses the folder, or the file cannot be written."""

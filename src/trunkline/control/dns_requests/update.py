@@ -10,12 +10,10 @@ import asyncio
 import hashlib
 from collections.abc import Iterator
 from functools import partial
-from typing import Any
 from weakref import WeakValueDictionary
 
 import dns.rdata
 import dns.rdatatype
-import structlog
 from dns.exception import DNSException
 from dns.rcode import Rcode
 from dns.rdataclass import RdataClass
@@ -38,11 +36,9 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem, TrunklineError
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult
-from trunkline.runtime.logs import LogLimit
+from trunkline.runtime.logs import LogLimit, log
 from trunkline.store.contract import ClientToken
 from trunkline.store.document_codec import edit_of
-
-log: Any = structlog.get_logger("trunkline")
 
 REMEDIES = {
     "BADKEY": "compare the name and the algorithm of the key with `updates` of the zone",

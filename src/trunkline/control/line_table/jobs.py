@@ -9,9 +9,6 @@ from collections.abc import AsyncIterable
 from dataclasses import replace
 from hashlib import sha256
 from pathlib import Path
-from typing import Any
-
-import structlog
 
 from trunkline.control.line_table.impact import impact_on_answers
 from trunkline.errors import Conflict, LayerRefused, LineTableUnreadable, NotFound, StoreUnreadable, TrunklineError
@@ -20,10 +17,9 @@ from trunkline.line_tables.tables import LoadedTable
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import JobStatus, State
+from trunkline.runtime.logs import log
 from trunkline.steering.choose import configured_lines
 from trunkline.store.contract import TABLE, LogEntry
-
-log: Any = structlog.get_logger("trunkline")
 
 MAX_BYTES = 4 << 30
 """The maximum size of a file."""

@@ -12,7 +12,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property, partial
 from itertools import chain, repeat
-from typing import Any
 
 import dns.flags
 import dns.message
@@ -21,7 +20,6 @@ import dns.rcode
 import dns.rdata
 import dns.rdataclass
 import dns.rrset
-import structlog
 from dns.opcode import Opcode
 from dns.rcode import Rcode
 from dns.rdatatype import RdataType
@@ -39,11 +37,10 @@ from trunkline.probes.target import Target
 from trunkline.probes.transports import exchange
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import DEFAULT, Destinations
+from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import note_internal_error
 from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.snapshot import RecordSet, ZoneRecords
-
-log: Any = structlog.get_logger("trunkline")
 
 DELAYS = (1.0, 2.0, 4.0, 8.0, 16.0, 32.0)
 """Seconds between two attempts. Further ones follow each minute, until the server confirms the serial."""

@@ -10,12 +10,10 @@ import asyncio
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any
 
 import dns.exception
 import dns.message
 import dns.rcode
-import structlog
 from dns.rdatatype import RdataType
 
 from trunkline.control.secondary.exchange import Primary, TransferFailed, serial_at
@@ -30,12 +28,11 @@ from trunkline.node.node import Node
 from trunkline.probes.transports import exchange
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import DEFAULT, Destinations
+from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import note_internal_error
 from trunkline.snapshot.compile import Compiled
 from trunkline.snapshot.zone import serial_in
 from trunkline.store.document_codec import edit_of
-
-log: Any = structlog.get_logger("trunkline")
 
 INTERVAL = 30.0
 """Seconds between the comparisons."""

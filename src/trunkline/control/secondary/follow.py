@@ -13,9 +13,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
-from typing import Any
 
-import structlog
 from dns.rdatatype import RdataType
 
 from trunkline.control.secondary.exchange import TransferFailed
@@ -26,9 +24,8 @@ from trunkline.node.node import Node
 from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.destinations import DEFAULT, Destinations
+from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import note_internal_error
-
-log: Any = structlog.get_logger("trunkline")
 
 INTERVAL = 1.0
 """Seconds between checks whether a zone is due."""
