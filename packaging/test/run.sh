@@ -12,7 +12,7 @@ unset PYTHONPATH
 
 echo "== $(basename "$package") in a new Debian"
 root=$work/root
-mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="python3,procps$([[ $package != *.rpm ]] || echo ,rpm)" "${DEBIAN:-bookworm}" "$root" &
+mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="python3,passwd,procps$([[ $package != *.rpm ]] || echo ,rpm)" "${DEBIAN:-bookworm}" "$root" &
 system=$!
 
 echo "== $(basename "$wheel") in an empty folder"
@@ -30,7 +30,8 @@ cp -r "$source/examples/carrier-failover" .
 environment/bin/python -u carrier-failover/demo.py --short
 
 wait "$system"
-mkdir -p "$root/source/packaging" "$root/source/examples"
+mkdir -p "$root/source/packaging" "$root/source/examples" "$root/source/trunkline"
+cp -r "$source/src/trunkline/demo" "$root/source/trunkline/"
 cp -r "$source/packaging/test" "$root/source/packaging/"
 cp -r "$source/examples/carrier-failover" "$root/source/examples/"
 installed=/trunkline.${package##*.}

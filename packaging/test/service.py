@@ -19,10 +19,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from string import Template
 
-sys.path.append(str(Path(__file__).parents[2] / "examples" / "carrier-failover"))
-from demo import MOBILE, Demo, run, wait_until_healthy
+import trunkline
 
-from trunkline.demo.processes import ExampleSetup, running
+trunkline.__path__.append(str(Path(__file__).parents[2] / "trunkline"))  # for packages without trunkline.demo
+sys.path.append(str(Path(__file__).parents[2] / "examples" / "carrier-failover"))
+from demo import MOBILE, Demo, run, wait_until_healthy  # noqa: E402
+
+from trunkline.demo.processes import ExampleSetup, running  # noqa: E402
 
 STATE = Path("/var/lib/trunkline")
 UNIT = Path("/usr/lib/systemd/system/trunkline.service")
