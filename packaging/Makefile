@@ -63,11 +63,11 @@ image: $(INSTALLED)
 	@ls dist/trunkline-$$($(VERSIONS))-*_$(MACHINE).whl >/dev/null 2>&1 || $(MAKE) --file packaging/Makefile wheels ARCHITECTURES=$(MACHINE)
 	packaging/container/build.sh dist/trunkline-*_$(MACHINE).whl dist/trunkline-image$(if $(VARIANT),-$(VARIANT)).tar $(VARIANT)
 
-# Uses the engine that `make install` has compiled.
+# Uses the engine that `make install` has compiled; with SOURCE_DATE_EPOCH, Cargo would compile it again.
 test-wheel: $(INSTALLED)
 	@command -v mmdebstrap >/dev/null || apt-get install --yes --quiet=2 mmdebstrap
 	rm -rf $(TEST)
-	maturin build --release --compatibility linux --interpreter .venv/bin/python --out $(TEST)
+	env --unset SOURCE_DATE_EPOCH maturin build --release --compatibility linux --interpreter .venv/bin/python --out $(TEST)
 	$(VERSIONS) stamp $(TEST)/*.whl
 
 test: test-wheel
