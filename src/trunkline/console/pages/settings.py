@@ -131,12 +131,12 @@ def _draw_locations(ctx: PageContext) -> None:
 def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell, ...]:
     state, explanation = agent_state(t, location)
     about = " · ".join(filter(None, (location.city, location.carrier, location.remark)))
-    heard = t("none yet") if location.heard is None else ago(t, location.heard)
+    contact = t("none yet") if location.heard is None else ago(t, location.heard)
     return (
         with_note(span(location.name, "name"), about),
         with_note(chip(t, state), explanation),
         str(location.tasks),
-        heard,
+        contact,
     )
 
 
