@@ -292,3 +292,20 @@ def _records_of_bind(port: int) -> dict[tuple[str, str], tuple[int, frozenset[st
         for one in node
         if one.rdtype != RdataType.SOA
     }
+
+
+@pytest.mark.parametrize("data", [(), ('"new"',)], ids=["deleted", "replaced"])
+def test_an_update_removes_records_that_were_parsed_for_an_equal_zone(data: tuple[str, ...]) -> None:
+    """As on a node that has read a write of another node from the store."""
+    earlier = zone(dynamic=(given.records("token", "TXT", '"old"'),))
+    assert not earlier.contents.problems
+    present = Zone.model_validate(earlier.model_dump() | {"remark": "changed"})
+
+    def edit(update: dns.update.UpdateMessage) -> None:
+        update.delete("token", "TXT")
+        for one in data:
+            update.add("token", 60, "TXT", one)
+
+    rcode, after = execute(present, message(edit))
+    assert rcode == Rcode.NOERROR
+    assert [one.data for one in after.dynamic_records] == ([data] if data else [])

@@ -123,8 +123,9 @@ def with_dynamic_sets(zone: Zone, changed: NamedSets) -> Zone:
 def _records_after(zone: Zone, changed: NamedSets) -> tuple[RecordSet, ...]:
     """In canonical order, so that the same records always give the same document."""
     origin, present = zone.dynamic_contents.origin, zone.dynamic_contents.sets
-    replaced = {id(one.source) for name in changed for one in present.get(name, {}).values()}
-    records = [one for one in zone.dynamic_records if id(one) not in replaced]
+    # By name, not by identity: the records may have been parsed for another zone that has equal ones.
+    replaced = {one.source.name for name in changed for one in present.get(name, {}).values() if one.source}
+    records = [one for one in zone.dynamic_records if one.name not in replaced]
 
     def place(record: RecordSet) -> tuple[dns.name.Name, RdataType]:
         return dns.name.from_text(record.name, origin).canonicalize(), dns.rdatatype.from_text(record.type)
