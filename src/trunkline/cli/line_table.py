@@ -224,9 +224,16 @@ def _narrower(rows: Sequence[CatalogueLine], line: CatalogueLine) -> Iterator[Ca
 
 def _tree(rows: Sequence[CatalogueLine], top: CatalogueLine) -> Tree:
     """A line with those below it."""
-    tree = Tree(_label(top), guide_style="dim")
-    tree.children = [_tree(rows, row) for row in rows if row.parent == top.code]
-    return tree
+    children: dict[str | None, list[CatalogueLine]] = {}
+    for row in rows:
+        children.setdefault(row.parent, []).append(row)
+
+    def branch(line: CatalogueLine) -> Tree:
+        tree = Tree(_label(line), guide_style="dim")
+        tree.children = [branch(row) for row in children.get(line.code, ())]
+        return tree
+
+    return branch(top)
 
 
 def _label(line: CatalogueLine) -> Text:
