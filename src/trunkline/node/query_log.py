@@ -48,8 +48,9 @@ def log_fields(sample: Sample) -> dict[str, Any]:
 
 
 def _write(samples: Sequence[Sample]) -> None:
+    bound = log.bind()  # otherwise each line would set up a logger
     for sample in samples:
-        log.info("query", **log_fields(sample))
+        bound.info("query", **log_fields(sample))
 
 
 def _question(sample: Sample) -> tuple[str | None, str | None]:
