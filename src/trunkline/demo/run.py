@@ -49,7 +49,7 @@ def failover() -> str:
 def run_demo(state: Path | None) -> None:
     """Runs until Ctrl-C or SIGTERM. Without a state folder it has a temporary one, and avoids ports that are in use."""
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    os.environ.pop("TRUNKLINE_TOKEN", None)  # it is for another node
+    has_other_token = bool(os.environ.pop("TRUNKLINE_TOKEN", None))  # it is for another node
     try:
         with TemporaryDirectory(prefix="trunkline-demo-") as folder:
             setup = ExampleSetup(state or Path(folder), console_port=CONSOLE if has_console() else None)
@@ -57,14 +57,14 @@ def run_demo(state: Path | None) -> None:
                 setup.dns_port, setup.http_port, setup.server_port = free_ports()
                 setup.console_port = setup.console_port and free_ports()[1]
             with running(setup):
-                print(_instructions(setup), flush=True)
+                print(_instructions(setup, has_other_token=has_other_token), flush=True)
                 if setup.node and setup.node.wait():
                     raise SystemExit(f"the node ended with exit code {setup.node.returncode}")
     except KeyboardInterrupt:
         print("stopped")
 
 
-def _instructions(setup: ExampleSetup) -> str:
+def _instructions(setup: ExampleSetup, *, has_other_token: bool) -> str:
     stop = "\n".join(
         f"  kill -STOP {server.pid}; sleep 5; kill -CONT {server.pid}    # {carrier}, {CARRIERS[carrier]}"
         for carrier, server in setup.servers.items()
@@ -74,5 +74,6 @@ def _instructions(setup: ExampleSetup) -> str:
     is_default = setup.state == Path(os.environ.get("TRUNKLINE_STATE", ".trunkline"))
     node = "" if is_default else f" --state {shlex.quote(str(setup.state))}"
     node += f" --url http://127.0.0.1:{setup.http_port}" if "TRUNKLINE_URL" in os.environ else ""
+    node += f" --token-file {shlex.quote(str(setup.state / 'token'))}" if has_other_token else ""
     text = BROWSE + TRY if setup.console_port else TRY
     return text.format(setup=setup, program=program, node=node, stop=stop, failover=failover())
