@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
@@ -216,10 +217,13 @@ def move_store(
     For example: trunkline move-store etcd://10.0.0.1:2379/trunkline --state /var/lib/trunkline --dry-run
     """
     read_store(url, "")
-    from trunkline.replication.etcd_source import EtcdUrl, counted
+    from trunkline.cli.output import count
+    from trunkline.replication.etcd_source import EtcdUrl
     from trunkline.replication.etcd_source import move_store as move
 
     with exit_codes():
         copy = move(state / "store.sqlite", EtcdUrl.parse(url), dry_run=dry_run)
         done = "would be moved" if dry_run else f"are moved: start the node with --store {url}"
-        print(f"revision {copy.contents.revision}: {counted(copy)} {done}")
+        kinds = Counter(one.kind.replace("_", " ") for one in copy.contents.documents)
+        counted = ", ".join(count(number, kind) for kind, number in sorted(kinds.items()))
+        print(f"revision {copy.contents.revision}: {counted} {done}")

@@ -8,7 +8,7 @@ import os
 import random
 import re
 import time
-from collections import Counter, deque
+from collections import deque
 from collections.abc import Iterable
 from contextlib import AsyncExitStack, suppress
 from dataclasses import dataclass, replace
@@ -267,9 +267,3 @@ async def _skip_serials(store: SqliteStore) -> None:
     if config.documents:
         edits = [edit_of(config.serial_skip.raised())]
         await store.write(edits, by=SYSTEM_USER, why="restored from a backup", at=time.time())
-
-
-def counted(copy: Copy) -> str:
-    """The number of documents of each kind, as text."""
-    kinds = Counter(one.kind for one in copy.contents.documents)
-    return ", ".join(f"{count:,} {kind}" for kind, count in sorted(kinds.items()))
