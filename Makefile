@@ -86,7 +86,7 @@ secondaries: install ## compare BIND, Knot DNS, NSD and PowerDNS with a node tha
 
 check: lint types ## run the checks that CI runs before the tests: format, lint, types, layers
 
-lint: lint-engine lint-benches lint-load lint-python ## check format and lint rules of Python and Rust
+lint: lint-engine lint-benches lint-load lint-python ## check format and lint rules of Python and Rust, and the word list
 
 lint-engine: install
 	$(IN_ENGINE) fmt --check
@@ -103,6 +103,7 @@ lint-load: install
 lint-python: install
 	$(BIN)/ruff format --check .
 	$(BIN)/ruff check .
+	$(BIN)/pytest tests/project/test_terms.py
 
 types: install
 	$(BIN)/mypy
