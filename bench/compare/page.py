@@ -2,27 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from compare.change import FLIPS
-from compare.correctness import SAMPLE
 from compare.instructions import LOAD
 from compare.load import CHECK_EVERY, OUTSTANDING
-from compare.report import left_out, scale_of, tables
+from compare.report import Table, left_out, scale_of, tables
 from compare.results import Results
 from compare.workload import QUESTIONS
 
 FRAME = Path(__file__).with_name("performance.md")
 """The text around the tables."""
 
+COUNTS = ("lost", "queries of each type", "unanswered")
+
 
 def page(kept: Mapping[int, Results]) -> str:
     """The whole page."""
+    runs = [*kept.values()]
     return FRAME.read_text().format(
-        runs="\n".join(part for results in kept.values() for part in _run(results)),
+        runs="\n".join(
+            part for results, before in zip(runs, [None, *runs], strict=False) for part in _run(results, before)
+        ),
         questions=QUESTIONS,
-        sample=SAMPLE,
         outstanding=OUTSTANDING,
         check_every=CHECK_EVERY,
         flips=FLIPS,
@@ -30,12 +34,32 @@ def page(kept: Mapping[int, Results]) -> str:
     )
 
 
-def _run(results: Results) -> Iterator[str]:
+def _run(results: Results, before: Results | None) -> Iterator[str]:
     yield f"## {results.names:,} names\n"
-    yield f"{scale_of(results)}. Measured on {results.date} on {results.machine}: {_versions(results)}.\n"
+    is_alike = before and _conditions(replace(before, names=results.names)) == _conditions(results)
+    yield "Measured like the run above.\n" if is_alike else _conditions(results)
     for table in tables(results):
-        yield f"### {table.title}\n\n{table}\n"
-    yield from (f"{sentence}\n" for sentence in left_out(results))
+        yield f"### {table.title}\n\n{_markdown(table)}\n"
+    yield from (f"{sentence[0].upper()}{sentence[1:]}\n" for sentence in left_out(results))
+
+
+def _conditions(results: Results) -> str:
+    return f"{scale_of(results)}. Measured on {results.date} on {results.machine}: {_versions(results)}.\n"
+
+
+def _markdown(table: Table) -> str:
+    """A column of counts that is the same in all rows becomes a sentence below the table."""
+    whole = list(zip(table.head, *table.rows, strict=True))
+    alike = [one for one in whole if one[0] in COUNTS and len({*one[1:]}) == 1]
+    head, *rows = zip(*(one for one in whole if one not in alike), strict=True)
+    rule = "|" + "---|" * table.text_columns + "---:|" * (len(head) - table.text_columns)
+    text = "\n".join([_row(head), rule, *map(_row, rows)])
+    same = ", ".join(f"{figure} {title}" for title, figure, *_ in alike)
+    return f"{text}\n\nIn all rows: {same}." if same else text
+
+
+def _row(cells: Sequence[str]) -> str:
+    return f"| {' | '.join(cells)} |"
 
 
 def _versions(results: Results) -> str:

@@ -12,9 +12,16 @@ from compare.results import Figures, Results
 from compare.workload import SORTS
 
 ECHO = "echo"
-SPEED = ("server", "queries", "answers/s", "CPU µs/query", "user", "kernel", "× echo", "lost", "wrong/checked")
-CORRECTNESS = ("server", "queries", "number", "no answer", "wrong", "unsafe scope", "scope longer than needed")
-COST = ("server", "apply s", "start s", "peak MiB", *(f"instructions/query, {sort}" for sort in SORTS))
+SPEED = ("server", "queries", "answers/s", "CPU µs/query", "user+kernel", "× echo", "lost", "wrong/checked")
+CORRECTNESS = (
+    "server",
+    "queries of each type",
+    "unanswered",
+    *(f"wrong, {sort}" for sort in SORTS),
+    "unsafe scope",
+    "scope longer than needed",
+)
+COST = ("server", "apply s", "start s", "peak MiB", f"instructions/query, {'/'.join(SORTS)}")
 """Apply is the time until trunkline has accepted all documents over its API. Later it starts from its state folder."""
 
 CHANGE = ("server", "change", "ms until the new answer")
@@ -59,7 +66,7 @@ class Speed:
     @property
     def row(self) -> list[str]:
         """The row in the table."""
-        figures = [spread(self.rates, "{:,.0f}"), spread(self.cpu, "{:.2f}"), f"{self.user:.2f}", f"{self.kernel:.2f}"]
+        figures = [spread(self.rates, "{:,.0f}"), spread(self.cpu, "{:.2f}"), f"{self.user:.2f}+{self.kernel:.2f}"]
         lost = sum(window.lost for window in self.windows)
         wrong = sum(window.wrong for window in self.windows)
         checked = sum(window.checked for window in self.windows)
@@ -84,7 +91,7 @@ def tables(results: Results) -> list[Table]:
     cost = [_cost(figures, results) for figures in results.servers]
     found = [
         Table("Speed", SPEED, [speed.row for speed in speeds(results)], 2),
-        Table("Correct answers", CORRECTNESS, [*_correctness(results)], 2),
+        Table("Correct answers", CORRECTNESS, [*_correctness(results)], 1),
         Table("Start, memory, instructions", COST, cost, 1),
         Table("Time until a change is answered", CHANGE, [*_changes(results)], 2),
     ]
@@ -131,17 +138,20 @@ def labelled(figures: Figures, results: Results) -> str:
 
 
 def _correctness(results: Results) -> Iterator[list[str]]:
+    """A row for each server. Only queries with a client subnet have a scope."""
     for figures in results.servers:
-        for sort, truth in figures.truth.items():
-            scopes = [f"{truth.unsafe:,}", f"{truth.longer:,}"] if sort == "ecs" else ["", ""]
-            counts = [f"{count:,}" for count in (truth.asked, truth.silent, truth.wrong)]
-            yield [labelled(figures, results), sort, *counts, *scopes]
+        if truth := figures.truth:
+            counts = [min(one.asked for one in truth.values()), sum(one.silent for one in truth.values())]
+            wrong = [f"{truth[sort].wrong:,}" if sort in truth else "" for sort in SORTS]
+            scopes = [f"{truth['ecs'].unsafe:,}", f"{truth['ecs'].longer:,}"] if "ecs" in truth else ["", ""]
+            yield [labelled(figures, results), *(f"{count:,}" for count in counts), *wrong, *scopes]
 
 
 def _cost(figures: Figures, results: Results) -> list[str]:
-    counted = [f"{figures.instructions[sort]:,.0f}" if sort in figures.instructions else "" for sort in SORTS]
+    counted = "/".join(f"{figures.instructions[sort]:,.0f}" if sort in figures.instructions else "-" for sort in SORTS)
     apply_time = f"{figures.prepared_in:.1f}" if figures.prepared_in else ""
-    return [labelled(figures, results), apply_time, f"{figures.start_up:.2f}", f"{figures.peak:.0f}", *counted]
+    cost = [apply_time, f"{figures.start_up:.2f}", f"{figures.peak:.0f}", counted if figures.instructions else ""]
+    return [labelled(figures, results), *cost]
 
 
 def _changes(results: Results) -> Iterator[list[str]]:
