@@ -1,4 +1,4 @@
-"""Writes docs/reference from the code: documents, API routes, commands and lines."""
+"""Writes docs/reference from the code: configuration, API routes, commands, lines, reasons and limits."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import json
 import re
 import types
 import typing
-from collections.abc import Container, Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from enum import Enum
 from pathlib import Path
 from typing import Any, Literal, get_args, get_origin
@@ -14,6 +14,7 @@ from typing import Any, Literal, get_args, get_origin
 import typer
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
+from reference_limits import bounds, limits, number, span
 
 from trunkline import __main__
 from trunkline.api.app import create_app
@@ -37,23 +38,25 @@ EXAMPLE = steps(
 )
 _STYLE = re.compile(r"(?<!{){(\w+):(?:[\w ]+\|)?([^}]*)}")
 WORDS = {str: "text", int: "whole number", float: "number", bool: "true or false"}
+ABBREVIATIONS = ("Dns", "Tsig")
 CATEGORIES = {
     Category.SEARCH: "Search engines",
-    Category.CLOUD: "Cloud vendors",
+    Category.CLOUD: "Cloud providers",
     Category.ISP: "Carriers",
     Category.REGION: "Regions",
-    Category.DEFAULT: "Everyone else",
+    Category.DEFAULT: "All others",
 }
 LINES = """If several lines of an access domain match a client, a custom line takes precedence, then the categories in
-the order of this page, and within a category the narrowest line. The embedded line table has addresses for
-the lines that are marked as embedded, for some of them only a part; the others match no client until you
-import data. In the embedded table a cloud server whose network is announced by a carrier matches the line
+the order of this page, and within a category the narrowest line. The built-in line table has addresses for
+the lines that are marked as built-in, for some of them only a part; the others match no client until you
+import data. In the built-in table a cloud server whose network is announced by a carrier matches the line
 of the carrier."""
 ABOUT_PROBLEMS = """An error of the API has `reasons`: one for each of its `problems`, in the same order, or one for its
 `message`. Plans and results have `warning_reasons` for their `warnings`. A parameter `remedy` is a reason too; it takes
 the place of the remedy in the table."""
 OWN_OPTIONS = ("serve", "agent", "console", "check")
 """Commands that have only some of the options that all others share."""
+COMMON_OF_SCENARIOS = "Every scenario has these options, except that `custom` has none about health checks and pools:"
 HEADER = "<!-- Written by `make docs`; change the code, not this file. -->\n"
 
 
@@ -66,18 +69,20 @@ def main() -> None:
         "command-line": command_line(),
         "lines": lines(),
         "reasons": reasons(),
+        "sizes": limits(),
     }
     for name, text in pages.items():
         (REFERENCE / f"{name}.md").write_text("\n".join([HEADER, *text]).rstrip() + "\n")
 
 
 def documents() -> Iterator[str]:
-    """A table for each kind of document, and for each part of it."""
-    yield "# Documents\n\nA file is a mapping of these sections to lists of documents.\n"
+    """A table for each kind of object, and for each part of it."""
+    yield "# Configuration\n"
+    yield "A file maps these sections to lists of objects. [Sizes and numbers](sizes.md) has further limits.\n"
     for section, model in SECTIONS.items():
         yield from _model(f"## `{section}`", model)
-        for part in _parts(model):
-            yield from _model(f"### {part.__name__}", part)
+        for part in dict.fromkeys(_parts(model)):
+            yield from _model(f"### {_capitalized(_title(part))}", part)
         if model is Monitor:
             yield from _protocols()
 
@@ -93,7 +98,8 @@ def _model(title: str, model: type[BaseModel], without: Container[str] = ()) -> 
     for name, field in model.model_fields.items():
         if name in without:
             continue
-        yield f"| `{name}` | {_type(field.annotation)} | {_default(field)} | {_cell(field.description)} |"
+        kind = _type(field.annotation, field.metadata)
+        yield f"| `{name}` | {kind} | {_default(field)} | {_cell(field.description)} |"
     yield ""
 
 
@@ -104,30 +110,52 @@ def _parts(model: type[BaseModel]) -> Iterator[type[BaseModel]]:
                 yield inner
 
 
-def _type(annotation: Any) -> str:
+def _title(part: type) -> str:
+    """The name of a class in words: record set, TSIG key."""
+    words = re.findall("[A-Z][a-z]+", part.__name__)
+    return " ".join(word.upper() if word in ABBREVIATIONS else word.lower() for word in words)
+
+
+def _capitalized(text: str) -> str:
+    return text[0].upper() + text[1:]
+
+
+def _type(annotation: Any, metadata: Sequence[Any] = ()) -> str:
+    """In words, with the limits that the annotations set."""
     origin, inner = get_origin(annotation), [one for one in get_args(annotation) if one is not Ellipsis]
+    limit = bounds(metadata)
+    length = span(limit.get("min_length"), limit.get("max_length"))
     if origin is Literal:
         return ", ".join(f"`{value}`" for value in inner)
     if origin is tuple:
-        return f"list of {_type(inner[0])}"
+        return f"list{f' ({length})' if length else ''} of {_type(inner[0])}"
     if origin is Mapping:
-        return f"mapping of {_type(inner[0])} to {_type(inner[1])}"
+        return f"mapping{f' ({length})' if length else ''} of {_type(inner[0])} to {_type(inner[1])}"
     if origin in (typing.Union, types.UnionType):
-        return " or ".join(_type(one) for one in inner if one is not type(None))
+        return " or ".join(_type(one, metadata) for one in inner if one is not type(None))
     if origin is typing.Annotated:
-        return _type(inner[0])
+        return _type(inner[0], [*inner[1:], *metadata])
     if isinstance(annotation, type) and issubclass(annotation, Enum):
         return ", ".join(f"`{member.value}`" for member in annotation)
-    return WORDS.get(annotation) or f"[{annotation.__name__}](#{annotation.__name__.lower()})"
+    if annotation not in WORDS:
+        return f"[{_title(annotation)}](#{_title(annotation).lower().replace(' ', '-')})"
+    if "max_length" in limit:
+        return f"text of {length} characters"
+    above = f"above {number(limit['gt'])}" if "gt" in limit else ""
+    return ", ".join(filter(None, (WORDS[annotation], above, span(limit.get("ge"), limit.get("le")))))
 
 
 def _default(field: FieldInfo) -> str:
+    """Nothing for a part, whose own table has the defaults, or for a value that only stands for "not set"."""
     if field.is_required():
         return "required"
     value = field.default
     if value and isinstance(value, tuple):
         return ", ".join(f"`{one}`" for one in value)
-    return "" if value in (None, "", (), {}) else f"`{str(value).lower() if isinstance(value, bool) else value}`"
+    is_unset = value == 0 and bounds(field.metadata).get("ge", 0) > 0
+    if isinstance(value, BaseModel) or is_unset or value in (None, "", (), {}):
+        return ""
+    return f"`{str(value).lower() if isinstance(value, bool) else value}`"
 
 
 def api() -> Iterator[str]:
@@ -157,18 +185,29 @@ def command_line() -> Iterator[str]:
     yield from _commands("trunkline", root)
 
 
-def _commands(name: str, group: Any) -> Iterator[str]:
+def _commands(name: str, group: Any, listed: Container[str] = ()) -> Iterator[str]:
+    """`listed` are the rows of options that the page has already for this group."""
     for inner, command in group.commands.items():
         if command.hidden:
             continue
         title = f"{name} {inner}"
         yield f"## `{title}`\n\n{_first_paragraph(command.help)}\n"
         if hasattr(command, "commands"):
-            yield from (line.replace("## ", "### ", 1) for line in _commands(title, command))
+            common = _common_options(command) if inner == "scenario" else []
+            yield from _options(COMMON_OF_SCENARIOS, common)
+            yield from (line.replace("## ", "### ", 1) for line in _commands(title, command, [*map(_row, common)]))
             continue
         if example := re.search(r"^For example: (.*)$", command.help or "", re.MULTILINE):
             yield f"```sh\n{example[1]}\n```\n"
-        yield from _options("", (one for one in command.params if inner in OWN_OPTIONS or not _is_shared(one)))
+        own = (one for one in command.params if (name == "trunkline" and inner in OWN_OPTIONS) or not _is_shared(one))
+        yield from _options("", (one for one in own if _row(one) not in listed))
+
+
+def _common_options(group: Any) -> list[Any]:
+    """Those that all scenarios with servers have alike."""
+    first, *others = (command.params for name, command in group.commands.items() if name != "custom")
+    rows = [{_row(one) for one in options} for options in others]
+    return [one for one in first if not _is_shared(one) and all(_row(one) in found for found in rows)]
 
 
 def _is_shared(option: Any) -> bool:
@@ -177,11 +216,31 @@ def _is_shared(option: Any) -> bool:
 
 def _options(title: str, parameters: Iterable[Any]) -> Iterator[str]:
     """A table of options and arguments; nothing if there are none."""
-    rows = [f"| {_names(one)} | {_cell(getattr(one, 'help', ''))} |" for one in parameters]
+    rows = [_row(one) for one in parameters]
     if rows:
         yield f"{title}\n\n| option | meaning |\n|---|---|".lstrip()
         yield from rows
         yield ""
+
+
+def _row(parameter: Any) -> str:
+    """With the values that it takes, and a default that its help does not mention."""
+    meaning, default = _cell(getattr(parameter, "help", "")), parameter.default
+    choices = ", ".join(f"`{one}`" for one in _choices(parameter.type_descriptor.annotation))
+    if values := choices or span(parameter.min, parameter.max):
+        meaning += f" Values: {values}."
+    is_plain = isinstance(default, str | float | int | Path) and not isinstance(default, bool)
+    if default and is_plain and "default" not in meaning.lower():
+        meaning += f" Default: `{default}`."
+    return f"| {_cell(_names(parameter))} | {meaning} |"
+
+
+def _choices(annotation: Any) -> list[Any]:
+    if get_origin(annotation) is Literal:
+        return list(get_args(annotation))
+    if isinstance(annotation, type) and issubclass(annotation, Enum):
+        return [member.value for member in annotation]
+    return [one for inner in get_args(annotation) for one in _choices(inner)]
 
 
 def _names(parameter: Any) -> str:
@@ -197,7 +256,7 @@ def lines() -> Iterator[str]:
     yield f"# Lines\n\n{LINES}\n"
     known = {code for labels in embedded().classes for code in labels}
     for category, title in CATEGORIES.items():
-        yield f"## {title}\n\n| code | name | in Chinese | under | embedded |\n|---|---|---|---|---|"
+        yield f"## {title}\n\n| code | name | in Chinese | under | built-in |\n|---|---|---|---|---|"
         roots = (line for line in catalogue().values() if line.category is category and line.parent in (None, DEFAULT))
         yield from (_line(line, known) for root in roots for line in _branch(root))
         yield ""

@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
-import importlib.util
+import re
 from pathlib import Path
 
 import pytest
+import write_reference
 
 ROOT = Path(__file__).parents[2]
-_spec = importlib.util.spec_from_file_location("write_reference", ROOT / "scripts" / "write_reference.py")
-assert _spec
-assert _spec.loader
-write_reference = importlib.util.module_from_spec(_spec)
-_spec.loader.exec_module(write_reference)
 
-
-PAGES = ["documents.md", "api.md", "command-line.md", "lines.md", "reasons.md"]
+PAGES = ["documents.md", "api.md", "command-line.md", "lines.md", "reasons.md", "sizes.md"]
 
 
 @pytest.mark.parametrize("page", PAGES)
@@ -28,3 +23,19 @@ def test_reference_pages_are_up_to_date(page: str, tmp_path: Path, monkeypatch: 
 def test_every_field_and_route_has_a_description() -> None:
     pages = [(ROOT / "docs" / "reference" / page).read_text() for page in PAGES]
     assert not [line for page in pages for line in page.splitlines() if line.endswith("|  |")]
+
+
+def test_no_page_shows_python_values() -> None:
+    text = "".join((ROOT / "docs" / "reference" / page).read_text() for page in PAGES)
+    assert re.findall(r"\w+=(?:None|True|False|\(\))|`(?:None|True|False)`|<class ", text) == []
+
+
+def test_fields_and_options_have_their_limits() -> None:
+    configuration, commands = "\n".join(write_reference.documents()), "\n".join(write_reference.command_line())
+    assert "| `ttl` | whole number, 1 to 86,400 | `60` |" in configuration
+    assert "| `name` | text of 1 to 128 characters | required |" in configuration
+    assert re.search(r"`--rate` .* Values: 1 to 1,000\. Default: `20`", commands)
+
+
+def test_common_options_of_scenarios_are_listed_once() -> None:
+    assert "\n".join(write_reference.command_line()).count("| `--nameserver-addresses` |") == 1

@@ -1,0 +1,107 @@
+"""The limits for the reference: those of a field or an option, and the page with all others."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Any
+
+from pydantic import TypeAdapter
+
+from trunkline.api import activity, pagination
+from trunkline.console.line_table import MAX_FILE_SIZE
+from trunkline.control.line_table.jobs import MAX_BYTES
+from trunkline.control.secondary.exchange import MAX_MEGABYTES
+from trunkline.documents.check import MAX_LIST_LENGTH
+from trunkline.documents.document import Name
+from trunkline.documents.reading import text_length, yaml_text
+from trunkline.documents.zones import reader, records
+from trunkline.imports import text
+from trunkline.imports.format import MAX_ROWS
+from trunkline.lines.layer import MAX_DISTINCT_FACTS
+from trunkline.probes.agent_protocol import MAX_REPORTS
+
+ENGINE = Path(__file__).parents[1] / "engine" / "src"
+BOUNDS = ("ge", "gt", "le", "min_length", "max_length")
+
+
+def bounds(metadata: Iterable[Any]) -> dict[str, float]:
+    """The constraints in the annotations of a field."""
+    found: dict[str, float] = {}
+    for one in metadata:
+        found |= bounds(getattr(one, "metadata", ()))
+        found |= {name: getattr(one, name) for name in BOUNDS if getattr(one, name, None) is not None}
+    return found
+
+
+def number(value: float) -> str:
+    """86,400 or 0.5."""
+    return f"{int(value) if value == int(value) else value:,}"
+
+
+def span(least: float | None, most: float | None) -> str:
+    """1 to 100, at least 1, at most 100, or nothing."""
+    if least is None:
+        return "" if most is None else f"at most {number(most)}"
+    return f"at least {number(least)}" if most is None else f"{number(least)} to {number(most)}"
+
+
+def limits() -> Iterator[str]:
+    """The limits that do not belong to one field or option."""
+    yield "# Sizes and numbers\n"
+    yield (
+        "The limits of each field are in [Configuration](documents.md), those of options in "
+        "[Command line](command-line.md), and those of request parameters in `/openapi.json`. "
+        "The numbers of references between objects are [settings](documents.md#limits).\n"
+    )
+    for title, rows in _tables().items():
+        yield f"## {title}\n\n| what | at most |\n|---|---:|"
+        yield from (f"| {what} | {most if isinstance(most, str) else number(most)} |" for what, most in rows.items())
+        yield ""
+
+
+def _tables() -> dict[str, dict[str, float | str]]:
+    return {
+        "Configuration": {
+            "a file, or the body of a request": f"{text_length.MAX_BODY >> 20} MiB",
+            "characters of an object's name": TypeAdapter(Name).json_schema()["maxLength"],
+            "characters of a value without a limit of its own": text_length.MAX_VALUE,
+            "levels of lists and mappings in YAML": yaml_text.MAX_DEPTH,
+            "values that aliases repeat in one YAML file": yaml_text.MAX_REPEATED,
+            "pools of an access domain, or addresses of a pool, whatever the settings allow": MAX_LIST_LENGTH,
+        },
+        "Zones": {
+            "bytes of a domain name (RFC 1035)": 255,
+            "bytes of a label (RFC 1035)": 63,
+            "bytes of a record set": records.MAX_SET_SIZE,
+            "records in a zone file": reader.MAX_RECORDS,
+            "`$INCLUDE` in a zone file": reader.MAX_INCLUDES,
+            "a transfer from a primary server": f"{MAX_MEGABYTES} MB",
+        },
+        "DNS messages": {
+            "records in an answer of an access domain": _of_engine("snapshot/steered.rs", "MAX_STEERED_RECORDS"),
+            "bytes of a response over UDP": _of_engine("wire/edns.rs", "MAX_UDP_PAYLOAD"),
+            "bytes of a query over UDP": _of_engine("datagram.rs", "LONGEST_QUERY"),
+            "bytes of a query over TCP": _of_engine("serve/connection.rs", "LONGEST_QUERY"),
+        },
+        "Files for the line table": {
+            "a file": f"{MAX_BYTES >> 30} GiB",
+            "a file that is imported in the console": f"{MAX_FILE_SIZE >> 30} GiB",
+            "a text after decompression": f"{text.MAX_SIZE >> 30} GiB",
+            "rows": MAX_ROWS,
+            "lines of a text, including comments": text.MAX_LINES,
+            "bytes of one line": text.MAX_LINE - 1,
+            "different combinations of values in a layer": MAX_DISTINCT_FACTS,
+        },
+        "HTTP API": {
+            "entries in one page of a list": pagination.MAX_LIMIT,
+            "seconds that a request waits for a change": activity.MAX_WAIT,
+            "reports in one request of an agent": MAX_REPORTS,
+        },
+    }
+
+
+def _of_engine(file: str, constant: str) -> int:
+    (value,) = re.findall(rf"const {constant}: \w+ = ([\d_]+);", (ENGINE / file).read_text())
+    return int(value)
