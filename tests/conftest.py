@@ -18,7 +18,19 @@ fork_workers()
 settings.register_profile("trunkline", deadline=None, derandomize=True)
 settings.load_profile("trunkline")
 
-SLOWEST = ("console", "stories", "secondaries", "bench", "cli", "api", "replication", "line_tables", "node", "imports")
+SLOWEST = (
+    "console",
+    "guides",
+    "stories",
+    "secondaries",
+    "bench",
+    "cli",
+    "api",
+    "replication",
+    "line_tables",
+    "node",
+    "imports",
+)
 """Folders whose files take longest, in the order in which they are begun: one left for the end would be waited for."""
 
 

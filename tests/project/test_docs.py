@@ -1,4 +1,7 @@
-"""Commands, options, make targets and documents in the docs and examples are valid."""
+"""Commands, options, make targets and documents in the docs and examples are valid.
+
+tests/guides runs the commands.
+"""
 
 import os
 import re
@@ -13,6 +16,7 @@ from trunkline.__main__ import command_line
 from trunkline.cli.files import read_paths
 from trunkline.documents.check import check
 from trunkline.documents.config import Config
+from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.read import read_texts
 from trunkline.lines.catalogue import published_codes
 
@@ -109,6 +113,14 @@ def code_blocks(path: Path) -> list[str]:
 GUIDES = sorted(page for page in (ROOT / "docs").glob("*.md") if page.name != "performance.md")
 CHINESE = {"README.md": "README.zh-CN.md", **{f"docs/{page.name}": f"docs/zh-CN/{page.name}" for page in GUIDES}}
 """Each guide, and its translation."""
+
+
+@pytest.mark.parametrize("page", GUIDES, ids=lambda path: path.stem)
+def test_the_objects_that_a_guide_shows_are_valid(page: Path) -> None:
+    """Each by itself: most refer to others that the page does not show."""
+    for text in re.findall(r"```yaml\n(.*?)```", page.read_text(), re.DOTALL):
+        if text.partition(":")[0] in SECTIONS:
+            assert read_texts([(page.name, text)])
 
 
 @pytest.mark.parametrize(("readme", "folder"), [("README.md", "docs"), ("README.zh-CN.md", "docs/zh-CN")])

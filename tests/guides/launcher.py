@@ -1,0 +1,109 @@
+"""`python -m guides.launcher SOCKET`: forks a `trunkline` process for each connection, until standard input is closed.
+
+Loading the modules takes most of a command's time, so they are loaded once. `forward.py` is the other end.
+"""
+
+from __future__ import annotations
+
+import gc
+import json
+import os
+import selectors
+import signal
+import socket
+import sys
+import time
+from contextlib import suppress
+from importlib import import_module
+from pathlib import Path
+from typing import NoReturn
+
+from forked_worker import fork_workers
+from normal_priority import keep_priority
+from trunkline.__main__ import LOCAL_COMMANDS, main
+from trunkline.cli.app import COMMANDS
+from trunkline.lines.embedded import embedded, with_provinces
+
+MODULES = (
+    "trunkline.serve.assembly",
+    "trunkline.line_tables.worker",
+    "httpcore",
+    "socketio",
+    "uvicorn.protocols.websockets.auto",
+)
+"""What commands load only when they run."""
+
+
+def load() -> None:
+    entries = [one for group in (*COMMANDS.values(), *LOCAL_COMMANDS.values()) for one in group.values()]
+    for module in (*(one.source.partition(":")[0] for one in entries), *MODULES):
+        import_module(module)
+    embedded()
+    with_provinces()
+    keep_priority()
+    fork_workers()
+    gc.freeze()
+
+
+def serve(path: str) -> None:
+    """Sends each connection the ID of its process, and later the exit code."""
+    listener = socket.create_server(path, family=socket.AF_UNIX)
+    selector = selectors.DefaultSelector()
+    selector.register(listener, selectors.EVENT_READ)
+    selector.register(sys.stdin, selectors.EVENT_READ)
+    print("ready", flush=True)
+    while True:
+        for key, _ in selector.select():
+            if key.fileobj is sys.stdin:
+                return
+            if key.fileobj is listener:
+                connection, _ = listener.accept()
+                if (pid := os.fork()) == 0:
+                    _become(connection)
+                selector.register(os.pidfd_open(pid), selectors.EVENT_READ, (pid, connection))
+            else:
+                selector.unregister(key.fd)
+                os.close(key.fd)
+                _report_end(*key.data)
+
+
+def _report_end(pid: int, connection: socket.socket) -> None:
+    code = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
+    with connection, suppress(OSError):
+        connection.sendall(b"%d\n" % code)
+
+
+def _become(connection: socket.socket) -> NoReturn:
+    """Runs the command in the new process, with the streams, folder and environment of the other end.
+
+    The variable SECONDS_AGO sets its clock back."""
+    code = 1
+    try:
+        _, streams, _, _ = socket.recv_fds(connection, 1, 3)
+        arguments, environment, folder = json.loads(connection.makefile().readline())
+        signal.signal(signal.SIGINT, signal.default_int_handler)
+        connection.sendall(b"%d\n" % os.getpid())
+        for descriptor, stream in enumerate(streams):
+            os.dup2(stream, descriptor)
+            os.close(stream)
+        os.chdir(folder)
+        os.environ.clear()
+        os.environ.update(environment)
+        if seconds := int(environment.get("SECONDS_AGO", 0)):
+            time.time = lambda now=time.time: now() - seconds
+        sys.argv = arguments
+        sys.executable = str(Path(arguments[0]).with_name("python"))
+        main()
+        code = 0
+    except SystemExit as end:
+        if isinstance(end.code, str):
+            print(end.code, file=sys.stderr)
+        else:
+            code = end.code or 0
+    finally:
+        os._exit(code)
+
+
+if __name__ == "__main__":
+    load()
+    serve(sys.argv[1])

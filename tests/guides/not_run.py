@@ -1,0 +1,132 @@
+"""The commands of the guides that need something that a test does not have, and what is checked instead."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class NotRun:
+    """`commands` are as on the page, without comments. `checked_by` is a make target or a file of tests."""
+
+    commands: tuple[str, ...]
+    needs: str
+    checked_by: str
+    instead: str
+
+
+NOT_RUN = (
+    NotRun(
+        ("git clone URL-OF-THIS-REPOSITORY trunkline",),
+        needs="the host of the repository",
+        checked_by="tests/guides/test_pasted_commands.py",
+        instead="the following commands run in a folder of that name with the files of this checkout",
+    ),
+    NotRun(
+        ("make test",),
+        needs="to run this test again",
+        checked_by="make test",
+        instead="CI runs it",
+    ),
+    NotRun(
+        ("sudo apt install ./dist/trunkline_*_amd64.deb", "apt install ./dist/trunkline_*_amd64.deb"),
+        needs="a built package and a new system",
+        checked_by="make test-packages",
+        instead="apt installs the package on a new Debian, where the tutorial then runs",
+    ),
+    NotRun(
+        ("dnf install ./dist/trunkline-*.x86_64.rpm",),
+        needs="Fedora",
+        checked_by="make test-upgrade",
+        instead="rpm installs the package on a new Debian, where the tutorial then runs",
+    ),
+    NotRun(
+        ("python3 -m venv /opt/trunkline", "/opt/trunkline/bin/pip install ./dist/trunkline-*_x86_64.whl"),
+        needs="a built wheel and a package registry",
+        checked_by="make test-packages",
+        instead="uv installs the wheel in a new environment, where the tutorial then runs",
+    ),
+    NotRun(
+        (
+            "/opt/trunkline/bin/pip install -r packaging/requirements.txt",
+            "/opt/trunkline/bin/pip install --no-deps .",
+        ),
+        needs="a package registry, and minutes to build the engine",
+        checked_by="make install",
+        instead="pip builds and installs the source with the versions of that file, for all tests",
+    ),
+    NotRun(
+        (
+            "systemctl daemon-reload",
+            "sudo systemctl enable --now trunkline",
+            "systemctl enable --now trunkline",
+            "systemctl restart trunkline",
+            "systemctl reload trunkline",
+        ),
+        needs="a running systemd",
+        checked_by="make test-packages",
+        instead="ExecStart= and ExecReload= of the unit run as the service's user, on port 53 beside another resolver",
+    ),
+    NotRun(
+        (
+            "trunkline serve --user trunkline --dns 192.0.2.53:53 --state /var/lib/trunkline",
+            "sudo -u trunkline env TRUNKLINE_STATE=/var/lib/trunkline trunkline show",
+        ),
+        needs="an installation that the user trunkline may read, and sudo",
+        checked_by="tests/stories/test_privileges_dropped.py",
+        instead="a node starts on port 53 with --user nobody; the stories of both pages run the commands as root",
+    ),
+    NotRun(
+        (
+            "make image",
+            "podman load --input dist/trunkline-image.tar",
+            "podman run --detach --name ns1 --publish 192.0.2.53:53:5300/udp --publish 192.0.2.53:53:5300/tcp"
+            " --volume ns1:/var/lib/trunkline trunkline",
+            "podman exec -i ns1 trunkline apply - < gtm.yaml",
+        ),
+        needs="a built image and a container network",
+        checked_by="make test-packages",
+        instead="podman loads the image and runs the tutorial in it, without published ports",
+    ),
+    NotRun(
+        (
+            "docker compose --file packaging/compose/compose.yaml up --detach",
+            "docker compose --file packaging/compose/compose.yaml exec -T ns1 trunkline apply - < gtm.yaml",
+            "dig @127.0.0.1 -p 5302 www.example.com",
+        ),
+        needs="Docker and an image registry",
+        checked_by="tests/project/test_container_options.py",
+        instead="`trunkline serve` accepts the options of both nodes in that file",
+    ),
+    NotRun(
+        ("helm install gtm packaging/helm/trunkline --set image.repository=registry.example.com/trunkline",),
+        needs="a Kubernetes cluster",
+        checked_by="tests/project/test_helm_chart.py",
+        instead="Helm renders the chart, the result is validated, and the scripts of its pods run",
+    ),
+    NotRun(
+        (
+            "certbot certonly --dns-rfc2136 --dns-rfc2136-credentials /etc/letsencrypt/trunkline.ini"
+            " --dns-rfc2136-propagation-seconds 5 -d example.com -d '*.example.com'",
+            "lego --email you@example.com --dns rfc2136 -d example.com -d '*.example.com' run",
+            "acme.sh --issue --dns dns_nsupdate -d example.com -d '*.example.com'",
+        ),
+        needs="a certificate authority",
+        checked_by="tests/guides/stories.py",
+        instead="nsupdate writes a challenge with the server and key that the page gives each of these clients",
+    ),
+    NotRun(
+        ("trunkline lines update",),
+        needs="iptoasn.com",
+        checked_by="tests/cli/test_line_table_jobs.py",
+        instead="the command downloads from a local server; the page's next command imports such a file",
+    ),
+)
+
+
+def bare(command: str) -> str:
+    """The command in one line, without its comment."""
+    return " ".join(command.partition("  # ")[0].replace("\\\n", " ").split())
+
+
+LISTED = {command for entry in NOT_RUN for command in entry.commands}

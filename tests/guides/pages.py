@@ -1,0 +1,79 @@
+"""The commands of a page with their shown output, and the files that it shows."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+ROOT = Path(__file__).parents[2]
+BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.DOTALL | re.MULTILINE)
+SHELL = ("sh", "console")
+"""Languages of blocks with commands. In `console` they follow a prompt, and the other lines are their output."""
+
+FILES = ("yaml", "json", "ini", "text")
+OMITTED = "…"
+"""In shown output: any text, or as a whole line any number of lines."""
+
+VARIABLE = (
+    r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d",
+    r"(?<=revision )\d+",
+    r"(?<=down for )[^:]+",
+    r"(?<=after )[\d.]+ s",
+    r"(?<=id: )\d+",
+)
+"""What differs from one run or reader to the next: times, revisions, durations, and the IDs of DNS messages."""
+
+
+@dataclass(frozen=True)
+class Command:
+    """`text` includes its comment; `output` is None if the page shows none."""
+
+    text: str
+    output: str | None = None
+
+    def shows(self, actual: str) -> bool:
+        """Whether the page agrees with this output."""
+        if self.output is None:
+            return True
+        pattern = "".join(
+            r"(.*\n)*" if line == OMITTED else ".*".join(map(re.escape, line.split(OMITTED))) + r"\n"
+            for line in _masked(self.output).splitlines()
+        )
+        return re.fullmatch(pattern, _masked(actual)) is not None
+
+
+@dataclass(frozen=True)
+class Page:
+    """`blocks` has the language and the text of each code block."""
+
+    name: str
+    blocks: tuple[tuple[str, str], ...]
+
+    @classmethod
+    def of(cls, name: str, text: str) -> Page:
+        return cls(name, tuple(BLOCK.findall(text)))
+
+    @property
+    def commands(self) -> list[Command]:
+        return [one for language, text in self.blocks if language in SHELL for one in _commands(language, text)]
+
+    def files(self, language: str = "yaml") -> list[str]:
+        return [text for one, text in self.blocks if one == language]
+
+
+def _commands(language: str, block: str) -> list[Command]:
+    if language == "sh":
+        return [Command(text) for text in re.split(r"(?<!\\)\n", block) if text]
+    before, *prompted = re.split(r"^\$ ", block, flags=re.MULTILINE)
+    assert not before, f"a console block begins without a prompt: {before}"
+    return [Command(*part.split("\n", 1)) for part in prompted]
+
+
+def _masked(output: str) -> str:
+    return "".join(re.sub("|".join(VARIABLE), "#", line).rstrip() + "\n" for line in output.splitlines())
+
+
+PAGES = {
+    path.stem: Page.of(path.stem, path.read_text()) for path in [ROOT / "README.md", *sorted(ROOT.glob("docs/*.md"))]
+}

@@ -1,0 +1,126 @@
+"""A reader of one page, who pastes its commands in order and compares their output."""
+
+from __future__ import annotations
+
+import os
+import re
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from processes import TIMEOUT, eventually
+
+from guides.machine import Machine, Process
+from guides.not_run import LISTED, bare
+from guides.pages import ROOT, Command, Page
+
+STATE = "/var/lib/trunkline"
+SOURCE = ("Makefile", "engine", "bench", "packaging")
+"""What the commands use of the checkout."""
+
+SERVERS = {
+    r"make run": "Ctrl-C ends everything",
+    r"trunkline serve ": "(?s)DNS on .*answering: |answering: .*DNS on ",
+    r"trunkline console ": "console on ",
+    r"trunkline agent ": "",
+    r"trunkline drill ": "in all caches at",
+    r"etcd ": "serving insecure client requests",
+    r"python -m http.server ": "Serving HTTP",
+}
+"""Commands that keep running, and what they print when they have started, both as patterns."""
+
+OBSERVING = re.compile(r"dig |trunkline (status|probe|explain|show|healthcheck)")
+"""Commands whose output follows health checks. They change nothing, and are repeated until it is as shown."""
+
+
+class Reader:
+    """Has a terminal in a copy of the source folder. As with a package, commands use the service's state folder."""
+
+    def __init__(self, page: Page, machine: Machine, home: Path) -> None:
+        self.page, self.folder = page, home / "trunkline"
+        self._machine, self._home = machine, home
+        self._left = [one for one in page.commands if bare(one.text) not in LISTED]
+        self._servers: list[Process] = []
+        self.environment = {
+            "PATH": f"{machine.programs}:{machine.programs}/system:{os.environ['PATH']}",
+            "HOME": str(home),
+            "PWD": str(self.folder),
+            "LANG": "C.UTF-8",
+            "PYTHONUNBUFFERED": "1",
+            "TRUNKLINE_STATE": STATE,
+        }
+        (self.folder / ".venv").mkdir(parents=True)
+        (self.folder / ".venv" / "bin").symlink_to(machine.programs)
+        for name in SOURCE:
+            (self.folder / name).symlink_to(ROOT / name)
+        self.run(f"rm -rf {STATE}")
+
+    def write(self, name: str, text: str) -> None:
+        (self.folder / name).parent.mkdir(exist_ok=True)
+        (self.folder / name).write_text(text)
+
+    def paste(self, beginning: str, *, adding: str = "", exit_code: int = 0) -> Process:
+        """Pastes the commands up to the next one with this beginning, to which the other arguments apply."""
+        self.paste_before(beginning)
+        command = self._left.pop(0)
+        return self._execute(
+            Command(f"{bare(command.text)} {adding}", command.output) if adding else command, exit_code
+        )
+
+    def paste_before(self, beginning: str) -> None:
+        assert any(one.text.startswith(beginning) for one in self._left), f"no further command begins with {beginning}"
+        while not self._left[0].text.startswith(beginning):
+            self._execute(self._left.pop(0))
+
+    def paste_rest(self) -> None:
+        while self._left:
+            self._execute(self._left.pop(0))
+
+    def run(self, command: str) -> Process:
+        """Runs a command that the page describes in words, or that prepares what the page assumes."""
+        return self._execute(Command(command))
+
+    def wait_for(self, command: str, text: str = "") -> None:
+        """Repeats a command until it succeeds and prints this text."""
+        self._repeat(command, lambda process, code: code == 0 and text in process.output)
+
+    def stop_servers(self) -> None:
+        while self._servers:
+            self._servers.pop().interrupt()
+
+    def _execute(self, command: Command, exit_code: int = 0) -> Process:
+        for pattern, started in SERVERS.items():
+            if re.match(pattern, command.text):
+                return self._start_server(command, started)
+
+        def is_right(process: Process, code: int) -> bool:
+            return code == exit_code and command.shows(process.output)
+
+        return self._repeat(command.text, is_right, TIMEOUT if OBSERVING.match(command.text) else 0, command.output)
+
+    def _repeat(
+        self, text: str, is_right: Callable[[Process, int], bool], seconds: float = TIMEOUT, shown: str | None = None
+    ) -> Process:
+        """The next command inherits the variables and the folder, as in one terminal."""
+        deadline, pause, saved = time.monotonic() + seconds, 0.05, self._home / "environment"
+        while True:
+            process = self._machine.start(f"{text}\nenv -0 > {saved}", self.environment)
+            if is_right(process, code := process.wait()):
+                break
+            expected = f"but the page shows:\n{shown}" if shown else ""
+            assert time.monotonic() < deadline, f"$ {text}\n{process.output}[exit code {code}]\n{expected}"
+            time.sleep(pause := min(2 * pause, 2))
+        print(f"$ {text}\n{process.output}", end="")
+        if code == 0:
+            self.environment = dict(one.split("=", 1) for one in saved.read_text().split("\0") if one)
+        return process
+
+    def _start_server(self, command: Command, started: str) -> Process:
+        text = command.text
+        server = self._machine.start(text, self.environment)
+        self._servers.append(server)
+        eventually(lambda: server.output, lambda output: not server.is_running or bool(re.search(started, output)))
+        print(f"$ {text} &\n{server.output}", end="")
+        assert server.is_running, f"$ {text}\n{server.output}"
+        eventually(lambda: server.output, command.shows)
+        return server

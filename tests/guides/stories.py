@@ -1,0 +1,320 @@
+"""What a reader has and does beside the commands of each page. Commands that a story leaves are pasted after it."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+import trustme
+from processes import example
+
+from guides.line_files import write_line_files
+from guides.reader import STATE, Reader
+
+Story = Callable[[Reader], None]
+STORIES: dict[str, Story] = {}
+"""By the name of the page. Other pages run with `example_node`."""
+
+EXAMPLE = example(
+    8080,
+    **{"evaluation_count: 2 ": "evaluation_count: 10", "timeout: 1": "timeout: 60", "interval: 1 ": "interval: 60"},
+)
+"""With health checks that do not fail on a busy machine."""
+
+CURL = f'curl --silent --fail --header "Authorization: Bearer $(cat {STATE}/token)"'
+ELSEWHERE = "--state elsewhere"
+"""For a second node, which a reader has on another machine."""
+
+ZONE_FILE = """$TTL 600
+@    SOA  ns1 hostmaster 1 3600 600 86400 60
+@    NS   ns1
+ns1  A    192.0.2.53
+"""
+
+
+def story(function: Story) -> Story:
+    STORIES[function.__name__.replace("_", "-")] = function
+    return function
+
+
+def start_node(reader: Reader, configuration: str = "", options: str = "") -> None:
+    reader.run(f"trunkline serve {options}")
+    if configuration:
+        reader.write("gtm.yaml", configuration)
+        reader.run("trunkline apply gtm.yaml")
+
+
+def start_other_node(reader: Reader, configuration: str, options: str) -> None:
+    reader.run(f"trunkline serve {ELSEWHERE} --http 127.0.0.1:8310 {options}")
+    reader.write("elsewhere.yaml", configuration)
+    reader.run(f"trunkline apply {ELSEWHERE} elsewhere.yaml")
+
+
+def example_node(reader: Reader, configuration: str = EXAMPLE) -> None:
+    """The tutorial's configuration, with one process for its three servers."""
+    reader.run("python -m http.server 8080")
+    start_node(reader, configuration)
+
+
+def start_tutorial(reader: Reader) -> str:
+    """As after `make run`; returns its output."""
+    return reader.run("make run").output
+
+
+def in_checkout(reader: Reader) -> None:
+    """Nothing is installed."""
+    del reader.environment["TRUNKLINE_STATE"]
+    reader.environment["PATH"] = reader.environment["PATH"].partition(":")[2]
+
+
+def stop_mobile_server(reader: Reader, tutorial: str) -> None:
+    reader.wait_for("trunkline show address server-mobile", " up ")
+    reader.run(re.findall(r"kill -STOP \d+", tutorial)[0])
+
+
+def write_certificate(reader: Reader) -> None:
+    """For the nodes' names, from an authority that stands for a public one."""
+    authority, names = trustme.CA(), {"ns1": "192.0.2.1", "gtm": "192.0.2.1", "ns2": "198.51.100.1"}
+    certificate = authority.issue_cert(*(f"{name}.example.com" for name in names))
+    authority.cert_pem.write_to_path(reader.folder / "ca.pem")
+    certificate.private_key_pem.write_to_path(reader.folder / "key.pem")
+    certificate.cert_chain_pems[0].write_to_path(reader.folder / "cert.pem")
+    reader.run("".join(f"echo {address} {name}.example.com >> /etc/hosts\n" for name, address in names.items()))
+
+
+def write_revisions(reader: Reader, count: int) -> None:
+    """So that the revision exists that the page rolls back to."""
+    patch = f"""{CURL} -X PATCH 127.0.0.1:8300/v1/pools/Global -o /dev/null -d '{{"remark": "'$number'"}}'"""
+    reader.run(f"for number in $(seq {count}); do {patch}; done")
+
+
+def wait_for_console(reader: Reader, url: str = "http://127.0.0.1:8301/") -> None:
+    reader.wait_for(f"curl --silent --fail --insecure --location --output /dev/null {url}")
+
+
+@story
+def readme(reader: Reader) -> None:
+    in_checkout(reader)
+    reader.environment["PWD"] = str(reader.folder.parent)
+    reader.write("gtm.yaml", reader.page.files()[0])
+
+
+@story
+def getting_started(reader: Reader) -> None:
+    in_checkout(reader)
+    tutorial = reader.paste("make run").output
+    reader.paste("trunkline probe")
+    stop_mobile_server(reader, tutorial)
+    reader.paste("trunkline status")
+    reader.stop_servers()
+    reader.write("gtm.yaml", reader.page.files()[0])
+
+
+@story
+def troubleshooting(reader: Reader) -> None:
+    reader.environment["TRUNKLINE_STATE"] = ".trunkline"
+    stop_mobile_server(reader, start_tutorial(reader))
+    reader.paste("trunkline drain")
+    reader.run("trunkline override server-mobile clear")
+    reader.run(f"ln -s $PWD/.trunkline {STATE}")
+    write_revisions(reader, 40)
+    reader.paste("trunkline healthcheck")
+    only_mobile = {"all_down": "servfail", "pools": [{"pool": "Mobile", "lines": ["default"]}]}
+    reader.run(f"{CURL} -X PATCH 127.0.0.1:8300/v1/access_domains/gtm.example.com/A -d '{json.dumps(only_mobile)}'")
+
+
+@story
+def agents(reader: Reader) -> None:
+    write_certificate(reader)
+    address = "addresses: [{name: beijing, endpoint: 192.0.2.1, monitors: [web]}]\n"
+    start_node(reader, reader.page.files()[0] + address, "--https 192.0.2.1:443 --tls-cert cert.pem --tls-key key.pem")
+    reader.paste("trunkline token create")
+    reader.run("export TRUNKLINE_CA_CERT=ca.pem TRUNKLINE_STATE=elsewhere")
+    reader.paste("trunkline agent")
+    reader.wait_for(f"trunkline show address beijing --state {STATE} | grep 'beijing-telecom.*refused'")
+
+
+@story
+def configuration(reader: Reader) -> None:
+    example_node(reader, EXAMPLE.replace("server-unicom", "dc1") + "settings: [{name: global}]\n")
+    write_revisions(reader, 40)
+    reader.write("zones/example.net.zone", ZONE_FILE)
+    reader.paste("trunkline delete pool Mobile", exit_code=5)
+    reader.paste("curl")
+    reader.wait_for("trunkline export", "query_log: 1000")
+
+
+@story
+def connections(reader: Reader) -> None:
+    reader.paste("trunkline serve")
+    reader.run("trunkline status")
+
+
+STORIES["failures"] = connections
+
+
+@story
+def console(reader: Reader) -> None:
+    reader.paste("trunkline serve")
+    wait_for_console(reader)
+    reader.stop_servers()
+    start_node(reader)
+    reader.paste("trunkline console")
+    wait_for_console(reader)
+
+
+@story
+def dynamic_updates(reader: Reader) -> None:
+    start_node(reader, reader.page.files()[0], "--dns 192.0.2.1:53")
+    reader.paste_before("trunkline zone delete-dynamic")
+    reader.write("certbot.ini", reader.page.files("ini")[0].replace(" = ", "="))
+    reader.run(f"echo '{reader.page.files('text')[0]}' > /etc/certbot.key; set -a; . ./certbot.ini")
+    clients = {
+        "certbot": ("$dns_rfc2136_server", "-y $dns_rfc2136_algorithm:$dns_rfc2136_name:$dns_rfc2136_secret"),
+        "lego": ("$RFC2136_NAMESERVER", "-y ${RFC2136_TSIG_ALGORITHM%.}:$RFC2136_TSIG_KEY:$RFC2136_TSIG_SECRET"),
+        "acme.sh": ("$NSUPDATE_SERVER", "-k $NSUPDATE_KEY"),
+    }
+    for client, (server, key) in clients.items():
+        update = f"update add _acme-challenge.example.com 60 TXT {client}"
+        reader.run(f"""printf '%s\\n' "server {server}" '{update}' send | nsupdate {key}""")
+
+
+@story
+def installing(reader: Reader) -> None:
+    reader.run("! getent passwd trunkline || userdel --force trunkline")
+    reader.paste_before("trunkline --install-completion")
+    reader.run("trunkline serve --dns 192.0.2.53:53")
+    reader.run("trunkline status")
+    # The program finds the shell among its parent processes, so it cannot be forked.
+    reader.run(f"export PATH={Path(sys.executable).parent}:$PATH")
+    reader.paste_rest()
+    reader.run("grep -r _TRUNKLINE_COMPLETE ~/.bash_completions")
+
+
+@story
+def lines(reader: Reader) -> None:
+    write_line_files(reader.folder)
+    start_node(reader)
+
+
+@story
+def move_a_zone(reader: Reader) -> None:
+    """One other node is the former provider, the resolver, and the server of the parent zone."""
+    records = [
+        ("www", "A", "203.0.113.5", "default", "ENABLE"),
+        ("www", "A", "203.0.113.9", "mobile", "ENABLE"),
+        ("@", "MX", "mx1.example.net", "default", "ENABLE"),
+        ("shop", "REDIRECT_URL", "https://shop.example.net/", "default", "ENABLE"),
+        ("old", "A", "192.0.2.99", "default", "DISABLE"),
+    ]
+    fields = [dict(zip(("RR", "Type", "Value", "Line", "Status"), one, strict=True)) for one in records]
+    export = [
+        {"RecordId": str(id), "DomainName": "example.com", "TTL": 600, "Priority": 5, **one}
+        for id, one in enumerate(fields)
+    ]
+    reader.write("records.json", json.dumps({"TotalCount": len(export), "DomainRecords": {"Record": export}}))
+    start_node(reader, options="--dns 192.0.2.1:53 --dns 198.51.100.1:53")
+    reader.paste("trunkline apply")
+    changed = (reader.folder / "gtm.yaml").read_text().replace("203.0.113.9", "203.0.113.7")
+    start_other_node(reader, changed, "--dns 198.51.100.53:53")
+    reader.write("com.zone", f"{ZONE_FILE.replace('192.0.2.53', '198.51.100.53')}ns1.alidns A 198.51.100.53\n")
+    reader.write("example.net.zone", f"{ZONE_FILE.replace('192.0.2.53', '192.0.2.1')}ns2 A 198.51.100.1\n")
+    reader.run(f"trunkline apply {ELSEWHERE} com.zone example.net.zone")
+    reader.paste("trunkline compare", exit_code=11)
+
+
+@story
+def overrides(reader: Reader) -> None:
+    servers = reader.run("python -m http.server 8080")
+    start_node(reader, EXAMPLE)
+    reader.paste("trunkline drill").interrupt()
+    reader.wait_for("dig @127.0.0.1 -p 5300 gtm.example.com +short", "127.1.1.1")
+    reader.write("gtm.yaml", example(8080) + "settings: [{name: global, brake: {per_cent: 30}}]\n")
+    reader.run("trunkline apply gtm.yaml")
+    reader.wait_for("trunkline show addresses | grep -c 'HTTP 200'", "3")
+    servers.interrupt()
+    reader.wait_for("trunkline brake", "server-")
+
+
+@story
+def logs_and_metrics(reader: Reader) -> None:
+    """The page asks about the past."""
+    reader.run("export SECONDS_AGO=600")
+    example_node(reader)
+    reader.run("unset SECONDS_AGO")
+    reader.stop_servers()
+    example_node(reader)
+
+
+@story
+def scenarios(reader: Reader) -> None:
+    start_node(reader)
+
+
+@story
+def several_nodes(reader: Reader) -> None:
+    if not shutil.which("etcd"):
+        pytest.skip("needs etcd: `make tools` installs it")
+    write_certificate(reader)
+    reader.run("export TRUNKLINE_CA_CERT=ca.pem")
+    reader.paste("trunkline serve --dns 192.0.2.1", adding="--advertise https://ns1.example.com:8443")
+    reader.paste("trunkline token create")
+    reader.run("export TRUNKLINE_STATE=elsewhere")
+    https = "--https 198.51.100.1:8443 --tls-cert cert.pem --tls-key key.pem --advertise https://ns2.example.com:8443"
+    reader.paste("trunkline serve --dns 198.51.100.1", adding=f"--http 127.0.0.1:8310 {https}")
+    reader.wait_for("trunkline healthcheck")
+    reader.paste("trunkline promote")
+    reader.stop_servers()
+
+    reader.run(f"export TRUNKLINE_STATE={STATE}; rm -r {STATE}")
+    start_node(reader, EXAMPLE)
+    reader.stop_servers()
+    urls = "--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://10.0.0.1:2379"
+    reader.run(f"etcd --unsafe-no-fsync --data-dir etcd {urls}")
+    reader.paste("trunkline move-store etcd://10.0.0.1:2379/trunkline --state /var/lib/trunkline --dry-run")
+    reader.paste("trunkline move-store")
+    node = reader.paste("trunkline serve --place ns1")
+    reader.wait_for("trunkline healthcheck", "example.com")
+    reader.paste("trunkline healthcheck")
+    node.interrupt()
+
+
+@story
+def tls(reader: Reader) -> None:
+    write_certificate(reader)
+    reader.paste("trunkline serve --https")
+    wait_for_console(reader, "https://192.0.2.1:8301/")
+    reader.stop_servers()
+    reader.paste("trunkline status --url unix:")
+    reader.stop_servers()
+    start_node(reader, options="--https 192.0.2.1:8443 --tls-cert cert.pem --tls-key key.pem")
+    reader.run(f"export TRUNKLINE_TOKEN=$(cat {STATE}/token)")
+
+
+@story
+def tokens(reader: Reader) -> None:
+    start_node(reader)
+    reader.run(f"env TRUNKLINE_STATE={STATE} trunkline show")
+
+
+@story
+def zone_files(reader: Reader) -> None:
+    reader.write("db.example.com", ZONE_FILE)
+    reader.write("zones/example.net.zone", ZONE_FILE)
+    reader.write("zones/settings.yaml", reader.page.files()[0])
+    start_node(reader)
+
+
+@story
+def zone_transfers(reader: Reader) -> None:
+    """The node of the page's second half is the primary server of the first."""
+    secondary, primary = reader.page.files()
+    start_other_node(reader, primary, "--dns 192.0.2.1:53 --dns 192.0.2.10:53")
+    start_node(reader, secondary, "--dns 192.0.2.53:53")
+    reader.wait_for("trunkline show zone example.com", "ns2.example.com")
+    assert "ns2.example.com" in reader.paste("dig").output

@@ -1,0 +1,71 @@
+"""Every command in a code block of the README and the guides runs and prints what the page shows, or `not_run.py` lists
+it. `pytest tests/guides -s -k PAGE` shows the terminal. tests/project/test_docs.py checks that the Chinese pages have
+the same blocks."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from guides.machine import Machine, running_machine
+from guides.not_run import LISTED, NOT_RUN, bare
+from guides.pages import FILES, PAGES, ROOT, SHELL, Command, Page
+from guides.reader import Reader
+from guides.stories import STORIES, example_node
+
+WITH_COMMANDS = [name for name, page in PAGES.items() if page.commands]
+
+
+@pytest.fixture(scope="module")
+def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
+    with running_machine(tmp_path_factory.mktemp("programs")) as machine:
+        yield machine
+
+
+@pytest.mark.needs_root
+@pytest.mark.parametrize("name", WITH_COMMANDS)
+def test_the_commands_of_a_page_run_when_pasted(name: str, machine: Machine, tmp_path: Path) -> None:
+    reader = Reader(PAGES[name], machine, tmp_path)
+    try:
+        STORIES.get(name.lower(), example_node)(reader)
+        reader.paste_rest()
+    finally:
+        reader.stop_servers()
+
+
+def test_every_block_is_marked_as_commands_or_as_a_file() -> None:
+    assert {language for page in PAGES.values() for language, _ in page.blocks} <= {*SHELL, *FILES}
+
+
+def test_every_story_and_listed_command_is_on_a_page() -> None:
+    assert set(STORIES) <= {name.lower() for name in WITH_COMMANDS}
+    assert LISTED - {bare(one.text) for page in PAGES.values() for one in page.commands} == set()
+
+
+def test_what_is_checked_instead_exists() -> None:
+    targets = re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(), re.MULTILINE)
+    checks = {entry.checked_by for entry in NOT_RUN} - {f"make {target}" for target in targets}
+    assert [check for check in checks if not (ROOT / check).is_file()] == []
+
+
+def test_commands_are_found_with_their_output() -> None:
+    page = Page.of("page", "```sh\none \\\n  two\nthree\n```\n```yaml\na: 1\n```\n```console\n$ four\n$ five\n5\n```\n")
+    assert page.commands == [Command("one \\\n  two"), Command("three"), Command("four", ""), Command("five", "5\n")]
+
+
+@pytest.mark.parametrize(
+    ("shown", "actual", "agrees"),
+    [
+        ("revision 3: 6 created\n", "revision 12: 6 created\n", True),
+        ("revision 3: 6 created\n", "revision 3: 7 created\n", False),
+        ("…\nlast\n", "first\nsecond\nlast\n", True),
+        ("last\n", "first\nlast\n", False),
+        ("down, because …\n", "down, because it is slow\n", True),
+        ("", "a warning\n", False),
+    ],
+)
+def test_output_must_be_as_shown_except_for_what_varies_or_is_omitted(shown: str, actual: str, agrees: bool) -> None:
+    assert Command("command", shown).shows(actual) == agrees
