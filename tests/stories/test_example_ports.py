@@ -7,6 +7,7 @@ import re
 import socket
 import subprocess
 import sys
+from http.server import BaseHTTPRequestHandler
 from itertools import takewhile
 from pathlib import Path
 
@@ -15,6 +16,7 @@ import pytest
 from given import TUTORIAL
 from ports import free_port
 from trunkline.demo.processes import HERE
+from trunkline.demo.server import Server
 
 PLAY = """
 import sys
@@ -64,6 +66,11 @@ def test_console_is_available_when_the_example_reports_that_it_runs(tmp_path: Pa
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
     assert "<title>Log in · trunkline</title>" in done.stdout
+
+
+def test_a_server_starts_without_a_resolver(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(socket, "gethostbyaddr", lambda address: pytest.fail(f"{address} was looked up"))
+    Server(("127.1.1.1", 0), BaseHTTPRequestHandler).server_close()
 
 
 def test_the_package_has_the_configuration_of_the_example() -> None:

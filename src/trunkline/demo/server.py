@@ -5,12 +5,19 @@ from __future__ import annotations
 import os
 import sys
 import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
+from socketserver import ThreadingTCPServer
 from typing import Any
 
 
-class Server(ThreadingHTTPServer):
-    """Logs no error for connections that a health check has closed, because there are many after a pause."""
+class Server(ThreadingTCPServer):
+    """Logs no error for connections that a health check has closed, because there are many after a pause.
+
+    It is no HTTPServer, which looks up the name of its address: that takes ten seconds if no resolver answers.
+    """
+
+    allow_reuse_address = True
+    daemon_threads = True
 
     def handle_error(self, request: Any, client_address: Any) -> None:
         if not isinstance(sys.exc_info()[1], ConnectionError):
