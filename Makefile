@@ -38,7 +38,7 @@ dist: ## build the files of a release in dist/: source, wheels, Debian and RPM p
 	@$(MAKE) --no-print-directory --file packaging/Makefile dist
 
 release: ## commit and tag VERSION with the notes from CHANGELOG.md, and build its files in dist/; uploads nothing
-	@MAKE=$(MAKE) $(PYTHON) packaging/release.py $(VERSION)
+	@MAKE=$(MAKE) ARCHITECTURES="$(or $(ARCHITECTURES),x86_64 aarch64)" $(PYTHON) packaging/release.py $(VERSION)
 
 test-packages: install ## install a wheel and a Debian package on new systems, and run the tutorial there and in the container image (needs root, and Debian)
 	@$(MAKE) --no-print-directory --file packaging/Makefile test

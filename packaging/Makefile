@@ -1,9 +1,11 @@
 # Builds the files of a release in dist/, and tests them. Run it from the root of the repository, by `make dist`.
 .DELETE_ON_ERROR:
 
-# With this machine's own among them.
-ARCHITECTURES ?= x86_64 aarch64
 MACHINE := $(shell uname -m)
+# With this machine's own among them. By default those for which Rust has its standard library: a new one has only one.
+KNOWN := x86_64 aarch64
+has_rust = $(wildcard $(shell rustc --print target-libdir --target $(1)-unknown-linux-gnu 2>/dev/null))
+ARCHITECTURES ?= $(sort $(MACHINE) $(foreach one,$(KNOWN),$(if $(call has_rust,$(one)),$(one))))
 # The web address of the repository, for the links of the long description on a package index.
 URL ?= $(shell git remote get-url origin 2>/dev/null | grep '^https://')
 # Who builds the native packages is their maintainer.
@@ -23,6 +25,8 @@ export SOURCE_DATE_EPOCH := $(shell git log -1 --format=%ct)
 
 dist: wheels native sbom chart dist-image
 	cd dist && sha256sum -- $$(ls | grep -v SHA256SUMS) > SHA256SUMS
+	@$(foreach one,$(filter-out $(ARCHITECTURES),$(KNOWN)),$(if $(call has_rust,$(one)),,\
+		echo "NOT BUILT: the packages for $(one), which need: rustup target add $(one)-unknown-linux-gnu";))
 
 wheels: source
 	rm -f dist/*.whl dist/*.tar.gz
