@@ -38,7 +38,7 @@ installed=/trunkline.${package##*.}
 cp "$first" "$root$installed"
 if [[ $package = *.rpm ]]; then
     # Debian's packages provide what it needs, which RPM does not know.
-    chroot "$root" rpm --dbpath=/var/lib/rpm --nodeps --force-debian --install "$installed"
+    chroot "$root" rpm --dbpath=/var/lib/rpm --nodeps --install "$installed"
 else
     chroot "$root" apt-get install --yes --quiet=2 --no-install-recommends "$installed"
 fi

@@ -53,7 +53,7 @@ DEB = Packages(
     (*PROGRAMS, "/etc/trunkline", "/var/lib/trunkline"),
 )
 # RPM knows no purge: the state stays. The root folder is a Debian, where RPM knows none of the packages that it needs.
-RPM_DATABASE = ("--dbpath=/var/lib/rpm", "--nodeps", "--force-debian")
+RPM_DATABASE = ("--dbpath=/var/lib/rpm", "--nodeps")
 RPM = Packages(
     ("rpm", *RPM_DATABASE, "--upgrade"), "--replacepkgs", ("rpm", *RPM_DATABASE, "--erase", "trunkline"), PROGRAMS
 )
@@ -83,6 +83,13 @@ def node_processes() -> list[int]:
         if words[0].startswith(b"/usr/lib/trunkline/") and b"serve" in words:
             found.append(int(folder.name))
     return found
+
+
+def nodes_for_another_user() -> str:
+    """What `show nodes` prints for a user who has a token, and cannot read the state folder."""
+    command = ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups", "/usr/bin/trunkline", "show", "nodes"]
+    token = (STATE / "token").read_text().strip()
+    return subprocess.check_output(command, env=os.environ | {"TRUNKLINE_TOKEN": token}, text=True)
 
 
 def upgrade(setup: ExampleSetup, command: tuple[str, ...]) -> int:
@@ -127,7 +134,7 @@ def main(package: str, version: str) -> int:
         wait_until_healthy(setup)
         wrong = run(setup, short=True)
         wrong += upgrade(setup, (*packages.upgrade, *([packages.again] if is_installed else []), package))
-        nodes = setup.trunkline("show", "nodes")
+        nodes = nodes_for_another_user()
         print(nodes)
         wrong += version not in nodes
         (successor,) = node_processes()
