@@ -68,6 +68,12 @@ NOT_RUN = (
         instead="ExecStart= and ExecReload= of the unit run as the service's user, on port 53 beside another resolver",
     ),
     NotRun(
+        ("sudo trunkline apply gtm.yaml", "dig @127.0.0.1 example.net NS +short"),
+        needs="the service of an installed package",
+        checked_by="make test-packages",
+        instead="the package's command applies the tutorial to the service, which is queried on port 53",
+    ),
+    NotRun(
         (
             "trunkline serve --user trunkline --dns 192.0.2.53:53 --state /var/lib/trunkline",
             "sudo -u trunkline env TRUNKLINE_STATE=/var/lib/trunkline trunkline show",
