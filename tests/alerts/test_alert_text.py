@@ -1,5 +1,8 @@
 """Alerts as one message: within the service's limit, the most important first, nothing left out silently."""
 
+from pathlib import Path
+
+import pytest
 from hypothesis import given as for_all
 from hypothesis import strategies as st
 from sent_alerts import alert
@@ -11,12 +14,13 @@ from trunkline.documents.contact_group import Event
 ROOMY = TextLimit(250, 32_768)
 SMS = TextLimit(0, 160, sms_size)
 WECOM = TextLimit(0, 2048, utf8_bytes)
+FOOTER = "What to do: see docs/troubleshooting.md"
 
 
 def test_one_alert_is_sent_in_full_with_its_time() -> None:
     message = message_of_all([alert(5, title="pool P is no longer available", body="It is not available: a")], ROOMY)
     assert message.title == "trunkline: pool P is no longer available"
-    assert message.body == "It is not available: a\n2026-01-02 03:04:10 UTC"
+    assert message.body == f"It is not available: a\n2026-01-02 03:04:10 UTC\n{FOOTER}"
 
 
 def test_several_alerts_are_sent_in_full_if_they_fit() -> None:
@@ -24,14 +28,25 @@ def test_several_alerts_are_sent_in_full_if_they_fit() -> None:
     assert message.title == "trunkline: 2 alerts: 1 down, 1 recovered"
     assert message.body.split("\n\n") == [
         "alert 1\nwhy\n2026-01-02 03:04:06 UTC",
-        "alert 2\ngood again\n2026-01-02 03:04:07 UTC",
+        f"alert 2\ngood again\n2026-01-02 03:04:07 UTC\n{FOOTER}",
     ]
+
+
+@pytest.mark.parametrize("event", Event)
+def test_problems_point_to_troubleshooting_and_recoveries_do_not(event: Event) -> None:
+    is_problem = event in ("addr_alert", "addr_pool_unavailable", "node_problem")
+    assert message_of_all([alert(1, event)], ROOMY).body.endswith(FOOTER) == is_problem
+    assert (Path(__file__).parents[2] / FOOTER.split()[-1]).is_file()
+
+
+def test_the_pointer_to_troubleshooting_displaces_nothing() -> None:
+    assert message_of_all([alert(1, body="x" * 70)], TextLimit(250, 100)).body == f"{'x' * 70}\n2026-01-02 03:04:06 UTC"
 
 
 def test_many_alerts_are_sent_as_titles() -> None:
     message = message_of_all([alert(number, body="long " * 50) for number in range(1, 11)], WECOM)
     assert message.body.splitlines()[0] == "2026-01-02 03:04:06 UTC alert 1"
-    assert len(message.body.splitlines()) == 10
+    assert message.body.splitlines()[10:] == [FOOTER]
 
 
 def test_alerts_that_do_not_fit_are_counted() -> None:

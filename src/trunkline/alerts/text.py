@@ -70,17 +70,19 @@ def message_of_all(alerts: Sequence[Alert], limit: TextLimit) -> Message:
 
     The word trunkline is always included: chat robots may require a keyword.
     """
+    bad = sum(alert.event in BAD for alert in alerts)
+    footer = "\nWhat to do: see docs/troubleshooting.md" if bad else ""
     if len(alerts) == 1:
         because, *more = alerts[0].body.split("\n")
         whole = f"{alerts[0].body}\n{_moment(alerts[0])}"
-        return fitted(alerts[0].title, limit, lambda fits: _lines(whole, [because, _moment(alerts[0]), *more], fits))
-    bad = sum(alert.event in BAD for alert in alerts)
+        lines = [because, _moment(alerts[0]), *more]
+        return fitted(alerts[0].title, limit, lambda fits: _lines(whole, lines, fits), footer)
     title = f"{len(alerts)} alerts: {_counts(bad, len(alerts) - bad)}"
-    return fitted(title, limit, lambda fits: _several(_by_importance(alerts), fits))
+    return fitted(title, limit, lambda fits: _several(_by_importance(alerts), fits), footer)
 
 
-def fitted(title: str, limit: TextLimit, write: Callable[[Fits], str]) -> Message:
-    """A message with a body that `write` makes to fit; without a body if there is hardly any room for it."""
+def fitted(title: str, limit: TextLimit, write: Callable[[Fits], str], footer: str = "") -> Message:
+    """A message with a body that `write` makes to fit, unless there is hardly any room; `footer` if it fits too."""
     longest = min(MAX_TITLE, limit.title or MAX_TITLE)
     title = _without_middle(f"trunkline: {title}", lambda text: len(text) <= longest and limit.size(text) <= limit.body)
     before = f"{title}\r\n" if limit.joined else ""
@@ -89,7 +91,7 @@ def fitted(title: str, limit: TextLimit, write: Callable[[Fits], str]) -> Messag
         return limit.size(before + body) <= limit.body
 
     body = write(fits) if fits("m" * MIN_BODY) else ""
-    return Message(title, body) if body else Message("", title)
+    return Message(title, body + footer if fits(body + footer) else body) if body else Message("", title)
 
 
 def cut(text: str, fits: Fits) -> str:
