@@ -30,7 +30,7 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
         "serve": Entry("Run a node: DNS, health checks and the HTTP API", "trunkline.local_commands:serve"),
         "console": Entry("Run the web console", "trunkline.local_commands:console"),
         "agent": Entry("Run health checks at another location", "trunkline.local_commands:agent"),
-        "move-store": Entry("Move the documents of a stopped node to etcd", "trunkline.local_commands:move_store"),
+        "move-store": Entry("Move the configuration of a stopped node to etcd", "trunkline.local_commands:move_store"),
     },
 }
 """Commands that need no node, by the groups of `trunkline --help`."""

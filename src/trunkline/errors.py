@@ -109,15 +109,15 @@ class DocumentError(TrunklineError):
 
 
 class NotFound(TrunklineError):
-    """There is no such document."""
+    """There is no such object."""
 
 
 class StillReferenced(TrunklineError):
-    """A document cannot be deleted, because others refer to it."""
+    """An object cannot be deleted, because others refer to it."""
 
 
 class Conflict(TrunklineError):
-    """The expected revision is not the current one: someone else has written in the meantime."""
+    """The expected revision is not the current one: another client has written in the meantime."""
 
 
 class Unauthorized(TrunklineError):

@@ -80,7 +80,9 @@ serve.__signature__ = inspect.signature(Settings, eval_str=True)  # type: ignore
 
 def agent(
     context: typer.Context,
-    place: Annotated[str, typer.Option("--place", help="The name of its location, one of `places` in the documents.")],
+    place: Annotated[
+        str, typer.Option("--place", help="The name of its location, one of `places` in the configuration.")
+    ],
     checks_at_once: ChecksAtOnce = 512,
     reference: References = None,
     deny_destination: Denied = None,
@@ -91,8 +93,8 @@ def agent(
         typer.Option(
             "--other-node",
             metavar="URL",
-            help="Another node that shares the documents: it gets the reports too, and assigns the checks while the "
-            "first one cannot be reached. Can be repeated.",
+            help="Another node that shares the configuration: it gets the reports too, and assigns the checks while "
+            "the first one cannot be reached. Can be repeated.",
         ),
     ] = None,
     url: Url = "http://127.0.0.1:8300",
@@ -133,7 +135,7 @@ def console(
 ) -> None:
     """Serve the web console until it is stopped; users log in with a token of the node.
 
-    Sessions are kept in the state folder, so that a restart logs nobody out.
+    Sessions are kept in the state folder, so that users stay logged in after a restart.
 
     For example: trunkline console --listen 127.0.0.1:8301 --url http://127.0.0.1:8300
     """
@@ -165,7 +167,7 @@ def demo(
 
 
 def check(paths: Paths, origin: Origin = None, as_json: AsJson = False) -> None:
-    """Check documents without a node: what they refer to must be among them.
+    """Check configuration files without a node: they must contain all objects that they refer to.
 
     For example: trunkline check gtm.yaml zones/
     """
@@ -193,9 +195,9 @@ def backup(
     state: State = Path(".trunkline"),
     force: Annotated[bool, typer.Option("--force", help="Replace an existing file.")] = False,
 ) -> None:
-    """Save all documents, their history, tokens and logs in a file, also while the node runs.
+    """Save the configuration, its history, tokens and logs in a file, also while the node runs.
 
-    To restore it, stop the node, remove everything in its state folder but `token` and `lines`, and put the file there
+    To restore it, stop the node, remove everything in its state folder but `token` and `lines`, and put the file in it
     as store.sqlite.
 
     For example: trunkline backup /var/backups/trunkline.sqlite --state /var/lib/trunkline
@@ -212,7 +214,7 @@ def move_store(
     state: State = Path(".trunkline"),
     dry_run: Annotated[bool, typer.Option("--dry-run", help="Only say what would be moved.")] = False,
 ) -> None:
-    """Move the documents of a stopped node into etcd, so that other nodes can share them.
+    """Move the configuration of a stopped node into etcd, so that other nodes can share it.
 
     For example: trunkline move-store etcd://10.0.0.1:2379/trunkline --state /var/lib/trunkline --dry-run
     """

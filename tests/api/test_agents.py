@@ -139,7 +139,7 @@ def test_an_undeclared_location_is_refused(gtm: Client) -> None:
 
 
 def test_an_agent_cannot_report_for_the_node_itself(gtm: Client) -> None:
-    with pytest.raises(DocumentError, match="the node itself checks from there"):
+    with pytest.raises(DocumentError, match="the node itself checks from this location"):
         gtm.report("here", [report()])
 
 

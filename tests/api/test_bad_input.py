@@ -84,7 +84,7 @@ BROKEN: list[tuple[str, bytes, str]] = [
     ("nothing", b"", "the body is empty"),
     ("a comma too many", b'{"name": "a",\n  "endpoint": "192.0.2.1",,}', "line 2"),
     ("a full-width colon", '{"name"\uff1a "a"}'.encode(), "delimiter, not '\uff1a'"),
-    ("an end too early", b'{"name": "a"', "the text ends there"),
+    ("an end too early", b'{"name": "a"', "the text ends at this position"),
     ("a field twice", b'{"name": "a", "name": "b"}', "name occurs twice"),
     ("an unpaired surrogate twice", rb'{"\ud800": 1, "\ud800": 2}', "occurs twice"),
     ("not a number", b'{"ttl": NaN}', "NaN"),

@@ -148,7 +148,7 @@ def test_a_document_is_read_with_everything_that_it_uses(gtm: Client) -> None:
         ("/v1/zones", "health", ""),
         ("/v1/status/pools", "healht", "did you mean health?"),
         ("/v1/explain", "form", "did you mean from?"),
-        ("/v1/status", "x", "there are none here"),
+        ("/v1/status", "x", "this route has no parameters"),
         ("/v1/logs/alerts", "sinse", "did you mean since?"),
     ],
 )

@@ -22,7 +22,7 @@ def test_documents_that_are_not_sent_are_deleted(gtm: Client) -> None:
 @pytest.mark.parametrize("verb", [Client.apply, Client.plan])
 def test_an_empty_apply_deletes_nothing(gtm: Client, verb: Callable[..., Any]) -> None:
     gtm.apply([address("a"), pool("P", ["a"])])
-    with pytest.raises(DocumentError, match=r"prune would delete all 2 documents of the node \(.*trunkline delete"):
+    with pytest.raises(DocumentError, match=r"prune would delete all 2 objects of the node \(.*trunkline delete"):
         verb(gtm, [], prune=True)
     assert gtm.list("pool").body != []
 

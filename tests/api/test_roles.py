@@ -234,7 +234,7 @@ def test_an_export_without_secrets_can_be_applied(gtm: Client, node: NodeProcess
     assert gtm.get("monitor", "web").body["headers"]["Authorization"] == SECRET
     gtm.delete("monitor", "web")
     for write in (gtm.plan, gtm.apply):
-        with pytest.raises(DocumentError, match="none is stored here"):
+        with pytest.raises(DocumentError, match="this node has none stored"):
             write(documents)
 
 

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.usefixtures("tutorial")
 SERVED = {"address": "server-mobile", "lines": ["default", "cn_region_huanan"]}
 
 OUTPUT = {
-    "show": ["ready: answering by revision", "gtm.example.com/A", "server-mobile", "127.1.1.1", "available"],
+    "show": ["ready: answering from revision", "gtm.example.com/A", "server-mobile", "127.1.1.1", "available"],
     "show zones": ["example.com", "600 s"],
     "show monitors": ["web", "http", "8080", "1 s"],
     "show pool Mobile": ["name: Mobile", "address: server-mobile", "revision"],

@@ -123,7 +123,7 @@ def test_an_excel_workbook_is_named_as_such(origin: str | None) -> None:
 
 def test_a_folder_without_documents_is_an_error() -> None:
     Path("empty").mkdir()
-    with pytest.raises(DocumentError, match=r"empty: there are no documents in this folder"):
+    with pytest.raises(DocumentError, match=r"empty: there are no configuration files in this folder"):
         read_paths([Path("empty")])
 
 

@@ -91,7 +91,7 @@ def test_a_drain_does_not_wait_if_the_address_is_still_answered(run: Run, gtm: C
     gtm.apply([override(name, "drain") for name in ("server-mobile", "server-telecom", "server-unicom")])
     ended = run("drain", "server-telecom", "--reason", "new disks", "--wait")
     assert (ended.exit_code, ended.stdout) == (5, "")
-    assert "still answered for gtm.example.com/A: nothing else is available there" in ended.stderr
+    assert "still answered for gtm.example.com/A: no other address is available" in ended.stderr
 
 
 def test_an_override_ends_by_itself(run: Run, gtm: Client) -> None:

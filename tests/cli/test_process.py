@@ -172,7 +172,7 @@ def test_the_help_names_where_dns_is_answered_by_default(trunkline: Trunkline) -
 
 def test_the_tutorial_is_valid_without_a_node(trunkline: Trunkline) -> None:
     ended = trunkline("check", str(TUTORIAL))
-    assert (ended.returncode, ended.stdout) == (0, "10 documents, no errors\n")
+    assert (ended.returncode, ended.stdout) == (0, "10 objects, no errors\n")
     output = json.loads(trunkline("check", str(TUTORIAL.parent), "--json").stdout)
     assert output == {"documents": 10, "warnings": []}
 

@@ -21,4 +21,4 @@ def test_progress_is_shown_on_terminals_only(tmp_path, monkeypatch, capsys, is_t
         pass
     shown = capsys.readouterr()
     assert shown.out == ""
-    assert ("reading files" in shown.err, "the node works on 5,000 documents" in shown.err) == (is_terminal,) * 2
+    assert ("reading files" in shown.err, "the node is processing 5,000 objects" in shown.err) == (is_terminal,) * 2

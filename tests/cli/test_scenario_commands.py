@@ -35,7 +35,7 @@ def test_each_scenario_is_created_by_one_command(run: Run, gtm: Client, name: st
     done = run("scenario", name, "--enable")
     assert done.exit_code == 0, done.output
     assert "+ access domain gtm.example.com/A" in done.stdout
-    assert "next: to use it for a name that is hosted elsewhere, add a record there" in done.stdout
+    assert "next: to use it for a name that is hosted elsewhere, add a record to its zone" in done.stdout
     assert gtm.get("access_domain", "gtm.example.com/A").body["enabled"]
 
 

@@ -19,9 +19,12 @@ SHOWN = {
     "127.1.1.1": (0, "name: server-mobile"),
     "example.com": (0, "records:"),
     "pool Mobile": (0, "name: Mobile"),
-    "server-mobil": (4, "there is no document server-mobil: did you mean server-mobile[?]"),
+    "server-mobil": (4, "there is no object server-mobil: did you mean server-mobile[?]"),
     "gtm.example.con": (4, "did you mean gtm.example.com/A[?]"),
-    "server-telecom": (2, "several documents server-telecom: write address server-telecom or pool server-telecom"),
+    "server-telecom": (
+        2,
+        "several objects are named server-telecom: write address server-telecom or pool server-telecom",
+    ),
     "poolz": (2, "there is no kind 'poolz': did you mean pool[?]"),
 }
 

@@ -19,7 +19,7 @@ from trunkline.results.answers import Incident, Incidents
 from trunkline.results.status import NodeStatus, ProblemStatus
 
 WHY = text("refused")
-NODE = NodeStatus(True, "answering by revision 7", WHY, False, 7, "1", {"pools": 2}, ())
+NODE = NodeStatus(True, "answering from revision 7", WHY, False, 7, "1", {"pools": 2}, ())
 
 
 def incident(number: int, **fields: Any) -> Incident:

@@ -158,9 +158,9 @@ def test_concurrent_edits_of_a_pool_conflict_and_lose_no_change(open_page: Open,
     agree(ann)
     expect(ann.get_by_text("Applied as revision")).to_be_visible()
     agree(bob)
-    expect(bob.get_by_text("Someone else changed this")).to_be_visible()
+    expect(bob.get_by_text("Another user changed this")).to_be_visible()
     expect(bob.get_by_role("region", name="Draft")).to_contain_text(
-        "Changed by someone else in the meantime: Pool Mobile: remark"
+        "Changed by another user in the meantime: Pool Mobile: remark"
     )
     assert client.get("pool", "Mobile").body["remark"] == "as ann says"
     bob.get_by_role("button", name="Keep my changes").click()
@@ -179,7 +179,7 @@ def test_writes_of_others_while_a_form_is_open_are_a_conflict(open_page: Open, c
     client.patch("pool", "Global", {"enabled": False})
     expect(card(page, "Pools", "Global")).to_contain_text("Disabled")
     form.get_by_role("button", name="Save to draft").click()
-    expect(page.get_by_text("Changed by someone else in the meantime: Pool Global: enabled")).to_be_visible()
+    expect(page.get_by_text("Changed by another user in the meantime: Pool Global: enabled")).to_be_visible()
     expect(page.get_by_role("button", name="Review and apply")).to_have_count(0)
     page.get_by_role("button", name="Keep my changes").click()
     page.get_by_role("button", name="Review and apply").dblclick()
@@ -219,7 +219,7 @@ def test_concurrent_overrides_of_an_address_conflict(open_page: Open, client: Cl
     client.put(Override(name="server-unicom", state="up", reason="theirs"))
     expect(details(page).get_by_text("Remove override")).to_be_attached()
     dialog.get_by_role("button", name="Preview").click()
-    expect(page.get_by_text("Changed by someone else in the meantime: Override server-unicom")).to_be_visible()
+    expect(page.get_by_text("Changed by another user in the meantime: Override server-unicom")).to_be_visible()
     assert client.get("override", "server-unicom").body["reason"] == "theirs"
 
 

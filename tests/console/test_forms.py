@@ -142,7 +142,7 @@ def test_an_ip_address_is_added_to_a_pool_with_four_clicks_after_its_answers_are
     with console.tutorial.node.client() as client:  # somebody else writes the same pool meanwhile
         client.patch("pool", "Unicom", {"remark": "theirs"})
         form.get_by_role("button", name="Save", exact=True).click()
-        expect(form.get_by_text("Someone else changed this")).to_be_visible()
+        expect(form.get_by_text("Another user changed this")).to_be_visible()
         save(page)
         pool = client.get("pool", "Unicom").body
         assert [one["address"] for one in pool["addresses"]] == ["server-unicom", "127.3.3.4"]

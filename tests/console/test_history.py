@@ -62,7 +62,7 @@ def test_a_revision_is_restored_unless_someone_wrote_meanwhile(open_page: Open, 
         expect(page.get_by_role("heading", name="Location one")).to_be_visible()
         admin.put(Location(name="two"), why="meanwhile")
         page.get_by_role("button", name="Apply").click()
-        expect(page.get_by_text(re.compile("Someone else changed this"))).to_be_visible()
+        expect(page.get_by_text(re.compile("Another user changed this"))).to_be_visible()
         expect(write.get_by_role("row", name="city")).to_be_visible()
         assert admin.get("place", "one").body["city"] == "北京"
         expect(page.get_by_role("dialog")).to_have_count(0)
@@ -81,7 +81,7 @@ def test_a_viewer_can_filter_the_history_but_not_roll_back(open_page: Open, cons
         page = open_page("/history", role="viewer")
         expect(page.get_by_role("listitem").filter(has_text="a location to search for")).to_be_visible()
         expect(page.get_by_role("listitem").filter(has_text="token created").first).to_be_visible()
-        expect(page.get_by_role("button", name="Roll back to here")).to_have_count(0)
+        expect(page.get_by_role("button", name="Roll back to this revision")).to_have_count(0)
         page.get_by_role("combobox", name="Kind").click()
         page.get_by_role("option", name="Location").click()
         expect(page.get_by_role("listitem").filter(has_text="token created")).to_have_count(0)

@@ -29,7 +29,7 @@ def test_a_dead_server_is_one_problem_and_can_be_drained(open_page: Open, consol
     assert serious(page) == []
 
     problems.get_by_role("button", name="Drain …").click()
-    page.get_by_label("Reason (everyone can read it)").fill("new disks")
+    page.get_by_label("Reason (visible to all users)").fill("new disks")
     page.get_by_role("button", name="Preview").click()
     page.get_by_role("button", name="Apply").click()
     expect(problems).to_contain_text("new disks")

@@ -28,7 +28,7 @@ def test_a_wrong_token_is_refused_with_the_message_of_the_node(console: Tutorial
         page.goto(f"{console.url}/login")
         page.get_by_label("Token").fill("not-a-token")
         page.get_by_role("button", name="Log in").click()
-        expect(page.get_by_role("alert")).to_contain_text("not known here")
+        expect(page.get_by_role("alert")).to_contain_text("not known to the node")
 
 
 def test_after_a_logout_the_token_is_needed_again(open_page: Open) -> None:
@@ -139,7 +139,7 @@ def test_input_that_is_too_long_is_refused_and_not_repeated(open_page: Open, con
     with httpx.Client(base_url=console.url, follow_redirects=True) as person:
         response = person.post("/session", data={"token": "x" * 5_000, "then": "/probe?" + "y" * 5_000})
     assert response.status_code == 200
-    assert "not known here" in response.text
+    assert "not known to the node" in response.text
     assert "xxxxx" not in response.text
 
 

@@ -78,7 +78,7 @@ def test_drafts_remain_after_a_reload_and_a_restart_of_the_console(
         Console(url).go(page, "/")
         page.get_by_role("link", name="gtm.example.com/A").click()
         expect(
-            page.get_by_text("Changed by someone else in the meantime: Access domain gtm.example.com/A")
+            page.get_by_text("Changed by another user in the meantime: Access domain gtm.example.com/A")
         ).to_be_visible()
         page.get_by_role("button", name="Discard").click()
         Console(url).go(page, "/zones/example.com")

@@ -161,7 +161,7 @@ def test_a_setting_is_refused_at_its_field_and_concurrent_changes_conflict(
         one.get_by_label("Reason (saved in the history)").fill("slow clients")
         one.get_by_role("button", name="Apply").click()
         expect(one.get_by_role("dialog")).to_have_count(0)
-    expect(other.get_by_role("alert").filter(has_text="Someone else changed this")).to_be_visible()
+    expect(other.get_by_role("alert").filter(has_text="Another user changed this")).to_be_visible()
     expect(page.get_by_label("TCP idle timeout (seconds)")).to_have_value("20")
     with api(console) as admin:
         assert admin.get("settings", "global").body["dns"]["tcp_idle"] == 20

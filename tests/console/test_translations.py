@@ -109,8 +109,8 @@ def test_every_text_gets_the_values_that_it_contains() -> None:
 @pytest.mark.parametrize(
     ("reason", "chinese"),
     [
-        (Reason("forced", state="down", by="alice", why="new disks"), "由 alice 人工指定为不可用：new disks"),
-        (Reason("forced", state="up", why="failover drill"), "人工指定为可用：故障切换演练"),
+        (Reason("forced", state="down", by="alice", why="new disks"), "由 alice 强制下线：new disks"),
+        (Reason("forced", state="up", why="failover drill"), "强制上线：故障切换演练"),
         (Reason("certificate_untrusted", error="certificate has expired"), "其证书不受信任：证书已过期"),
         (Reason("certificate_untrusted", error="something else"), "其证书不受信任：something else"),
     ],
@@ -121,6 +121,6 @@ def test_states_and_common_errors_in_a_reason_are_translated(reason: Reason, chi
 
 
 def test_the_reason_of_a_change_is_translated_if_trunkline_made_it() -> None:
-    assert Translator("zh").change_reason("the override expired") == "人工指定已到期"
+    assert Translator("zh").change_reason("the override expired") == "强制状态已到期"
     assert Translator("zh").change_reason("new disks") == "new disks"
     assert Translator("en").change_reason("the override expired") == "the override expired"

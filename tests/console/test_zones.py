@@ -88,12 +88,12 @@ def test_concurrent_edits_of_a_zone_conflict_and_keep_the_input(open_page: Open,
     field(one, "Value").fill("127.0.0.2")
     one.get_by_role("button", name="Save").click()
     apply(one)
-    expect(other.get_by_text("Someone else has changed this zone")).to_be_visible()
+    expect(other.get_by_text("Another user has changed this zone")).to_be_visible()
     expect(field(other, "Value")).to_have_value("127.0.0.3")
     other.get_by_role("button", name="Save").click()
     other.get_by_role("button", name="Review and apply").click()
     other.get_by_role("button", name="Apply", exact=True).click()
-    expect(other.get_by_text("Someone else changed this in the meantime.")).to_be_visible()
+    expect(other.get_by_text("Another user changed this in the meantime.")).to_be_visible()
     assert console.tutorial.node.ask("192.0.2.99", "ns1.example.com") == {"127.0.0.2"}
 
 
@@ -158,7 +158,9 @@ def test_records_of_a_secondary_zone_are_not_edited(open_page: Open, console: Tu
         page.get_by_label("Domain name").fill(name)
         page.get_by_label("Primary servers").fill(knot.address)
         page.get_by_role("button", name="Create").click()
-        expect(page.get_by_text("The records come from the primary servers. Change them there.")).to_be_visible()
+        expect(
+            page.get_by_text("The records come from the primary servers. Change them on the primary.")
+        ).to_be_visible()
         expect(page.get_by_role("button", name="Add records")).to_have_count(0)
         page.get_by_label("Remark").fill("kept in Knot DNS")
         apply(page, name)

@@ -236,7 +236,7 @@ async def test_a_name_has_one_cname(tool: Tool) -> None:
     [
         (lambda one: one.add("gtm", 60, "TXT", "x"), KEY, "REFUSED", "may not change TXT records of gtm.example.com"),
         (lambda one: one.add(CHALLENGE, 60, "A", "192.0.2.1"), KEY, "REFUSED", "may not change A records"),
-        (lambda one: one.delete("www", "TXT"), ANY, "REFUSED", "are in the document of the zone"),
+        (lambda one: one.delete("www", "TXT"), ANY, "REFUSED", "are in the configuration of the zone"),
         (lambda one: one.add(CHALLENGE, 60, "TXT", "x"), None, "REFUSED", "it is not signed"),
     ],
 )

@@ -164,7 +164,7 @@ async def test_zone_that_is_signed_elsewhere_is_only_used_if_it_is_signed_here(t
     async with following(tmp_path, "www 60 A 192.0.2.1") as found:
         found.knot.load("www 60 A 192.0.2.2", f"@ 60 DNSKEY 257 3 13 {'A' * 86}==")
         await found.pass_time()
-        assert "is signed, and answers here would lack its signatures" in found.problems[0]
+        assert "is signed, and this node's answers would lack its signatures" in found.problems[0]
         assert found.harness.query("www.example.com") == {"192.0.2.1"}
         await found.apply(found.document(dnssec=True))
         await found.pass_time()

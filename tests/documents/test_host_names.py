@@ -32,7 +32,7 @@ IMPOSSIBLE = {
     "www..example.com": "a label is empty",
     "*.example.com": "a wildcard is not allowed",
     "www.exa$mple.com": "$ is not allowed",
-    "192.0.2.256": "it ends in a number, but is not an IPv4 address",
+    "192.0.2.256": "it ends with a number, but is not an IPv4 address",
     "a" * 64 + ".example": "it is longer than 253 characters, or a label is longer than 63",
     "ab." * 90 + "example": "it is longer than 253 characters, or a label is longer than 63",
 }

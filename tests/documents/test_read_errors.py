@@ -17,11 +17,11 @@ def refused(text: str) -> list[Problem]:
 
 
 CASES = [
-    ("pools:\n - {name: a", "gtm.yaml:2", "", "the { here is not closed", "brackets"),
+    ("pools:\n - {name: a", "gtm.yaml:2", "", "this { is not closed", "brackets"),
     ("pools:\n\t- name: a\n", "gtm.yaml:2", "", "there is a tab character where YAML", "with spaces"),
     ("pool:\n - name: a\n", "gtm.yaml:1", "pool", "unknown section", "did you mean pools?"),
     ("- name: a\n", "gtm.yaml:1", "", "should be a mapping of sections, not [{'name': 'a'}]", "zones, monitors"),
-    ("pools: web\n", "gtm.yaml:1", "pools", "should be a list of documents, not 'web'", "with a dash"),
+    ("pools: web\n", "gtm.yaml:1", "pools", "should be a list of objects, not 'web'", "with a dash"),
     ("pools:\n - web\n", "gtm.yaml:2", "", "should be a mapping of fields, not 'web'", ""),
     ("pools:\n -\n", "gtm.yaml:2", "", "should be a mapping of fields, not nothing", ""),
     ("pools:\n - name: a\n   adresses: []\n", "gtm.yaml:3", "adresses", "unknown field", "did you mean addresses?"),
@@ -34,7 +34,7 @@ CASES = [
     ("pools:\n - name: a\n   addresses: b\n", "gtm.yaml:3", "addresses", "should be a list, not 'b'", "[one, two]"),
     ("pools:\n - name: a\n   remark: 1\n", "gtm.yaml:3", "remark", "should be text, not 1", "quotes"),
     ("pools:\n - name: a/b\n", "gtm.yaml:2", "name", "'a/b' is not a valid name: no slash", ""),
-    ("pools:\n - name: a\n   policy: rr\n", "gtm.yaml:3", "policy", "'rr' is not a policy: there are round_robin", ""),
+    ("pools:\n - name: a\n   policy: rr\n", "gtm.yaml:3", "policy", "not a policy: the policies are round_robin", ""),
     ("pools:\n - name: a\n   policy: wieght\n", "gtm.yaml:3", "policy", "did you mean weight?", ""),
     ("pools:\n - name: a\n   addresses:\n    - {address: b}\n    - {address: c, weight: 0}\n", "gtm.yaml:5",
      "addresses.1.weight", "should be 1 or more, not 0", ""),

@@ -43,7 +43,7 @@ async def test_store_failure_at_run_time_stops_writes_but_not_failover(tmp_path:
         await harness.wait_until(lambda: harness.node.problems.present)
         assert harness.node.ready
         assert harness.node.because.startswith(
-            "answering by revision 1; the store cannot be used: the disk is gone; writes"
+            "answering from revision 1; the store cannot be used: the disk is gone; writes"
         )
         assert [problem.code for problem in harness.node.problems.present] == ["store"]
         assert harness.query("one.example.com") == {"192.0.2.1"}

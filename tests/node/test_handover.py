@@ -36,7 +36,7 @@ async def test_saved_snapshot_is_current_and_another_node_can_start_from_it(tmp_
         async with harness.node.handing_over():
             successor = NodeHarness(tmp_path, harness.store, takes_over=True)
             async with successor.running():
-                await successor.wait_until(lambda: successor.node.because.startswith("answering by revision"))
+                await successor.wait_until(lambda: successor.node.because.startswith("answering from revision"))
                 assert successor.query("one.example.com") == {"192.0.2.2"}
                 assert harness.query("one.example.com") == {"192.0.2.2"}
 

@@ -106,12 +106,14 @@ async def test_unpublishable_documents_stop_nothing_and_can_be_corrected(
     monkeypatch.setattr("trunkline.control.documents.commit.PUBLISH_WITHIN", 0.05)
     async with healthy(picky(tmp_path)) as harness:
         assert not await write(harness, with_text("a"))
-        await harness.wait_until(lambda: "revision 2 cannot be, for an internal error" in harness.node.because)
+        await harness.wait_until(
+            lambda: "revision 2 cannot be used because of an internal error" in harness.node.because
+        )
         harness.prober.set_result("192.0.2.1", DOWN)
         await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         monkeypatch.undo()
         assert await write(harness, with_text())
-        await harness.wait_until(lambda: harness.node.because == "answering by revision 3")
+        await harness.wait_until(lambda: harness.node.because == "answering from revision 3")
         assert harness.engine.published[-1][1], "the state of the engine is unknown, so everything is published"
 
 
@@ -122,10 +124,10 @@ async def test_node_starting_with_unpublishable_documents_answers_from_the_snaps
     after = picky(tmp_path, harness.store)
     await after.put(with_text("a"))
     async with after.running():
-        await after.wait_until(lambda: "revision 2 cannot be answered by" in after.node.because)
+        await after.wait_until(lambda: "revision 2 cannot be used because of an internal error:" in after.node.because)
         assert after.query("one.example.com") == {"192.0.2.1"}
         assert await write(after, with_text())
-        await after.wait_until(lambda: after.node.because.startswith("answering by revision 3"))
+        await after.wait_until(lambda: after.node.because.startswith("answering from revision 3"))
 
 
 @pytest.mark.usefixtures("no_second_try")
@@ -134,7 +136,7 @@ async def test_node_without_a_snapshot_reports_why_it_does_not_answer(tmp_path: 
     await harness.put(with_text("a"))
     async with harness.running():
         await harness.wait_until(
-            lambda: "revision 1 cannot be answered by, for an internal error: a text" in harness.node.because
+            lambda: "revision 1 cannot be used because of an internal error: a text" in harness.node.because
         )
         with pytest.raises(NotReady, match="a text"):
             _ = harness.node.published

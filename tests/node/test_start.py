@@ -115,7 +115,7 @@ async def test_saved_snapshot_answers_until_the_first_checks_are_complete(tmp_pa
         again.prober.set_result("192.0.2.2", UP)
         await again.first_checks()
         assert again.query("one.example.com") == {"192.0.2.2"}
-        assert again.node.because.startswith("answering by revision ")
+        assert again.node.because.startswith("answering from revision ")
 
 
 async def test_damaged_snapshot_is_ignored(tmp_path: Path) -> None:
@@ -136,7 +136,7 @@ async def test_after_an_upgrade_with_an_unreadable_snapshot_the_saved_health_is_
     async with again.running():
         await again.wait_until(lambda: again.node.ready)
         assert again.query("one.example.com") == {"192.0.2.1"}
-        assert "the health of before" in again.node.because
+        assert "the last known health" in again.node.because
 
 
 async def test_without_store_and_snapshot_the_node_reports_the_problem(tmp_path: Path) -> None:
@@ -170,7 +170,7 @@ async def test_documents_written_after_the_last_snapshot_are_used_immediately(tm
         await again.wait_until(lambda: again.node.ready)
         assert again.query("one.example.com") == {"192.0.2.2"}
         assert again.node.stale
-        assert "the health of before" in again.node.because
+        assert "the last known health" in again.node.because
 
 
 async def test_line_table_changed_after_the_last_snapshot_is_used_from_the_first_query(

@@ -54,7 +54,9 @@ def test_four_policies_of_the_model_exist_with_their_properties() -> None:
 
 
 def test_unknown_policy_is_reported_with_the_existing_ones() -> None:
-    with pytest.raises(ValueError, match=r"'wieght' is not a policy: there are round_robin, .* did you mean weight\?"):
+    with pytest.raises(
+        ValueError, match=r"'wieght' is not a policy: the policies are round_robin, .* did you mean weight\?"
+    ):
         find_policy("wieght")
 
 

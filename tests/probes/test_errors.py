@@ -32,7 +32,7 @@ DESCRIPTIONS = {
     "the name": (socket.gaierror(socket.EAI_NONAME, "unknown"), "its name cannot be resolved: unknown"),
     "the handshake": (ssl.SSLError(1, "bad version"), "TLS handshake failed: bad version"),
     "cut off": (ConnectionResetError(), "the connection broke off"),
-    "no answer": (BadReply(Reason("hung_up")), "it hung up"),
+    "no answer": (BadReply(Reason("hung_up")), "the server closed the connection"),
     "unheard of": (RuntimeError("boom"), "RuntimeError: boom"),
 }
 

@@ -93,7 +93,7 @@ async def test_server_without_a_health_service_is_reported() -> None:
 async def test_server_with_http_1_only_is_not_a_grpc_server() -> None:
     async with serve(responding("400 Bad Request")) as port:
         seen = await NetworkProber().check(calling(), "127.0.0.1", port)
-    assert (seen.ok, seen.detail) == (False, "it speaks HTTP/1 there, not HTTP/2")
+    assert (seen.ok, seen.detail) == (False, "this port speaks HTTP/1, not HTTP/2")
 
 
 async def send_garbage(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -123,7 +123,7 @@ async def send_goaway(reader: asyncio.StreamReader, writer: asyncio.StreamWriter
 NO_ANSWERS = [
     (send_garbage, "the answer is not HTTP/2"),
     (send_invalid_settings, "the answer is not HTTP/2, or broke off"),
-    (close_connection, "it hung up without an answer"),
+    (close_connection, "the server closed the connection without a response"),
     (send_goaway, "it broke off the answer: enhance your calm"),
 ]
 

@@ -225,7 +225,7 @@ async def resets(head: bytes, writer: asyncio.StreamWriter) -> None:
 
 
 NO_HTTP = {
-    "it hung up without an answer": close_connection,
+    "the server closed the connection without a response": close_connection,
     "the answer is not HTTP, or broke off: invalid status line": send_garbage,
     "the answer is not HTTP, or broke off: peer closed connection": send_half_a_response,
     "the answer is not HTTP, or broke off: its head is longer than 300 KiB": send_endless_header,

@@ -93,7 +93,7 @@ async def test_other_history_is_not_replaced_without_force(
     if force:
         await replace_primary(second, "ns2", "ns3", force=True)
     else:
-        with pytest.raises(Conflict, match=r"ns3.*another write.*--force"):
+        with pytest.raises(Conflict, match=r"ns3.*differs from.*--force"):
             await replace_primary(second, "ns2", "ns3")
         assert third.roles.promotion is None
     assert await pools(second) == [1, 2]
@@ -105,7 +105,7 @@ async def test_node_that_refuses_to_give_its_writes_is_not_ignored(
     second = lagging[0]
 
     async def refuse() -> int:
-        raise Unauthorized("this token is not known here")
+        raise Unauthorized("this token is not known to the node")
 
     monkeypatch.setattr(lagging[1], "revision", refuse)
     with pytest.raises(Conflict, match=r"ns3.*token.*--force"):

@@ -74,7 +74,7 @@ def test_a_digest_that_differs_makes_a_node_copy_everything_again(pair: Pair) ->
     pair.start_replica()
     eventually(pair.replica.answers, lambda found: found["mobile"] == {TELECOM})
     eventually(pair.replica.answers, lambda found: found == pair.primary.answers())
-    assert pair.replica.log_lines("copying all documents again")
+    assert pair.replica.log_lines("copying the configuration again")
 
 
 def test_a_zone_created_again_with_a_lower_serial_reaches_the_replica(pair: Pair) -> None:

@@ -154,7 +154,7 @@ class Stranger(StorePrimary):
         self._shown = shown
 
     async def writes(self, after: int, digest: str) -> Any:
-        raise Unauthorized("this token is not known here")
+        raise Unauthorized("this token is not known to the node")
 
     async def public_revision(self) -> int | None:
         return self._shown

@@ -142,7 +142,7 @@ def test_next_steps_explain_the_cname() -> None:
         "gtm.example.com/A has no pools yet, so the records of its zone answer",
         "gtm.example.com/A is disabled",
         "the zone example.com is new",
-        "to use it for a name that is hosted elsewhere, add a record there",
+        "to use it for a name that is hosted elsewhere, add a record to its zone",
     ]
     (left,) = next_steps(read_scenario("multi_isp", {"enable": True}), new_zone=False)
     assert "www.shop.example. CNAME gtm.example.com." in left

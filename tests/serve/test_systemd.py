@@ -25,8 +25,8 @@ def notify_socket(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tu
 
 def test_variables_are_sent_in_one_datagram_one_per_line(notify_socket: tuple[str, socket.socket]) -> None:
     name, receiver = notify_socket
-    Systemd.of({"NOTIFY_SOCKET": name}).notify(READY=1, STATUS="answering\nby revision 4")
-    assert receiver.recv(4096) == b"READY=1\nSTATUS=answering by revision 4"
+    Systemd.of({"NOTIFY_SOCKET": name}).notify(READY=1, STATUS="answering\nfrom revision 4")
+    assert receiver.recv(4096) == b"READY=1\nSTATUS=answering from revision 4"
 
 
 def test_reloading_has_its_time(notify_socket: tuple[str, socket.socket]) -> None:

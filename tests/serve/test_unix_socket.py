@@ -26,7 +26,7 @@ def test_socket_of_a_killed_process_is_replaced_and_one_in_use_is_not(tmp_path: 
     with socket.socket(socket.AF_UNIX) as killed:
         killed.bind(str(path))
     with bind_unix_socket(path, None, 1):
-        with pytest.raises(AddressInUse, match=r"api.sock: another process listens there; choose another with --http"):
+        with pytest.raises(AddressInUse, match=r"api.sock: another process listens on it; choose another with --http"):
             bind_unix_socket(path, None, 1).__enter__()
         remove_unused_socket(path)
         assert path.exists()

@@ -208,7 +208,7 @@ def test_when_all_is_down_disabled_addresses_are_omitted(more: list[Document], l
 
 REASONS = [
     (TAKEN_OUT[0], "all addresses"),
-    (TAKEN_OUT[2], "all addresses except those set down by hand"),
+    (TAKEN_OUT[2], "all addresses except those forced down"),
     (TAKEN_OUT[3], "all addresses"),
 ]
 

@@ -121,7 +121,7 @@ async def test_correct_expected_revisions_are_accepted(store: Store) -> None:
 
 
 async def test_two_edits_of_one_document_are_refused(store: Store) -> None:
-    with pytest.raises(ValueError, match="same document"):
+    with pytest.raises(ValueError, match="same object"):
         await store.write([put("a", {}), put("a", {"n": 1})], **ACCOUNT)
 
 

@@ -139,7 +139,7 @@ class Node:
     def is_fresh(self) -> bool:
         """Whether it answers by current documents and health."""
         status, because = self.readiness()
-        return status == 200 and because.startswith("answering by revision")
+        return status == 200 and because.startswith("answering from revision")
 
     def end(self, number: signal.Signals = signal.SIGTERM) -> int:
         """Ends it by a signal, unless it has ended; returns its exit code."""

@@ -124,7 +124,7 @@ def test_process_with_a_running_line_table_job_is_replaced_after_it(node: Progra
         wanted = {"name": "mine", "line": "unicom"}
         act = client.json("POST", "/v1/line_table/layers", wanted, content=b"192.0.2.0/24")
         os.kill(node.pid, signal.SIGHUP)
-        (message,) = eventually(lambda: node.log_lines("this process goes on"))
+        (message,) = eventually(lambda: node.log_lines("this process keeps running"))
         assert "another line table job is running" in message
         where = f"/v1/line_table/acts/{act['id']}"
         assert eventually(lambda: client.json("GET", where), lambda one: one["state"] != "running")["state"] == "done"
@@ -156,7 +156,9 @@ def test_programs_that_fail_to_start_change_nothing(tmp_path: Path, file: Path) 
             for upgrade, text in UPGRADES:
                 script.write_text(f"{upgrade}\n{WORKING}main()\n")
                 os.kill(node.pid, signal.SIGHUP)
-                eventually(lambda: node.log_lines("this process goes on"), lambda found, text=text: text in str(found))
+                eventually(
+                    lambda: node.log_lines("this process keeps running"), lambda found, text=text: text in str(found)
+                )
         assert (stream.lost, stream.answers) == (0, [{SERVER}])
         eventually(node.is_fresh)
         assert node.run("disable", NAME).returncode == 0
@@ -174,7 +176,7 @@ def test_systemd_is_notified_of_each_state(tmp_path: Path) -> None:
         variables = {"NOTIFY_SOCKET": str(tmp_path / "notify"), "WATCHDOG_USEC": "200000"}
         with running_program(tmp_path / "state", variables=variables) as node:
             eventually(lambda: "READY=1" in notifications)
-            assert any(line.startswith("STATUS=answering by revision") for line in notifications)
+            assert any(line.startswith("STATUS=answering from revision") for line in notifications)
             eventually(lambda: "WATCHDOG=1" in notifications)
             node.replace()
             eventually(lambda: f"MAINPID={node.pid}" in notifications)

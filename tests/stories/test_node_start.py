@@ -93,7 +93,7 @@ def test_saved_snapshot_answers_immediately_and_is_reported_as_stale(tmp_path: P
         with running_node(state) as node:
             eventually(node.is_ready)
             assert node.answers() == OWN
-            stale = "by the health of before, until 3 health tasks had a first round"
+            stale = "with the last known health, until 3 health tasks had a first round"
             eventually(node.readiness, lambda found: stale in found[1])
             assert "stale" in node.run("show").stdout
             for server in servers:
@@ -113,7 +113,7 @@ def test_with_an_unreadable_store_it_fails_over_by_the_saved_documents_and_recov
     with running_servers(port) as servers, running_node(state) as node:
         reason = "file is not a database"
         _, because = eventually(node.readiness, lambda found: found[0] == 200 and reason in found[1])
-        assert because.endswith("DNS answers, health checks and failover go on")
+        assert because.endswith("DNS answers, health checks and failover continue")
         assert node.answers() == OWN
         status = node.run("show")
         assert (status.returncode, reason in " ".join(status.stdout.split())) == (0, True)

@@ -129,7 +129,7 @@ def test_single_node_moves_its_documents_to_etcd_and_another_joins(tmp_path: Pat
             refused = run(["move-store", url, "--state", str(state)], environment(), 60)
             assert refused.returncode != 0
             assert "process" in refused.stderr
-        for option, message in (("--dry-run", "would be moved"), ("", "are moved"), ("", "holds documents")):
+        for option, message in (("--dry-run", "would be moved"), ("", "are moved"), ("", "holds a configuration")):
             done = run(["move-store", url, "--state", str(state), *filter(None, [option])], environment(), 60)
             assert message in done.stdout + done.stderr
         with (

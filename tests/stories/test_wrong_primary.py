@@ -46,7 +46,7 @@ def test_replica_of_a_primary_that_lost_its_disk_keeps_the_documents(tmp_path: P
             primary.end()
             shutil.rmtree(primary.state)
             with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as empty:
-                found = eventually(lambda: replica.readiness()[1], lambda found: "lost its documents" in found)
+                found = eventually(lambda: replica.readiness()[1], lambda found: "lost its configuration" in found)
                 assert "`trunkline promote --force`" in found
                 assert "token create" not in found
                 backup = tmp_path / "backup.sqlite"
@@ -59,7 +59,7 @@ def test_replica_of_a_primary_that_lost_its_disk_keeps_the_documents(tmp_path: P
             backup.rename(empty.state / "store.sqlite")
             with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as restored:
                 eventually(restored.is_fresh)
-                eventually(lambda: "lost its documents" not in replica.readiness()[1])
+                eventually(lambda: "lost its configuration" not in replica.readiness()[1])
                 assert zones(restored) == zones(replica) == ["example.com"]
 
 

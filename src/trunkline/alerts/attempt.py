@@ -68,7 +68,7 @@ async def error_within(seconds: float, attempt: asyncio.Future[str | None]) -> s
 
 async def send_test(group: ContactGroup, *, limit: float = TIMEOUT, send: Send = send) -> tuple[DeliveryResult, ...]:
     """The result for each channel after one attempt, in order; the alert's number is 0."""
-    text = f"This is a test: alerts for the contact group {group.name} arrive here."
+    text = f"This is a test: alerts for the contact group {group.name} are sent to this channel."
 
     def write(limit: TextLimit) -> Message:
         return fitted("a test", limit, lambda fits: cut(text, fits))

@@ -51,7 +51,7 @@ async def read_changes(
     wait: Wait = 0,
     rows: Annotated[bool, Query(description="false: leave out the rows in `touched`")] = True,
 ) -> Response:
-    """The ETag stands for all documents and their status. With it in `If-None-Match`, the response waits until one of
+    """The ETag covers all objects and their status. With it in `If-None-Match`, the response waits until one of
     them changes, or is 304 after `wait` seconds."""
     count, etag = node.changes, _etag(request, node.changes)
     if matches_etag(request, etag) and not await until_shutdown(request, node.wait_for_change(count, wait)):

@@ -38,7 +38,7 @@ async def read_assignments(
     place: Annotated[str, Query(description="the name of a location", examples=["beijing-telecom"])],
     wait: Wait = 0,
 ) -> Response:
-    """The ETag stands for the assignments. With it in `If-None-Match`, the response waits until they change, or is
+    """The ETag covers the assignments. With it in `If-None-Match`, the response waits until they change, or is
     304 after `wait` seconds. The last reports of the location are included, but not part of the ETag."""
     require_place(caller, place)
     clock = asyncio.get_running_loop().time

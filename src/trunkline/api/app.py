@@ -38,7 +38,7 @@ from trunkline.runtime.memory import Latest
 
 ABOUT = """Authoritative DNS that answers each client on its own carrier's line, with health checks and failover.
 
-Every route under `/v1` needs a token (`Authorization: Bearer …`) with one of the roles in `x-roles`. A document's ETag
+Every route under `/v1` needs a token (`Authorization: Bearer …`) with one of the roles in `x-roles`. An object's ETag
 is its revision: send it back as `If-Match` to change only the version that you have read, or send `If-None-Match: *`
 to create only.
 

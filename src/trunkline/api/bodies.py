@@ -104,7 +104,7 @@ def parse_json(body: bytes) -> Any:
         if mistake := json_mistake(text, is_strict=True):
             raise BadRequest(f"broken JSON in line {mistake[0]}: {mistake[1]}") from None
         found = text[error.pos : error.pos + 1]
-        there = f", not {found!r}" if found else "; the text ends there"
+        there = f", not {found!r}" if found else "; the text ends at this position"
         raise BadRequest(f"broken JSON in line {error.lineno}, column {error.colno}: {error.msg}{there}") from None
     except UnicodeEncodeError:
         raise BadRequest("broken JSON: a surrogate without its pair is no character") from None

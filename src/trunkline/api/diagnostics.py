@@ -47,7 +47,7 @@ ROWS_AT_ONCE = 50
 
 
 class Dependencies(BaseModel):
-    """Documents by section, and the status of those that have one."""
+    """Objects by section, and the status of those that have one."""
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 
@@ -90,35 +90,35 @@ async def read_simulation(
     pool: Annotated[Names, Query(description="all addresses of these pools")] = None,
     line: Annotated[Names, Query(description="everything that serves these lines, or narrower ones")] = None,
 ) -> Simulation:
-    """The answers if these addresses failed, with the current documents and health. Nothing is changed."""
+    """The answers if these addresses failed, with the current configuration and health. Nothing is changed."""
     failing = Failing(address or (), pool or (), line or ())
     if not (failing.addresses or failing.pools or failing.lines):
         raise DocumentError([Problem("query", "", Reason("nothing_to_simulate"))])
     return await simulate(node, failing)
 
 
-@router.add("GET /references", VIEWERS, "The documents that refer to a document")
+@router.add("GET /references", VIEWERS, "The objects that refer to an object")
 async def read_references(
     node: ThisNode,
-    kind: Annotated[str, Query(description="the document's kind", examples=["pool"])],
+    kind: Annotated[str, Query(description="the object's kind", examples=["pool"])],
     key: Annotated[str, Query(description="its name; of an access domain with the type", examples=["Mobile"])],
 ) -> References:
-    """Direct and indirect references: everything that a change of the document could affect."""
+    """Direct and indirect references: everything that a change of the object could affect."""
     return references(node.config, kind, find_key(node.config, kind, key))
 
 
-@router.add("GET /dependencies", VIEWERS, "Read documents with everything that they use", response_model=Dependencies)
+@router.add("GET /dependencies", VIEWERS, "Read objects with everything that they use", response_model=Dependencies)
 async def read_dependencies(
     node: ThisNode,
     caller: Caller,
-    kind: Annotated[Literal["monitor", "address", "pool", "access_domain"], Query(description="the documents' kind")],
+    kind: Annotated[Literal["monitor", "address", "pool", "access_domain"], Query(description="the objects' kind")],
     key: Annotated[
         list[str],
         Query(max_length=MAX_KEYS, description="their names; of access domains with the type", examples=[["Mobile"]]),
     ],
 ) -> Response:
-    """The documents, what they refer to, directly or through others, the overrides of addresses, and their status.
-    Documents that do not exist are left out. The ETag is the revision of the store."""
+    """The objects, what they refer to, directly or through others, the overrides of addresses, and their status.
+    Objects that do not exist are left out. The ETag is the revision of the store."""
     config = node.config
     found = dependencies(config, [(kind, one) for one in key])
     documents = [(one, encode(shown_to(caller, config.documents[one]), KINDS[one[0]])) for one in found]

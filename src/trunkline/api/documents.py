@@ -40,7 +40,7 @@ _SECTION_FIELDS: dict[str, Any] = {name: (GenericAlias(tuple, (model, ...)), ())
 Documents: type[BaseModel] = create_model(
     "Documents",
     __config__=ConfigDict(frozen=True, extra="forbid"),
-    __doc__="Sections of documents, as in a YAML file.",
+    __doc__="Sections of the configuration, as in a YAML file.",
     **_SECTION_FIELDS,
 )
 
@@ -53,7 +53,7 @@ Secrets = Annotated[
     bool, Query(description="false: placeholders in place of secrets; an apply leaves the stored secrets unchanged")
 ]
 
-Prune = Annotated[bool, Query(description="delete all documents that are not sent, except overrides and tokens")]
+Prune = Annotated[bool, Query(description="delete all objects that are not sent, except overrides and tokens")]
 
 Kind = Annotated[str, Query(description="pool, address, monitor, place, line or contact_group", examples=["address"])]
 
@@ -61,7 +61,7 @@ Name = Annotated[str, Query(alias="key", description="its current name", example
 NewName = Annotated[str, Query(alias="to", description="its new name", examples=["beijing-mobile"])]
 
 
-@router.add("GET /documents", VIEWERS, "Read all documents, in the form for apply", response_model=Documents)
+@router.add("GET /documents", VIEWERS, "Read the configuration, in the form for apply", response_model=Documents)
 async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = True) -> Response:
     """All sections that the token may read, at one revision, which is the ETag and the value for `apply?expected=`."""
     config = node.config
@@ -85,11 +85,9 @@ def _encode_documents(config: Config, caller: Holder, *, secrets: bool) -> memor
     return memoryview(body)
 
 
-@router.add(
-    "POST /apply", OPERATORS, "Create or replace documents, all or none", response_model=ApplyResult, body=_BODY
-)
+@router.add("POST /apply", OPERATORS, "Create or replace objects, all or none", response_model=ApplyResult, body=_BODY)
 async def apply_documents(sent: Sent, prune: Prune = False, expected: Expected = None) -> Response:
-    """Documents that are not sent stay as they are, unless `prune` is set."""
+    """Objects that are not sent stay as they are, unless `prune` is set."""
     with operation(), gc_paused():
         documents, warnings = await _documents(sent.request, sent.node, sent.caller.name)
         applied = await apply(
@@ -99,7 +97,7 @@ async def apply_documents(sent: Sent, prune: Prune = False, expected: Expected =
         return await respond_in_parts(applied, etag=applied.revision)
 
 
-@router.add("POST /plan", VIEWERS, "Plan an apply: the changed documents and answers", response_model=Plan, body=_BODY)
+@router.add("POST /plan", VIEWERS, "Plan an apply: the changed objects and answers", response_model=Plan, body=_BODY)
 async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune: Prune = False) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     with operation():
@@ -108,27 +106,27 @@ async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune
         return await respond_in_parts(replace(found, warnings=(*warnings, *found.warnings)), etag=found.revision)
 
 
-@router.add("GET /deletion", VIEWERS, "Plan a deletion: the changed documents and answers", response_model=Plan)
+@router.add("GET /deletion", VIEWERS, "Plan a deletion: the changed objects and answers", response_model=Plan)
 async def plan_end(
     node: ThisNode,
-    kind: Annotated[str, Query(description="the document's kind", examples=["override"])],
+    kind: Annotated[str, Query(description="the object's kind", examples=["override"])],
     key: Annotated[str, Query(description="its name; of an access domain with the type", examples=["server-mobile"])],
 ) -> Response:
-    """Nothing is written; 409 if other documents refer to it. The ETag is the revision that it was compared with."""
+    """Nothing is written; 409 if other objects refer to it. The ETag is the revision that it was compared with."""
     found = await plan_deletion(node, kind, key)
     return respond(found, etag=found.revision)
 
 
-@router.add("GET /rename", VIEWERS, "Plan a renaming: the changed documents and answers", response_model=Plan)
+@router.add("GET /rename", VIEWERS, "Plan a renaming: the changed objects and answers", response_model=Plan)
 async def plan_new_name(node: ThisNode, kind: Kind, key: Name, new: NewName) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     found = await plan_rename(node, (kind, key), new)
     return respond(found, etag=found.revision)
 
 
-@router.add("POST /rename", OPERATORS, "Rename a document and all references to it", response_model=ApplyResult)
+@router.add("POST /rename", OPERATORS, "Rename an object and all references to it", response_model=ApplyResult)
 async def rename_document(sent: Sent, kind: Kind, key: Name, new: NewName, expected: Expected = None) -> Response:
-    """One write, which also changes overrides and internal documents. `If-Match` takes the ETag of the document."""
+    """One write, which also changes overrides and internal objects. `If-Match` takes the ETag of the object."""
 
     async def attempt() -> ApplyResult:
         present = sent.node.config.revisions.get((kind, key), 0)
@@ -148,16 +146,16 @@ async def rename_document(sent: Sent, kind: Kind, key: Name, new: NewName, expec
     return respond(applied, etag=applied.revision)
 
 
-@router.add("GET /rollback", VIEWERS, "Plan a rollback: the changed documents and answers", response_model=Plan)
+@router.add("GET /rollback", VIEWERS, "Plan a rollback: the changed objects and answers", response_model=Plan)
 async def plan_back(node: ThisNode, to: To) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     found = await plan_rollback(node, to)
     return respond(found, etag=found.revision)
 
 
-@router.add("POST /rollback", OPERATORS, "Restore all documents of a revision, all or none", response_model=ApplyResult)
+@router.add("POST /rollback", OPERATORS, "Restore all objects of a revision, all or none", response_model=ApplyResult)
 async def roll_back(sent: Sent, to: To, expected: Expected = None) -> Response:
-    """Makes a new write; documents created since are deleted. Overrides and tokens stay as they are."""
+    """Makes a new write; objects created since are deleted. Overrides and tokens stay as they are."""
     why = sent.why or f"rollback to revision {to}"
     applied = await rollback(sent.node, to, by=sent.caller, why=why, expected=expected, token=sent.token)
     return respond(applied, etag=applied.revision)

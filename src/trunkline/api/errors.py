@@ -63,7 +63,7 @@ REFUSALS = (NO_TOKEN, "token_unknown", "token_expired", "role_refused", "token_o
 
 @dataclass(frozen=True, slots=True)
 class ErrorBody:
-    """The name of the error, a sentence, and each problem of a document with its field and remedy.
+    """The name of the error, a sentence, and each problem of an object with its field and remedy.
 
     `reasons` has the same as data: for each of the problems, or else for the sentence.
     """
@@ -126,13 +126,13 @@ async def _routing_error(request: Request, error: Exception) -> Response:
     status = HTTPStatus(error.status_code)
     if status is HTTPStatus.NOT_FOUND:
         return await _known_error(
-            request, NotFound(f"there is no {request.url.path} here: /openapi.json lists what there is")
+            request, NotFound(f"there is no route {request.url.path}: /openapi.json lists all routes")
         )
     sentence = f"{request.method} {request.url.path}: {error.detail}"
     headers = error.headers
     if status is HTTPStatus.METHOD_NOT_ALLOWED:
         allowed = ", ".join(_methods_at(request))
-        headers, sentence = {"Allow": allowed}, f"{sentence}: there is {allowed}"
+        headers, sentence = {"Allow": allowed}, f"{sentence}: use {allowed}"
     return _response(status, error_body("BadRequest", sentence), headers)
 
 

@@ -33,7 +33,7 @@ _FILE = {"application/octet-stream": {"type": "string", "format": "binary"}}
 Name = Annotated[str, Query(max_length=40, description="the layer's name; an existing layer of that name is replaced")]
 Format = Annotated[str, Query(max_length=40, description="the file's format; default: detected from its content")]
 Line = Annotated[str, Query(max_length=63, description="the line for a plain list of networks")]
-File = Annotated[str, Query(max_length=200, description="the file's name, for people")]
+File = Annotated[str, Query(max_length=200, description="the file's name, for display")]
 Only = Annotated[list[str] | None, Query(description="the fields to use; default: all")]
 Plan = Annotated[bool, Query(description="only show what would change")]
 Force = Annotated[bool, Query(description="ignore the safety checks")]

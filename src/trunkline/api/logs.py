@@ -27,7 +27,7 @@ class Search:
     """Which entries of a log to return."""
 
     kind: Annotated[str | None, Query(description="only for this kind, such as address")] = None
-    key: Annotated[str | None, Query(description="only for this document")] = None
+    key: Annotated[str | None, Query(description="only for this object")] = None
     since: Since = None
     until: Until = None
     contains: Annotated[
@@ -37,12 +37,12 @@ class Search:
     before: Annotated[int | None, Query(ge=1, le=2**53 - 1, description="only entries numbered below this")] = None
 
 
-@router.add("GET /history", VIEWERS, "The history of documents: who changed what, when and why")
+@router.add("GET /history", VIEWERS, "The history of the configuration: who changed what, when and why")
 async def read_history(
     node: ThisNode,
     caller: Caller,
     kind: Annotated[str | None, Query(description="only changes of this kind")] = None,
-    key: Annotated[str | None, Query(description="only changes of this document")] = None,
+    key: Annotated[str | None, Query(description="only changes of this object")] = None,
     by: Annotated[str | None, Query(description="only changes made with the token of this name")] = None,
     since: Since = None,
     until: Until = None,
@@ -53,7 +53,7 @@ async def read_history(
         Query(ge=1, le=1000, description="only the first so many changes of each write, with the fields that differ"),
     ] = None,
 ) -> tuple[HistoryEntry, ...]:
-    """Newest first; with `kind` and `key` only changes of such documents. `before` and `after` are empty for documents
+    """Newest first; with `kind` and `key` only changes of such objects. `before` and `after` are empty for objects
     that the token may not read."""
     wanted = {"kind": kind, "key": key, "by": by, "since": since, "until": until, "limit": limit, "before": before}
     return await history(node, reader=caller.role, changes=changes, **wanted)

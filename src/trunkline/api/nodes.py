@@ -23,8 +23,8 @@ async def read_nodes(
     revision: Annotated[int, Query(ge=0, description="wait until all reachable nodes answer from this revision")] = 0,
     wait: Annotated[float, Query(ge=0, le=MAX_WAIT, description="maximum seconds to wait")] = 0,
 ) -> tuple[Member, ...]:
-    """Only this node, if it shares its documents with no other. Nodes whose `published` is lower than the revision do
-    not answer from it yet."""
+    """Only this node, if it shares its configuration with no other. Nodes whose `published` is lower than the revision
+    do not answer from it yet."""
     members = members_of(request)
     await until_shutdown(request, members.wait_for_revision(revision, wait))
     return members.present()

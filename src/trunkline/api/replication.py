@@ -50,7 +50,7 @@ MEMBER = TypeAdapter(Member)
 
 
 @router.add(
-    "GET /replication/documents", REPLICAS, "All documents with secrets, and the last write", response_model=Copy
+    "GET /replication/documents", REPLICAS, "The configuration with secrets, and the last write", response_model=Copy
 )
 async def read_copy(node: ThisNode) -> Response:
     """For a new replica, or one that was away for longer than the history lasts."""
@@ -66,7 +66,7 @@ async def read_writes(
     wait: Annotated[float, Query(ge=0, le=MAX_WAIT, description="seconds to wait for the first one")] = 0,
 ) -> Response:
     """`forgotten` if the replica's last write is not in this node's history: one of the two stores was restored or
-    created again. Of a large document, `before` is empty."""
+    created again. Of a large object, `before` is empty."""
     store = node.store
     if not await is_known(store, after, digest):
         return respond(Writes((), forgotten=True))
@@ -82,14 +82,14 @@ async def read_writes(
 async def read_earlier_writes(
     node: ThisNode, before: Annotated[int, Query(ge=1, description="the first revision in the replica's history")]
 ) -> Response:
-    """Newest first. By them its history reaches as far back as here, also when this node is lost."""
+    """Newest first. With them the replica has the full history, even if this node is lost."""
     found = await earlier_writes(node.store, before)
     return await asyncio.to_thread(respond, found, shape=tuple[Write, ...])
 
 
 @router.add("POST /replication/writes", REPLICAS, "Execute a write for a replica")
 async def write(request: Request, node: ThisNode) -> Revision:
-    """The replica has checked the write against its own documents, which were at revision `expected`."""
+    """The replica has checked the write against its own configuration, which was at revision `expected`."""
     asked = await _read(request, REQUEST)
     await asyncio.to_thread(_refuse_unreadable, asked.edits)
     return await write_for_other(node, asked)
@@ -117,7 +117,7 @@ async def read_promotions(node: ThisNode) -> tuple[Write, ...]:
     return await promotions(node.store)
 
 
-@router.add("POST /replication/promotion", REPLICAS, "Send the last promotion, and read the last one known here")
+@router.add("POST /replication/promotion", REPLICAS, "Send the last promotion, and read the last that this node knows")
 async def exchange_promotion(request: Request, node: ThisNode) -> Promotion | None:
     """Null if there was none. A primary that learns of a later promotion stops accepting writes."""
     promotion, roles = await _read(request, PROMOTION), roles_of(node)
@@ -178,7 +178,7 @@ async def read_reports(
     response_class=Response,
 )
 async def read_line_table(node: ThisNode) -> Response:
-    """Empty for the embedded table, which every node has. A header says when it was chosen."""
+    """Empty for the built-in table, which every node has. A header says when it was chosen."""
     archive, since = await read_shared_table(node)
     return Response(archive, headers={SINCE: repr(since)}, media_type="application/x-tar")
 

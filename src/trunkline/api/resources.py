@@ -65,7 +65,7 @@ class Resource:
     model: type[Document]
 
     async def read(self, request: Request, node: ThisNode, caller: Caller) -> Response:
-        """The ETag is the revision of the document. An address can also be found by its endpoint."""
+        """The ETag is the revision of the object. An address can also be found by its endpoint."""
         key = find_key(node.config, self.model.kind, self.key(request))
         document, revision = self.find(node, key)
         if matches_etag(request, revision):
@@ -75,7 +75,7 @@ class Resource:
         return respond(shown_to(caller, document), etag=revision)
 
     async def put(self, sent: Sent) -> Response:
-        """The body is the whole document."""
+        """The body is the whole object."""
         key = self.key(sent.request)
         if self.model is Zone and is_zone_file(sent.request):
             document, warnings = await zone_from_file(sent.request, sent.node, key)
@@ -97,7 +97,7 @@ class Resource:
         return self.write_response(sent.node, key, await self.prepared(sent, key, write, must_exist=True))
 
     async def delete(self, sent: Sent) -> Response:
-        """409 if other documents refer to it."""
+        """409 if other objects refer to it."""
         key = self.key(sent.request)
 
         async def write(expected: int | None) -> ApplyResult:
@@ -190,7 +190,7 @@ def name_in_path(text: str) -> str:
 
 def _add_list(section: str, model: type[Document]) -> None:
     kind, selected_filter = model.kind, Depends(FILTERS.get(model, Filter))
-    summary = f"List all documents of the kind {kind.replace('_', ' ')}"
+    summary = f"List all objects of the kind {kind.replace('_', ' ')}"
 
     @router.add(f"GET /{section}", readers(kind), summary, tags=[section], **list_of(model))
     async def read_all(

@@ -22,13 +22,13 @@ from trunkline.scenarios.scenario import Scenario, schema_of
 
 router = V1Router("scenarios")
 
-DryRun = Annotated[bool, Query(description="only check and return the documents; write nothing")]
+DryRun = Annotated[bool, Query(description="only check and return the objects; write nothing")]
 
 
 ScenarioSetUp: type[BaseModel] = create_model(
     "ScenarioSetUp",
     __config__=ConfigDict(frozen=True),
-    __doc__="The documents of a scenario, the result of writing them, if they were written, and the steps left to do.",
+    __doc__="The objects of a scenario, the result of writing them, if they were written, and the steps left to do.",
     documents=(Documents, ...),
     applied=(ApplyResult | None, None),
     next_steps=(tuple[str, ...], ()),
@@ -37,7 +37,7 @@ ScenarioSetUp: type[BaseModel] = create_model(
 
 @router.add("GET /scenarios", VIEWERS, "List the preset scenarios")
 async def read_scenarios() -> list[Preset]:
-    """A scenario creates ordinary documents, which can be changed later."""
+    """A scenario creates ordinary objects, which can be changed later."""
     return [Preset(name=code, summary=model.summary, parameters=schema_of(model)) for code, model in SCENARIOS.items()]
 
 
@@ -47,7 +47,7 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
 
     @router.add(route, VIEWERS, summary, lambda: {JSON: schema_of(model)}, response_model=ScenarioSetUp)
     async def set_up_scenario(sent: Sent, dry_run: DryRun = False) -> Response:
-        """Writes all documents or none; existing ones are an error. Without parameters it sets up an example."""
+        """Writes all objects or none; existing ones are an error. Without parameters it sets up an example."""
         scenario = await asyncio.to_thread(read_scenario, code, await read_json(sent.request))
         if dry_run:
             result = await draft(sent.node, scenario)

@@ -36,13 +36,13 @@ router = V1Router("status")
 
 @router.add("GET /status", ALL, "The status of the node")
 async def read_status(node: ThisNode) -> NodeStatus:
-    """Whether it is ready and why, its revision, its documents, its DNS addresses, and what the brake holds."""
+    """Whether it is ready and why, its revision, its objects, its DNS addresses, and what the brake holds."""
     return status.node_status(node)
 
 
-@router.add("GET /summary", VIEWERS, "The number of documents and health checks")
+@router.add("GET /summary", VIEWERS, "The number of objects and health checks")
 async def read_summary(node: ThisNode) -> Summary:
-    """Documents by section, health checks, health checks times the locations that run them, and how many addresses,
+    """Objects by section, health checks, health checks times the locations that run them, and how many addresses,
     pools and access domains are enabled and available."""
     return await asyncio.to_thread(status.summary, node)
 
@@ -90,7 +90,7 @@ def _add_list(model: type[Document]) -> None:
         status_filter: Annotated[StatusFilter, Depends()],
         document_filter: Filter = selected_filter,
     ) -> Response:
-        """A page of those that match, in order of key: health, availability, and why. The ETag stands for the whole
+        """A page of those that match, in order of key: health, availability, and why. The ETag covers the whole
         response."""
         rows: RowCache = request.app.state.rows
 

@@ -81,7 +81,7 @@ async def retire(sent: Sent, name: str, lookup: Servers) -> Retired:
     tags=["zones"],
 )
 async def post_retransfer(request: Request, node: ThisNode, caller: Caller, name: str, why: Why = "") -> Retransferred:
-    """Replaces all records, whatever the serial there is. Any node can do so, if the primary servers let it transfer
+    """Replaces all records, whatever the primary's serial. Any node can do so, if the primary servers let it transfer
     the zone."""
     return await retransfer(node, name_in_path(name), request.app.state.destinations, by=caller, why=why)
 
@@ -94,7 +94,7 @@ async def delete(
         str | None, Query(alias="type", max_length=20, description="only those of this type; default: all")
     ] = None,
 ) -> ApplyResult:
-    """Documents, files and rollbacks leave them as they are, and tools delete only what they know."""
+    """Applies and rollbacks leave them unchanged, and tools delete only what they know."""
     return await delete_dynamic_records(sent.node, name, type_, by=sent.caller, why=sent.why, token=sent.token)
 
 

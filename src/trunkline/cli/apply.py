@@ -21,7 +21,7 @@ from trunkline.runtime.memory import gc_paused
 
 Prune = Annotated[
     bool,
-    typer.Option("--prune", help="Delete all documents that the files do not contain, except overrides and tokens."),
+    typer.Option("--prune", help="Delete all objects that the files do not contain, except overrides and tokens."),
 ]
 DetailedExitCode = Annotated[
     bool, typer.Option("--detailed-exitcode", help="Exit with code 10 if there are changes, and 0 if not.")
@@ -38,7 +38,7 @@ def apply(
     origin: Origin = None,
     wait: AllNodes = False,
 ) -> None:
-    """Create or replace the documents (zones, pools, addresses …) in these files: all, or none if there is an error.
+    """Create or replace the objects (zones, pools, addresses …) in these files: all, or none if there is an error.
 
     For example: trunkline apply gtm.yaml --reason 'a second data centre'
     """
@@ -60,7 +60,7 @@ def plan(
     origin: Origin = None,
     list_all: ListAll = False,
 ) -> None:
-    """Show what `apply` would change: documents, and the answer on each line.
+    """Show what `apply` would change: objects, and the answer on each line.
 
     For example: trunkline plan gtm.yaml --prune
     """

@@ -113,7 +113,7 @@ def delete(
     reason: Reason = "",
     wait: AllNodes = False,
 ) -> None:
-    """Delete a document, unless others refer to it.
+    """Delete an object, unless others refer to it.
 
     For example: trunkline delete access-domain gtm.example.com
     """
@@ -140,7 +140,7 @@ def _find(session: Session, document: list[str]) -> tuple[str, str]:
     if len(document) == 1:
         return find_by_name(session.client, document[0])
     if len(document) > 2:
-        raise typer.BadParameter("only one document, as [KIND] NAME: put quotes around a name with spaces")
+        raise typer.BadParameter("only one object, as [KIND] NAME: put quotes around a name with spaces")
     kind = read_kind(document[0])
     if kind not in CAN_BE_DISABLED:
         kinds = ", ".join(CAN_BE_DISABLED)
@@ -160,7 +160,7 @@ def rename(
     reason: Reason = "",
     wait: AllNodes = False,
 ) -> None:
-    """Rename a document together with all references to it.
+    """Rename an object together with all references to it.
 
     For example: trunkline rename address dc1 dc1-beijing --dry-run
     """
@@ -179,7 +179,7 @@ def rollback(
     reason: Reason = "",
     wait: AllNodes = False,
 ) -> None:
-    """Restore all documents as they were at a revision, except overrides and tokens.
+    """Restore the configuration as it was at a revision, except overrides and tokens.
 
     For example: trunkline rollback 41 --dry-run
     """

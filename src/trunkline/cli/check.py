@@ -54,4 +54,4 @@ def check_paths(
     for one in warnings:
         print(escape(f"warning: {one}"))
     summary = f", {count(len(warnings), 'warning')}" if warnings else ""
-    print(f"{count(len(parsed), 'document')}, no errors{summary}")
+    print(f"{count(len(parsed), 'object')}, no errors{summary}")

@@ -106,7 +106,7 @@ def _drained_at(drains: Mapping[str, OverrideStatus]) -> float:
             raise Conflict(f"{name} has been forced {one.state} meanwhile")
         if one.drained_at is None:
             domains = ", ".join(one.still_answered)
-            raise Conflict(f"{name} is still answered for {domains}: nothing else is available there")
+            raise Conflict(f"{name} is still answered for {domains}: no other address is available")
     return max(one.drained_at or 0.0 for one in drains.values())
 
 

@@ -156,7 +156,7 @@ def _follow(client: Client, server: str, before: Situation, end: float) -> tuple
             if failed := failed_since(server, before, now):
                 return "aborted", f"{', '.join(failed)} failed meanwhile", moved
             if now.override is None and end - time.monotonic() > EARLY:
-                return "aborted", "somebody ended the override", moved
+                return "aborted", "the override was cleared", moved
             if now.override is None:
                 break
             if (changed := changed_answers(before.answers, now.answers)) != moved:

@@ -70,9 +70,9 @@ def print_error(text: str) -> None:
 
 EXIT_CODES: Mapping[int, str] = {
     0: "success",
-    1: "an internal error, or the server there is not a trunkline node",
+    1: "an internal error, or the server at the URL is not a trunkline node",
     2: "wrong usage of the command",
-    3: "a document, a file or a query was refused",
+    3: "an object, a file or a query was refused",
     4: "not found",
     5: "conflict: changed meanwhile, name already in use, or still referenced",
     6: "the token is missing, unknown or expired",

@@ -104,7 +104,7 @@ def _steps(result: Explanation) -> Iterator[tuple[str, str | Text]]:
     if result.access_domain is None:
         yield "zone", result.because
         return
-    yield "line", result.line or Text("makes no difference here", "dim")
+    yield "line", result.line or Text("does not affect this answer", "dim")
     yield "policy", f"{result.policy}, of access domain {result.access_domain}"
     yield "choice", f"{result.because} ({result.rule_name})"
     if result.drain_or_disable:
@@ -182,7 +182,7 @@ def _failures(result: Simulation) -> Iterator[tuple[str, str | Text]]:
     if result.unnoticed:
         yield "undetected", Text(f"{', '.join(result.unnoticed)}: no monitor would notice", "yellow")
     if result.brake:
-        yield "brake", Text(f"would hold all changes until somebody releases it: {result.brake}", "yellow")
+        yield "brake", Text(f"would hold all changes until it is released: {result.brake}", "yellow")
 
 
 def references(
@@ -195,7 +195,7 @@ def references(
     ],
     key: Annotated[str, typer.Argument(help="Its name.", autocompletion=name_after_kind)],
 ) -> None:
-    """Show which documents refer to this one, directly or through others, and so depend on it.
+    """Show which objects refer to this one, directly or through others, and so depend on it.
 
     For example: trunkline references address server-mobile
     """

@@ -28,7 +28,7 @@ WithoutSecrets = Annotated[
 
 @gc_paused()
 def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
-    """Print all documents as YAML, for `trunkline apply`.
+    """Print the configuration as YAML, for `trunkline apply`.
 
     For example: trunkline export > gtm.yaml
     """

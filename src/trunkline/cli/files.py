@@ -87,7 +87,9 @@ def _files(paths: Iterable[Path], problems: list[Problem]) -> Iterator[Path]:
             continue
         files = sorted(one for one in path.rglob("*") if one.suffix in SUFFIXES and one.is_file())
         if not files:
-            reason = text("there are no documents in this folder", f"their names end in {', '.join(SUFFIXES)}")
+            reason = text(
+                "there are no configuration files in this folder", f"their names end in {', '.join(SUFFIXES)}"
+            )
             problems.append(Problem(str(path), "", reason))
         yield from files
 

@@ -40,7 +40,7 @@ _LIKE_ENDPOINT = re.compile("[.:]")
 """Every endpoint contains one of these, and few names do."""
 
 _KINDS = "|".join([", ".join(CAN_BE_DISABLED[:-1]) + f" or {CAN_BE_DISABLED[-1]}", *SECTION_OF]).replace("_", "[_ ]")
-_NOT_FOUND = re.compile(rf"there is no (document|{_KINDS}) ([^,;:]+)(, and never was)?")
+_NOT_FOUND = re.compile(rf"there is no (object|{_KINDS}) ([^,;:]+)(, and never was)?")
 
 
 def is_kind(text: str) -> bool:
@@ -94,11 +94,11 @@ def find_by_name(client: Client, name: str, kinds: Sequence[str] = CAN_BE_DISABL
     """Kind and key of the document of this name. Raises NotFound, or a usage error if several match."""
     matches = [(kind, key) for kind in kinds for key in _existing(client, kind, name)]
     if not matches:
-        noun = "access domain, pool or address" if kinds == CAN_BE_DISABLED else "document"
+        noun = "access domain, pool or address" if kinds == CAN_BE_DISABLED else "object"
         raise NotFound(f"there is no {noun} {name}")
     if len(matches) > 1:
         choices = " or ".join(f"{kind} {key}" for kind, key in matches)
-        raise typer.BadParameter(f"there are several documents {name}: write {choices}")
+        raise typer.BadParameter(f"several objects are named {name}: write {choices}")
     return matches[0]
 
 
@@ -107,7 +107,7 @@ def with_suggestion(client: Client, error: NotFound) -> NotFound:
     if not (match := _NOT_FOUND.fullmatch(str(error))):
         return error
     named = [kind.replace(" ", "_") for kind in re.split(", | or ", match[1])]
-    kinds = WITH_NAMES_OF_THEIR_OWN if named == ["document"] else named
+    kinds = WITH_NAMES_OF_THEIR_OWN if named == ["object"] else named
     pages = {kind: client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}) for kind in kinds}
     keys = [key_of(kind, body) for kind, page in pages.items() for body in page]
     by_name = {key if "/" in match[2] else key.partition("/")[0]: key for key in keys}

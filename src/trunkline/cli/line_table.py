@@ -151,7 +151,7 @@ def _render_test(results: Sequence[TestedResolver]) -> Output:
 def _render_layers(result: TableStatus) -> Output:
     rows = table("layer", "fields", "source", "date", "age", "IPv4 ranges", "IPv6 ranges")
     for layer in result.layers:
-        source = layer.file or ("documents" if layer.format == "documents" else "built in")
+        source = layer.file or ("configuration" if layer.format == "documents" else "built in")
         age = "" if layer.age_days is None else count(layer.age_days, "day")
         ranges = f"{layer.v4_ranges:,}", f"{layer.v6_ranges:,}"
         rows.add_row(layer.name, ", ".join(layer.speaks_of) or "none", source, layer.date, age, *ranges)

@@ -94,7 +94,7 @@ def update(
     ] = None,
     from_url: Annotated[
         str,
-        typer.Option(help="Download from here; default for --what asn: iptoasn.com, for --what province: db-ip.com."),
+        typer.Option(help="The URL to download; default for --what asn: iptoasn.com, for --what province: db-ip.com."),
     ] = "",
     dry_run: DryRun = False,
     force: Force = False,
@@ -148,8 +148,8 @@ def rollback(session: Session, reason: Reason = "") -> None:
 
 def diff(
     session: Session,
-    old: Annotated[Version, typer.Argument(help="embedded, current or previous.")] = Version.PREVIOUS,
-    new: Annotated[Version, typer.Argument(help="embedded, current or previous.")] = Version.CURRENT,
+    old: Annotated[Version, typer.Argument(help="`embedded`, current or previous.")] = Version.PREVIOUS,
+    new: Annotated[Version, typer.Argument(help="`embedded`, current or previous.")] = Version.CURRENT,
 ) -> None:
     """Compare two line tables: which networks change lines, and which answers change.
 

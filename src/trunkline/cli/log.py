@@ -35,7 +35,7 @@ from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedStatus, Lo
 Entry = TypeVar("Entry")
 
 Contains = Annotated[str | None, typer.Option("--contains", help="Only with this text, in upper or lower case.")]
-Key = Annotated[str | None, typer.Option("--key", help="Only about the document with this name.")]
+Key = Annotated[str | None, typer.Option("--key", help="Only about the object with this name.")]
 Limit = Annotated[int, typer.Option("--limit", "-n", min=1, max=1000, help="Number of entries.")]
 
 PAGE, MOST = 1000, 10_000
@@ -48,10 +48,10 @@ MAX_CHANGES = 3
 def history(
     session: Session,
     kind: Annotated[
-        str | None, typer.Argument(help="Only changes of this kind of documents.", autocompletion=kinds_only)
+        str | None, typer.Argument(help="Only changes of objects of this kind.", autocompletion=kinds_only)
     ] = None,
     key: Annotated[
-        str | None, typer.Argument(help="Only changes of this document.", autocompletion=name_after_kind)
+        str | None, typer.Argument(help="Only changes of this object.", autocompletion=name_after_kind)
     ] = None,
     limit: Annotated[int, typer.Option("--limit", "-n", min=1, max=1000, help="Number of writes.")] = 20,
     before: Annotated[int | None, typer.Option("--before", min=1, help="Only before this revision.")] = None,
@@ -189,7 +189,7 @@ def _notifications(entries: Iterable[LoggedDelivery]) -> Output:
 
 
 def _health(entries: Iterable[LoggedStatus]) -> Output:
-    rows = table("time", "document", "state", "health", "reason")
+    rows = table("time", "object", "state", "health", "reason")
     for one in entries:
         state = "disabled" if not one.enabled else "available" if one.available else "unavailable"
         title = document_title(one.kind, one.key)

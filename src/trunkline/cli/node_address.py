@@ -129,7 +129,7 @@ def missing_token(node: NodeAddress, state: Path) -> str:
     """The message that no token was found: where it was expected, and how to give one."""
     if node.is_from_folder or is_local(node.url):
         remedy = "give --state or --token, or set TRUNKLINE_STATE or TRUNKLINE_TOKEN"
-        return f"no token in {state / 'token'}: {remedy} (a node writes it there when it first starts)"
+        return f"no token in {state / 'token'}: {remedy} (a node writes this file when it first starts)"
     return f"no token for {shown_url(node.url)}: give --token or --token-file, or set TRUNKLINE_TOKEN"
 
 

@@ -48,7 +48,7 @@ def promote(
     """Make a replica the primary: it decides about writes, and the other nodes follow it.
 
     If the primary is gone, run the command on the replica itself: it first takes the writes that other nodes have. A
-    primary with an old backup takes their newer documents, or keeps its own with --force.
+    primary with an old backup takes their newer configuration, or keeps its own with --force.
 
     For example: trunkline promote ns2
     """
@@ -59,10 +59,8 @@ def promote(
 def _render_promoted(done: Promoted) -> Output:
     yield Text(f"{done.name} is the primary, from revision {done.revision} on")
     if done.replaced:
-        text = (
-            f"The node at {done.replaced} could not be reached. Writes that only it has are missing here; when it is "
-            "back, it saves them in a file and reports that."
-        )
+        text = f"The node at {done.replaced} could not be reached. The new primary lacks the writes that only that "
+        "node has; when it is back, it saves them in a file and reports that."
         yield Text(text, "yellow")
     if done.silent:
         yield Text(f"{', '.join(done.silent)} could not be reached either: the same counts for them.", "yellow")
@@ -92,4 +90,6 @@ def _state(node: Member, newest: int, *, same_answers: bool) -> Text:
     return Text("up", "green") if same_answers else Text("answers differ", "red")
 
 
-commands = create_group("Show and remove nodes that share documents.", {"list": show_nodes, "remove": remove_node})
+commands = create_group(
+    "Show and remove nodes that share the configuration.", {"list": show_nodes, "remove": remove_node}
+)

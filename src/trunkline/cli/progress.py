@@ -35,4 +35,4 @@ def progress_bar(step: str = "waiting", *, is_needed: bool = True) -> Iterator[l
 
 def waiting_for_node(documents: int) -> AbstractContextManager[object]:
     """Shows that the node works on these documents, if they are many."""
-    return progress_bar(f"the node works on {documents:,} documents", is_needed=documents >= MANY)
+    return progress_bar(f"the node is processing {documents:,} objects", is_needed=documents >= MANY)

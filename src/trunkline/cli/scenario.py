@@ -20,13 +20,13 @@ from trunkline.results.documents import ScenarioSetUp
 from trunkline.scenarios.presets import SCENARIOS
 from trunkline.scenarios.scenario import Scenario, schema_of
 
-ABOUT = """Create all documents of a common set-up with one command.
+ABOUT = """Create all objects of a common set-up with one command.
 
-The result is ordinary documents, which can be changed like any others. Without a name and addresses it is an example
+The result is ordinary objects, which can be changed like any others. Without a name and addresses it is an example
 with loopback addresses.
 """
 
-DryRun = Annotated[bool, typer.Option("--dry-run", help="Only print the documents, as YAML for `trunkline apply`.")]
+DryRun = Annotated[bool, typer.Option("--dry-run", help="Only print the objects, as YAML for `trunkline apply`.")]
 
 _TYPES: Mapping[str, type[Any]] = {"string": str, "integer": int, "number": float, "boolean": bool}
 

@@ -55,7 +55,7 @@ def show(
             autocompletion=kind_or_name,
         ),
     ] = None,
-    key: Annotated[str | None, typer.Argument(help="Only this document.", autocompletion=name_after_kind)] = None,
+    key: Annotated[str | None, typer.Argument(help="Only this object.", autocompletion=name_after_kind)] = None,
     contains: Annotated[
         str | None, typer.Option(help="Only with this text in the name or remark, in upper or lower case.")
     ] = None,
@@ -75,7 +75,7 @@ def show(
     monitor: Annotated[str | None, typer.Option(help="Only addresses that this monitor checks.")] = None,
     watched: Watch = False,
 ) -> None:
-    """Show the node, all documents of a kind, or one document with its status.
+    """Show the node, all objects of a kind, or one object with its status.
 
     For example: trunkline show gtm.example.com --watch
     """
@@ -148,7 +148,7 @@ def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[object]]) -> Ou
         ("node", Text.assemble(state_text(state), f": {node.because}")),
         ("DNS", ", ".join(node.dns)),
         ("line table", node.line_table),
-        ("documents", document_counts(node.documents) or "none yet: trunkline apply PATH"),
+        ("objects", document_counts(node.documents) or "none yet: trunkline apply PATH"),
     ]
     if node.held:
         rows.append(("brake", Text(f"holds changes: {node.held}; to release: trunkline brake release", "yellow")))

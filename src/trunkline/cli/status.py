@@ -102,7 +102,7 @@ def _problems(node: NodeStatus, now: float) -> Iterator[Text]:
 def _node_state(node: NodeStatus) -> Text:
     state = "not ready" if not node.ready else "stale" if node.stale else "ready"
     reason = f": {node.because}" if state != "ready" and not node.problems else ""
-    documents = document_counts(node.documents) or "no documents"
+    documents = document_counts(node.documents) or "no objects"
     return Text.assemble("node ", state_text(state), f"{reason}; revision {node.revision}: {documents}")
 
 
@@ -119,13 +119,13 @@ def _lines(texts: Sequence[Text], terminal: Console) -> int:
 
 
 def summary(session: Session) -> None:
-    """Show the numbers of documents and health checks.
+    """Show the numbers of objects and health checks.
 
     For example: trunkline summary --json
     """
     result = session.client.summary()
     rows = [
-        ("documents", document_counts(result.documents) or "none"),
+        ("objects", document_counts(result.documents) or "none"),
         ("health tasks", f"{result.health_tasks:,} (one monitor of one address each)"),
         ("probe tasks", f"{result.probe_tasks:,} (one health task at one location each)"),
         ("revision", str(result.revision)),

@@ -17,7 +17,7 @@ from trunkline.errors import Conflict
 from trunkline.results.security import Holder, TokenInfo
 
 ROLES = (
-    "What it permits. viewer: read everything except contact groups; operator: also write all documents except "
+    "What it permits. viewer: read everything except contact groups; operator: also write all objects except "
     "settings and contact groups, change the line table, release the brake; agent: fetch the checks of a location and "
     "report results; replica: follow this node as another one; admin: everything."
 )

@@ -129,7 +129,7 @@ def retransfer(
     name: Annotated[str, typer.Argument(help="A zone with primaries.", autocompletion=names_of("zone"))],
     reason: Reason = "",
 ) -> None:
-    """Transfer a zone from its primary servers again, in full, even if the serial there is lower or the same.
+    """Transfer a zone from its primary servers again, in full, even if their serial is lower or the same.
 
     For example: trunkline zone retransfer example.com
     """

@@ -104,7 +104,7 @@ def _read_included(folder: Path, name: str) -> tuple[str, str]:
     can come from somebody else."""
     path = folder / name
     if not path.resolve().is_relative_to(folder.resolve()):
-        raise ValueError(f"$INCLUDE {name} is outside the folder of the zone file: move the file there")
+        raise ValueError(f"$INCLUDE {name} is outside the folder of the zone file: move it into that folder")
     try:
         return str(path), decode_text(read_limited(path), keep_bytes=True)
     except OSError as error:

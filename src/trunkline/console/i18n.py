@@ -118,7 +118,7 @@ class Translator:
 
     def refusal_with_advice(self, error: Exception) -> str:
         """The same for an error of a write; for a conflict also what to do about it."""
-        advice = self("Someone else changed this in the meantime. Check the current version and try again.")
+        advice = self("Another user changed this in the meantime. Check the current version and try again.")
         return f"{advice} ({self.refusal(error)})" if isinstance(error, Conflict) else self.refusal(error)
 
 

@@ -132,7 +132,7 @@ def _open_port(address: tuple[str, int], timeout: float) -> socket.socket:
             if time.monotonic() < until:
                 time.sleep(0.2)
                 continue
-            why = "another process listens there" if error.errno == errno.EADDRINUSE else str(error)
+            why = "another process listens on it" if error.errno == errno.EADDRINUSE else str(error)
             raise AddressInUse(
                 f"the console cannot listen on {join_host_port(*address)}: {why}; choose another address or port"
             ) from None

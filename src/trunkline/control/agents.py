@@ -118,7 +118,7 @@ def _require_agent(node: Node, place: str) -> None:
     if place == node.place:
         raise DocumentError([Problem(f"place {place}", "", Reason("checked_by_node"))])
     if place not in node.config.locations:
-        raise NotFound(f"there is no location {place}: add it to `places` in the documents first")
+        raise NotFound(f"there is no location {place}: add it to `places` in the configuration first")
 
 
 def _reports(node: Node, sent: Reports, now: float) -> Iterable[Report]:

@@ -115,7 +115,7 @@ def running(setup: ExampleSetup) -> Iterator[ExampleSetup]:
     """Runs all processes, and ends them at the end. Exits if a port is in use."""
     if taken := taken_ports(setup):
         raise SystemExit(
-            f"{taken[0]} is in use: end the process that listens there (`ss -lntup` shows it), and try again"
+            f"{taken[0]} is in use: end the process that listens on it (`ss -lntup` shows it), and try again"
         )
     setup.state.mkdir(parents=True, exist_ok=True)
     try:

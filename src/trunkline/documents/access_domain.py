@@ -62,7 +62,7 @@ class SteeringSettings(Part):
     )
     pools: PoolReferences = Field((), description="names, or references with serial, weight and lines")
     alert_mode: Literal["global", "instance_config"] = Field(
-        "global", description="who receives alerts: as in the settings, or as in alert_groups and alert_events here"
+        "global", description="who receives alerts: as in the settings, or as in its own alert_groups and alert_events"
     )
     alert_groups: Groups = Field((), description="with instance_config: the contact groups that receive alerts")
     alert_events: tuple[DomainEvent, ...] = Field(

@@ -35,7 +35,7 @@ Groups = Annotated[tuple[Name, ...], Field(max_length=MAX_GROUPS)]
 
 
 class Channel(Part):
-    """One destination: an Apprise URL, given here or in an environment variable of the node."""
+    """One destination: an Apprise URL, given directly or in an environment variable of the node."""
 
     title: Annotated[str, SHORT] = Field(
         "",

@@ -84,7 +84,7 @@ class Document(Part):
     """A configuration object, identified by its kind and name."""
 
     kind: ClassVar[str]
-    name: Name = Field(description="the name by which other documents refer to it")
+    name: Name = Field(description="the name by which other objects refer to it")
     remark: Annotated[str, REMARK] = Field("", description="a comment; at most 10,000 characters")
 
     @property

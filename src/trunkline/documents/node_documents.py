@@ -58,15 +58,15 @@ class ClusterNode(Document):
 class Promotion(Document):
     """The node that an operator made the primary last: it decides about writes, and the others copy them.
 
-    The only document of its kind; there is none until the first promotion.
+    The only object of its kind; there is none until the first promotion.
     """
 
     kind: ClassVar[str] = "promotion"
 
     name: Literal["primary"] = Field("primary", description="always primary")
     node: Name = Field(description="the node that is the primary")
-    url: str = Field("", description="where the other nodes reach its API; empty if nobody knows")
-    term: int = Field(ge=1, description="higher than that of every promotion before")
+    url: str = Field("", description="where the other nodes reach its API; empty if unknown")
+    term: int = Field(ge=1, description="higher than the term of every earlier promotion")
     at: float = Field(description="when, in seconds since the epoch")
 
     def replaces(self, other: Promotion | None) -> bool:
@@ -132,7 +132,7 @@ class SerialSkip(Document):
 
     name: Literal["serials"] = Field("serials", description="always serials")
     skipped: int = Field(0, ge=0, description="added to the revision of a change")
-    term: int = Field(0, ge=0, description="that of the last promotion that this takes into account")
+    term: int = Field(0, ge=0, description="the term of the last promotion that this takes into account")
 
     def raised(self, term: int = 0) -> SerialSkip:
         """The same after writes may have been lost, by the promotion with that term if one is given."""

@@ -109,7 +109,7 @@ Days = Annotated[int, Field(strict=True, ge=1, le=36_500)]
 
 
 class Limits(Part):
-    """Limits on references between documents. By default any number of access domains can refer to a pool."""
+    """Limits on references between objects. By default any number of access domains can refer to a pool."""
 
     pools_per_access_domain: Limit = Field(50, description="pools that one access domain refers to")
     addresses_per_pool: Limit = Field(50, description="addresses that one pool refers to")
@@ -132,15 +132,15 @@ class Brake(Part):
 
 
 class Rollout(Part):
-    """With several nodes: which of them apply new documents first, so that a bad change reaches only these."""
+    """With several nodes: which of them apply a new revision first, so that a bad change reaches only these."""
 
     first: Annotated[tuple[Name, ...], Field(max_length=100)] = Field(
         (),
-        description="names of these nodes; the others follow when these answer correctly by the new revision; none: "
+        description="names of these nodes; the others follow when these answer correctly from the new revision; none: "
         "all nodes apply it at once",
     )
     wait: Annotated[float, Field(strict=True, ge=1, le=3600)] = Field(
-        30, description="seconds until people are alerted that the first nodes do not use it"
+        30, description="seconds until an alert is sent if the first nodes do not use the new revision"
     )
 
 
@@ -148,7 +148,7 @@ class Retention(Part):
     """How long the history and logs are kept."""
 
     history_days: Days = Field(
-        365, description="days that changes of documents are kept; rollback and explain reach as far back"
+        365, description="days that configuration changes are kept; rollback and explain reach as far back"
     )
     alert_days: Days = Field(90, description="days that alerts are kept")
     switch_days: Days = Field(90, description="days that changes of answers are kept; explain reaches as far back")
@@ -159,12 +159,12 @@ class Retention(Part):
 
 
 class Settings(Document):
-    """A single document, named global. Fields that are not set have their defaults."""
+    """A single object, named global. Fields that are not set have their defaults."""
 
     kind: ClassVar[str] = "settings"
 
     name: Literal["global"] = Field("global", description="always global")
-    limits: Limits = Field(Limits(), description="limits on references between documents")
+    limits: Limits = Field(Limits(), description="limits on references between objects")
     brake: Brake = Field(Brake(), description="limit on answers that change at once")
     tie: Literal["down", "keep"] | None = Field(
         None,
@@ -172,14 +172,12 @@ class Settings(Document):
         "it keeps its last status; default: keep where several nodes run, so that one broken uplink takes out no "
         "server, else down",
     )
-    rollout: Rollout = Field(Rollout(), description="nodes that apply new documents first")
+    rollout: Rollout = Field(Rollout(), description="nodes that apply a new revision first")
     retention: Retention = Field(Retention(), description="how long the history and logs are kept")
     rate_limit: RateLimit = Field(RateLimit(), exclude=True, description="limits per client network")
-    floods: Floods = Field(
-        Floods(), description="deprecated: the earlier name of rate_limit", json_schema_extra={"deprecated": True}
-    )
+    floods: Floods = Field(Floods(), description="deprecated: use rate_limit", json_schema_extra={"deprecated": True})
     dns: DnsSettings = Field(DnsSettings(), description="DNS server options, and the query log")
-    alert_groups: Groups = Field((), description="contact groups that receive alerts; none: nobody does")
+    alert_groups: Groups = Field((), description="contact groups that receive alerts; none: no alerts are sent")
     alert_events: tuple[Event, ...] = Field(
         tuple(map(Event, DOMAIN_EVENTS)),
         description="events that cause alerts; if all events of addresses and pools are listed, problems of a node "

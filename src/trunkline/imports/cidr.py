@@ -170,7 +170,7 @@ def facts_of_line(code: str) -> Facts:
         code = printable(code)
         close = get_close_matches(code.lower(), _facts_by_line(), n=1)
         guess = f"; did you mean {close[0]}?" if close else ""
-        raise ValueError(f"{code} is not a system line (networks of a custom line belong into its document){guess}")
+        raise ValueError(f"{code} is not a system line (networks of a custom line belong in its configuration){guess}")
     if code == DEFAULT:
         raise ValueError("default matches all clients: use another line")
     below = next(one.code for one in catalogue().values() if one.parent == line.code)

@@ -212,7 +212,7 @@ class LineTables:
                 continue
             self._warn_of_kept(numbers)
             return loaded, numbers
-        raise AssertionError("the embedded table can be read")
+        raise AssertionError("the built-in table can be read")
 
     def _candidates(self) -> Iterator[InUse]:
         try:
@@ -220,7 +220,7 @@ class LineTables:
         except LineTableUnreadable as error:
             newest = self._folder.newest()
             remedy = f"; `trunkline lines rollback` uses the newest one, {newest}" if newest else ""
-            log.error(f"cannot read which line table is in use: {error}; the embedded one is used{remedy}")
+            log.error(f"cannot read which line table is in use: {error}; the built-in one is used{remedy}")
             noted = self._folder.keeping_all(EMBEDDED, newest)
         yield noted
         yield self._folder.keeping_all(noted.previous or EMBEDDED)
@@ -236,7 +236,7 @@ def _warn_if_outdated(loaded: LoadedTable) -> LoadedTable:
     info, now = loaded.info, str(manifest()["version"])
     if info and info.embedded != now:
         log.warning(
-            f"the line table is based on the embedded table of {info.embedded}; this version has that of {now}: "
+            f"the line table is based on the built-in table of {info.embedded}; this version has the table of {now}: "
             "`trunkline lines rebuild` builds a new one"
         )
     return loaded

@@ -88,7 +88,7 @@ class DocumentsFile:
         try:
             self._journal.write(rows, config.revision)
         except OSError as error:
-            log.error(f"the last documents cannot be saved in {self._journal.path}: {error.strerror}")
+            log.error(f"the last configuration cannot be saved in {self._journal.path}: {error.strerror}")
 
     def read(self) -> Contents | None:
         """The documents in the file; None if it is missing or damaged, or has not changed since the last call."""
@@ -102,7 +102,7 @@ class DocumentsFile:
         except FileNotFoundError:
             return None
         except Exception as error:  # whatever a damaged file contains, it must not prevent a start
-            log.warning(f"the documents saved in {path} cannot be used: {error!r}")
+            log.warning(f"the configuration saved in {path} cannot be used: {error!r}")
             return None
 
 

@@ -270,7 +270,7 @@ class Node(NodeStatus):
         try:
             contents = await store.read_at(state.revision)
         except (NotFound, StoreUnreadable) as error:
-            log.warning(f"the documents of revision {state.revision} cannot be read: {error}")
+            log.warning(f"the configuration of revision {state.revision} cannot be read: {error}")
             return
         self.staged.begin(await asyncio.to_thread(config_reusing, contents, self.config))
 

@@ -258,7 +258,9 @@ class PublishLoop:
             await uninterrupted(self._publisher.publish_table(table))
         except Exception as raised:
             error = raised
-            log.exception("a line table cannot be answered by, for an internal error; the one before still is")
+            log.exception(
+                "the new line table cannot be used because of an internal error; the previous one stays in use"
+            )
         self._table = None
         if not done.done():
             done.set_exception(error) if error else done.set_result(None)

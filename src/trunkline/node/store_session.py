@@ -341,7 +341,7 @@ class StoreSession:
             try:
                 await self._adopt(contents)
             except StoreUnreadable as failure:
-                log.warning(f"the saved documents cannot be used: {failure}")
+                log.warning(f"the saved configuration cannot be used: {failure}")
         if not (self.has_documents or self._follower.can_answer_without_documents()):
             raise self._failure
         self._report("store_unusable", self._failure)

@@ -62,7 +62,7 @@ class CheckReport(AssignedCheck):
     detail: str = Field("", max_length=MAX_TEXT, description="what was seen, in words")
     ago: float = Field(ge=0, le=LONGEST, allow_inf_nan=False, description="seconds since its state began")
     lasts: float = Field(ge=0, le=LONGEST, allow_inf_nan=False, description="seconds for which it counts from now on")
-    unable: bool = Field(False, description="the check cannot be run from there now")
+    unable: bool = Field(False, description="the check cannot be run from that location now")
     checked: float | None = Field(None, ge=0, le=LONGEST, allow_inf_nan=False, description="seconds since the check")
     latency: float | None = Field(None, ge=0, le=LONGEST, allow_inf_nan=False, description="seconds, if answered")
     reason: Annotated[dict[str, Any] | None, AfterValidator(_short)] = Field(

@@ -60,7 +60,9 @@ def _add_others(name: str, type: str, records: Sequence[LineRecord], conversion:
     """Records of other types are the same for everybody here."""
     usual = [one for one in records if one.line == DEFAULT]
     if lines := sorted({one.line for one in records if one.line != DEFAULT}):
-        conversion.decide(name, f"has {type} records of its own on {', '.join(lines)}: here all lines get the same")
+        conversion.decide(
+            name, f"has {type} records of its own on {', '.join(lines)}: after the import, all lines get the same"
+        )
     chosen = usual or [one for one in records if one.line == lines[0]]
     conversion.record(name, type, chosen[0].ttl, [one.data for one in chosen])
 

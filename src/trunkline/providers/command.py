@@ -53,7 +53,7 @@ def import_export(
         ),
     ] = "",
 ) -> None:
-    """Convert what another DNS provider exported to documents for `apply`; list what needs a decision.
+    """Convert what another DNS provider exported to a configuration for `apply`; list what needs a decision.
 
     For example: trunkline import alidns records.json > gtm.yaml
     """

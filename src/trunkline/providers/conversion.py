@@ -109,7 +109,7 @@ class Conversion:
             return
         by_line = any(one.lines != (DEFAULT,) for one in groups)
         if by_line and not any(DEFAULT in one.lines for one in groups):
-            self.decide(name, "has no answer for other lines there; here they get the first pool")
+            self.decide(name, "has no answer for other lines; after the import, they get the first pool")
         self.add_access_domain(name, type, ttl, groups, policy or ("source_nearest" if by_line else "round_robin"))
 
     def add_access_domain(self, name: str, type: str, ttl: int | None, groups: Sequence[Group], policy: str) -> None:

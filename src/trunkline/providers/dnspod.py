@@ -57,7 +57,7 @@ def _line_records(records: Iterable[Json], zone: str, conversion: Conversion) ->
             conversion.decide(name, f"is forwarded to {data}, which has no equivalent: a web server has to redirect")
         elif line not in published_codes():
             remedy = "define it by its networks, see docs/lines.md"
-            conversion.decide(name, f"{type} {data} is on the line {written}, which is unknown here: {remedy}")
+            conversion.decide(name, f"{type} {data} is on the line {written}, which trunkline does not know: {remedy}")
         else:
             yield LineRecord(
                 name, type, absolute_data(type, data, one.get("MX")), line, one.get("TTL"), one.get("Weight")

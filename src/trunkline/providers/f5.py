@@ -52,7 +52,9 @@ class _Config:
                 self.conversion.decide(full, f"uses {what}, which have no equivalent")
         mode = str(block.get("pool-lb-mode", "round-robin"))
         if mode not in ORDINARY:
-            self.conversion.decide(full, f"chooses pools by {mode}, which depends on measurements: here in their order")
+            self.conversion.decide(
+                full, f"chooses pools by {mode}, which depends on measurements: trunkline uses them in order"
+            )
         members = sorted((block.get("pools") or {}).items(), key=lambda one: int(_setting(one[1], "order", 0)))
         pools = [(pool, _setting(given, "ratio", 1)) for pool, given in members]
         groups = [group for pool, weight in pools for group in self._groups(type, full, pool, int(weight), mode)]
@@ -60,7 +62,7 @@ class _Config:
         ttls = [int(self._pool(type, pool).get("ttl", TTL)) for pool, _ in pools]
         for one in (full, *(normalize_name(_short(alias)) for alias in block.get("aliases") or {})):
             if "disabled" in block:
-                self.conversion.decide(one, "is disabled there: left out")
+                self.conversion.decide(one, "is disabled in the export: left out")
             elif groups:
                 self.conversion.add_access_domain(one, type.upper(), min(ttls), groups, policy)
             else:
@@ -73,12 +75,12 @@ class _Config:
         pool = self._pool(type, name)
         chosen = str(pool.get("load-balancing-mode", "round-robin"))
         if chosen not in ORDINARY or chosen == "topology":
-            self.conversion.decide(full, f"{_short(name)} chooses by {chosen}: here in the order of its members")
+            self.conversion.decide(full, f"{_short(name)} chooses by {chosen}: trunkline uses its members in order")
         members = sorted((pool.get("members") or {}).items(), key=lambda one: int(_setting(one[1], "member-order", 0)))
         servers = []
         for member, given in members:
             if "disabled" in (given or {}) or "disabled" in pool:
-                self.conversion.decide(full, f"{_short(member)} is disabled there: left out")
+                self.conversion.decide(full, f"{_short(member)} is disabled in the export: left out")
             elif endpoint := self._endpoint(full, type, member):
                 ratio = int(_setting(given, "ratio", 1)) if chosen == "ratio" else 1
                 servers.append(with_endpoint(Server(endpoint, ratio, self._monitors(full, pool, member))))
@@ -119,7 +121,7 @@ class _Config:
         kind, given = found[0].removeprefix("monitor "), found[1]
         if kind not in MONITORS:
             self.conversion.decide(
-                full, f"the monitor {_short(name)} ({kind}) has no equivalent: here a TCP connection"
+                full, f"the monitor {_short(name)} ({kind}) has no equivalent: replaced with a TCP check"
             )
         protocol = MONITORS.get(kind, "tcp")
         body: Body = {"name": _short(name), "protocol": protocol}
@@ -160,7 +162,7 @@ class _Config:
             for member in self.objects.get("region", {}).get(value, {}).get("region-members") or {}:
                 yield from self._line(full, member)
         else:
-            self.conversion.decide(full, f"has an answer for {clients}, which is no line here: left out")
+            self.conversion.decide(full, f"has an answer for {clients}, which is not a line in trunkline: left out")
 
 
 def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:

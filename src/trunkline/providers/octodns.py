@@ -129,7 +129,7 @@ def _lines(name: str, rule: Json, conversion: Conversion) -> Iterator[str]:
     for geo in rule.get("geos") or ():
         continent, _, country = str(geo).partition("-")
         if "-" in country:
-            conversion.decide(name, f"has an answer for {geo} alone, which is no line here: left out")
+            conversion.decide(name, f"has an answer for {geo} alone, which is not a line in trunkline: left out")
         else:
             yield country_line(country) if country else CONTINENTS[continent]
             if geo == "AS":

@@ -71,7 +71,9 @@ class _Zone:
         if "SetIdentifier" not in first and "AliasTarget" not in first:
             self.conversion.record(name, type, first.get("TTL"), _values(first))
         elif type not in ("A", "AAAA", "CNAME"):
-            self.conversion.decide(name, f"its {type} records depend on the client: here all get the first ones")
+            self.conversion.decide(
+                name, f"its {type} records depend on the client: after the import, all get the first ones"
+            )
             self.conversion.record(name, type, first.get("TTL"), _values(first))
         else:
             groups, policy = self.groups(key, MOST_ALIASES)
@@ -109,7 +111,9 @@ class _Zone:
         has_china = any(_country(one) == "CN" for one, _ in found)
         nearest = [one for one, _ in found if one.get("Region") or one.get("GeoProximityLocation")]
         if nearest:
-            self.conversion.decide(name, "is answered by latency or distance: here by continent, others get the first")
+            self.conversion.decide(
+                name, "is answered by latency or distance: after the import by continent, others get the first"
+            )
         for one, group in found:
             lines = self._lines(name, one, has_china)
             if nearest and one is nearest[0]:
@@ -121,7 +125,7 @@ class _Zone:
         place = one.get("GeoLocation") or {}
         if "SubdivisionCode" in place and place["SubdivisionCode"] != "*":
             where = f"{place['CountryCode']}-{place['SubdivisionCode']}"
-            self.conversion.decide(name, f"has an answer for {where} alone, which is no line here: left out")
+            self.conversion.decide(name, f"has an answer for {where} alone, which is not a line in trunkline: left out")
             return ()
         if country := _country(one):
             return (DEFAULT if country == "*" else country_line(country),)
@@ -155,7 +159,9 @@ class _Zone:
             return None
         groups, policy = self.groups((target, type), most - 1)
         if policy == "source_nearest" or len({group.type for group in groups}) > 1:
-            self.conversion.decide(name, f"depends on the client in two steps, through {target}: here by the first one")
+            self.conversion.decide(
+                name, f"depends on the client in two steps, through {target}: only the first step is imported"
+            )
             groups = groups[:1]
         servers = [replace(server, weight=group.weight) for group in groups for server in group.servers]
         return Group(tuple(servers), policy=policy or groups[0].policy) if servers else None

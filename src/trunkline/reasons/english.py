@@ -33,7 +33,7 @@ TEMPLATES: Mapping[str, str] = {
     "nothing_available": "nothing available",
     "first_pool": "first pool: {name}",
     "all_addresses": "all addresses",
-    "all_addresses_but_forced": "all addresses except those set down by hand",
+    "all_addresses_but_forced": "all addresses except those forced down",
     "last_available": "as when last available",
     "given_records": "configured records",
     "servfail": "SERVFAIL",
@@ -191,25 +191,25 @@ TEMPLATES: Mapping[str, str] = {
     "http_switches": "the answer is not HTTP, or broke off: it switches to another protocol",
     "http_long_head": "the answer is not HTTP, or broke off: its head is longer than {kib} KiB",
     "http_cut_short": "the answer is not HTTP, or broke off: peer closed connection before the end",
-    "hung_up": "it hung up without an answer",
+    "hung_up": "the server closed the connection without a response",
     "not_http2": "the answer is not HTTP/2, or broke off",
     "http2_long_frame": "the answer is not HTTP/2: a frame is too long",
-    "http1_only": "it speaks HTTP/1 there, not HTTP/2",
+    "http1_only": "this port speaks HTTP/1, not HTTP/2",
     "http2_aborted": "it broke off the answer: {error}",
     "http2_shutdown": "it is shutting down, and does not answer any more",
     "http2_refused": "it refused the request without processing it",
-    "http_impossible": "this cannot be asked: {error}",
+    "http_impossible": "the request cannot be sent: {error}",
     "redirects": "more than {count} redirects",
     "redirect_invalid": "it redirects to an invalid URL, or one that is not HTTP",
     "redirect_without_host": "it redirects to a URL without a host",
     # Why this machine cannot check
     "cannot_check": "cannot check: {cause}",
-    "cannot_check_error": "cannot check, for an internal error: {error}",
+    "cannot_check_error": "cannot check because of an internal error: {error}",
     "no_port": "no port is named, neither by the address nor by the monitor {monitor}",
     "header_variable_missing": "the environment variable {name} for the header {header} is not set on this machine",
     "header_variable_invalid": "the environment variable {name} for the header {header} has characters that no header "
     "can contain",
-    "no_transport": "nobody here can ask as {protocol} does: {kind}",
+    "no_transport": "this process has no transport for {protocol} checks: {kind}",
     "may_not_ping": "this process may not ping: give it CAP_NET_RAW, or let its group in with "
     "net.ipv4.ping_group_range",
     "no_descriptors": "this process has no free file descriptor: raise its limit (ulimit -n)",
@@ -230,32 +230,32 @@ TEMPLATES: Mapping[str, str] = {
     "reference_silent": "the reference address {address} is silent too",
     "references_silent": "the reference addresses {addresses:, } are silent too",
     # How the node itself is
-    "answering": "answering by revision {revision}[ and by the health of before, until {count} health tasks had "
-    "a first round][; revision {rejected} cannot be, for an internal error]",
+    "answering": "answering from revision {revision}[ with the last known health, until {count} health tasks had a "
+    "first round][; revision {rejected} cannot be used because of an internal error]",
     "answering_snapshot": "answering from the snapshot of {at}",
     "first_round": "waiting for the first round of {count} health tasks, such as {task}",
-    "revision_unusable": "revision {revision} cannot be answered by, for an internal error: {error}",
+    "revision_unusable": "revision {revision} cannot be used because of an internal error: {error}",
     "handing_over": "answering while another process takes over the store",
     "store_not_open": "the store is not open yet",
     "store_being_read": "the store is being read",
     # What does not work, and what still does
     "without_store": "{cause}; writes are refused and nothing is logged until it works; DNS answers, health "
-    "checks and failover go on",
+    "checks and failover continue",
     "store_unusable": "the store cannot be used: {error}",
     "store_not_writable": "the store takes no writes: {error}",
     "store_silent": "the store does not answer: the disk, or another program, keeps it waiting",
     "log_not_writable": "what happens cannot be written to the logs now; it is kept in memory and written later, "
     "alerts are sent and queries answered as always: {error}",
-    "documents_not_saved": "the documents cannot be saved in {path}: {error}; they are only needed to start "
+    "documents_not_saved": "the configuration cannot be saved in {path}: {error}; this copy is only needed to start "
     "without the store",
-    "state_not_saved": "the state cannot be saved in {path}: {error}; answers and health checks go on, but a "
+    "state_not_saved": "the state cannot be saved in {path}: {error}; answers and health checks continue, but a "
     "restart would begin with an old state",
     "documents_not_compiled": "{causes:; }[; and {more:,} more]. They keep their former answers, and all others follow "
     "each change | change them, or roll the last change back",
-    "not_published": "changes cannot be published, for an internal error: {error}",
+    "not_published": "changes cannot be published because of an internal error: {error}",
     "no_checks": "health checks cannot run: {cause}; addresses affected: {count}; answers continue with the last "
     "verdicts",
-    "certificate_not_read": "{error}; HTTPS goes on with the certificate before",
+    "certificate_not_read": "{error}; HTTPS continues with the previous certificate",
     "certificate_ends": "the certificate {path} is valid until {at}: renew it, or agents, other nodes and browsers "
     "cannot connect any more",
     "network_down": "this machine's network is down: see its interface and gateway",
@@ -273,27 +273,27 @@ TEMPLATES: Mapping[str, str] = {
     "primary_unreachable": "node {nodes:, } cannot be reached; this node answers and fails over without it; writes are "
     "refused until the primary is back, or until `trunkline promote` makes another node the primary",
     "nodes_unreachable": "node {nodes:, } cannot be reached; this node answers and fails over without it",
-    "nodes_differ": "node {nodes:, } answers otherwise by the same revision; see its log",
-    "nodes_lag": "node {nodes:, } does not use the newest documents; see its log",
+    "nodes_differ": "node {nodes:, } gives different answers from the same revision; see its log",
+    "nodes_lag": "node {nodes:, } does not use the newest revision; see its log",
     "revision_waits": "revision {revision} waits for the nodes that apply it first: {causes:, }",
-    "first_node_behind": "{node} does not answer correctly by it[ ({cause})]",
+    "first_node_behind": "{node} does not answer correctly from it[ ({cause})]",
     "first_node_unreachable": "{node} cannot be reached",
-    "revision_held": "{cause}; the others keep answering by the documents before: repair that node, correct the "
-    "documents or roll back; the next revision is tried from the start",
+    "revision_held": "{cause}; the others keep answering from the previous revision: repair that node, correct the "
+    "configuration or roll back; the next revision is tried from the start",
     "unreplicated_writes": "{count} writes that only this node had when another one was made the primary are not in "
     "effect; see {paths:, }, apply what is still needed, and remove the file",
     "table_waits": "the new line table waits for the nodes that use it first: {causes:, }",
-    "table_held": "{cause}; the others keep the one before: import a corrected file, or discard it by "
-    "`trunkline lines rollback`",
+    "table_held": "{cause}; the others keep the previous line table: import a corrected file, or discard the new table "
+    "with `trunkline lines rollback`",
     # The delegation of a zone
     "delegation_complete": "the parent delegates to {names:, }, and each answers with authority",
     "parent_not_found": "the parent zone cannot be found: {error}",
     "resolver_without_root": "the resolver answers wrongly: it does not know the root zone | name another one with "
     "--resolver, or a server of the parent zone with --parent",
     "parent_silent": "no server of the parent zone answers",
-    "parent_without_ns": "the parent does not delegate {name}: add NS records there",
-    "parent_with_ds": "the parent has a DS record, so resolvers that validate answer SERVFAIL: the zone is not signed "
-    "here; have it removed there",
+    "parent_without_ns": "the parent does not delegate {name}: add NS records to the parent zone",
+    "parent_with_ds": "the parent has a DS record, so resolvers that validate answer SERVFAIL: this node does not sign "
+    "the zone; have the DS record removed from the parent",
     "parent_omits": "the parent does not name {names:, }",
     "parent_adds": "the parent names {names:, }, the zone does not",
     "nameserver": "{name}: {cause}",

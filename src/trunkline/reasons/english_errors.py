@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 _WHICH_DOCUMENTS = (
-    "to keep those of the replica, make it the primary with `trunkline promote --force`, or restore a backup of it at "
-    "the other node. To take over those of the other node, stop the replica, remove everything in its state folder but "
-    "`token`, and start it again"
+    "to keep the replica's configuration, make it the primary with `trunkline promote --force`, or restore a backup of "
+    "it at the other node. To take over the other node's configuration, stop the replica, remove everything in its "
+    "state folder but `token`, and start it again"
 )
 
 ERRORS: Mapping[str, str] = {
@@ -15,7 +15,7 @@ ERRORS: Mapping[str, str] = {
     "no_enabled_pool": "it has no enabled pool with an enabled address, so the other records of the zone answer | "
     "enable one, or disable the access domain",
     "alerts_are_global": "alert_mode global ignores them | use alert_mode instance_config",
-    "nobody_alerted": "nobody receives its alerts | set alert_groups, or use alert_mode global",
+    "nobody_alerted": "no contact group receives its alerts | set alert_groups, or use alert_mode global",
     "dname_above": "the DNAME at {above} answers for all names below it, so queries for {name} never reach it | remove "
     "the DNAME, or use a name that is not below it",
     "below_dname": "{name} is below the DNAME at {above}, which answers instead | remove one of them (RFC 6672 section "
@@ -63,15 +63,15 @@ ERRORS: Mapping[str, str] = {
     "url_incomplete": "is not a whole {scheme}:// URL",
     "special_in_credentials": "contains special characters in the user name or password | write {spelled: and }",
     "percent_in_query": "contains a % in user= or pass= | write USER:PASSWORD before the @ and the host, with % as %25",
-    "semicolon_in_query": "contains a ; in a value after the ?, which would end there | write ; as %3B",
+    "semicolon_in_query": "contains a ; in a value after the ?, which would cut the value short | write ; as %3B",
     "scheme_unknown": "{scheme}:// is no scheme that Apprise knows | docs/alerts.md shows the usual ones",
     "no_service_url": "this is no URL | copy it from the page of the service",
     "incomplete_service_url": "the URL of a {service} robot is {begins}… | copy it from the settings of the robot",
     "no_mail_address": "this is no mail address",
     "no_mail_server": "this is no mail server | write its name, and its port if needed: mail.example.com:465",
     # Requests
-    "unknown_parameter": "unknown parameter | there are none here",
-    "unknown_line_field": "unknown field {given} | there are {names:, }",
+    "unknown_parameter": "unknown parameter | this route has no parameters",
+    "unknown_line_field": "unknown field {given} | the fields are {names:, }",
     "in_the_future": "is in the future | give a time in the past",
     "place_without_agent": "only tokens with the role agent can be bound to a location | leave it out, or use "
     "that role",
@@ -83,13 +83,13 @@ ERRORS: Mapping[str, str] = {
     "listed_by": "`trunkline {command}` lists them",
     "layer_name_refused": "{cause} | choose another name (--name)",
     "body_has_other_name": "the body has the name {name}, the path another one | use the same name; POST /v1/rename "
-    "renames a document",
+    "renames an object",
     "no_record_type": "{given} is no record type",
     "not_csv": "this is not a CSV file: {error}",
     "columns_missing": "the columns address and line are required | begin with the header address,line,name",
     "no_resolvers": "it contains no resolvers | begin with the header address,line,name, followed by a row for each",
     "client_token_invalid": "{given} is not 1 to 64 printable ASCII characters | a random UUID is a good one",
-    "checked_by_node": "the node itself checks from there | give the agent another location",
+    "checked_by_node": "the node itself checks from this location | give the agent another location",
     "ambiguous": "{given} may mean {names: or } | write its full name",
     "not_renamable": "a {kind} cannot be renamed: {kinds:, } can | create a new one and delete the old one",
     "name_taken": "there is already the {noun} {name} | choose another name",
@@ -108,15 +108,15 @@ ERRORS: Mapping[str, str] = {
     "history_begins": "the history begins at {at}: before that nothing was written",
     "health_unknown": "the health at {at} is not known",
     "line_not_found": "there is no line {name}; [did you mean {close}? ]`trunkline lines tree` lists them",
-    "line_without_clients": "nobody is known to be on line {line}: the line table has no address for it",
+    "line_without_clients": "no client is known to be on line {line}: the line table has no address for it",
     "line_table_changed": "another line table is in use by now: check again which clients this moves",
-    "line_table_first": "there is no line table to go back to: the embedded one is the first",
+    "line_table_first": "there is no line table to go back to: the built-in one is the first",
     "line_table_busy": "another line table job is running; try again when it has finished",
-    "prune_deletes_all": "there are no documents to apply, so prune would delete all {count} documents of the node | "
-    "leave out prune, or apply the documents to keep; `trunkline delete` deletes one",
+    "prune_deletes_all": "there are no objects to apply, so prune would delete all {count} objects of the node | "
+    "leave out prune, or apply the objects to keep; `trunkline delete` deletes one",
     # Tokens
     "token_missing": "a token is missing; send it as `Authorization: Bearer …`, or set TRUNKLINE_TOKEN",
-    "token_unknown": "this token is not known here; ask an admin for a new one: `trunkline token create`",
+    "token_unknown": "this token is not known to the node; ask an admin for a new one: `trunkline token create`",
     "token_revoked": "your token was revoked; log in with another one",
     "token_expired": "the token {name} expired on {at}; ask an admin for a new one: `trunkline token create`",
     "token_taken": "there is a token {name} already, and a token cannot be changed: choose another name, or revoke it "
@@ -133,14 +133,14 @@ ERRORS: Mapping[str, str] = {
     "token_of_place": "the token {name} is only for the location {place}; ask an admin for one for other locations: "
     "`trunkline token create NAME --role agent`",
     "agents_report": "it may only read its checks and report results",
-    "replicas_copy": "it may only copy the documents and pass on writes and reports",
+    "replicas_copy": "it may only copy the configuration and pass on writes and reports",
     "viewers_read": "it may read, not change",
     "this_takes": "this takes {role}",
     "change_takes": "to change {names:, } takes {role}",
     # The store
     "store_in_use": "{path} is in use by another process, {owner} | stop that process, or use another store",
-    "store_removed": "{path} was removed or replaced, though this node has documents | restore it from a backup; to "
-    "start anew, stop the node and remove everything in {folder} but `token`",
+    "store_removed": "{path} was removed or replaced, though this node has a configuration | restore it from a backup; "
+    "to start anew, stop the node and remove everything in {folder} but `token`",
     "store_missing": "{path} does not exist | name the state folder of the node with --state",
     "backup_exists": "{path} exists already | choose another name, or replace it with --force",
     "store_damaged": "{path} is damaged: {error} | restore it from a backup",
@@ -158,7 +158,7 @@ ERRORS: Mapping[str, str] = {
     "disk_fails": "the disk fails: see the system's log",
     "end_other_program": "another program has the file open and is writing to it: end it",
     "store_closed": "the store was closed",
-    "documents_not_read": "the node has not read its documents yet: {cause}",
+    "documents_not_read": "the node has not read its configuration yet: {cause}",
     "store_not_opened": "the store has not opened yet: the disk, another program or etcd keeps it waiting",
     "internal_error": "an internal error: {error}",
     "document_exists": "{document} exists already, at revision {revision}: choose another name, or change that one",
@@ -174,17 +174,17 @@ ERRORS: Mapping[str, str] = {
     "start_or_promote": "start it again, or make this node the primary with `trunkline promote`",
     "source_not_copied": "{name} cannot be copied: {error}",
     "source_not_followed": "{name} cannot be followed: {error}",
-    "follow_token_refused": "it does not accept the token of this replica | make a new one there with `trunkline token "
-    "create NAME --role replica`, and start this node again with it",
-    "source_is_older": "it is at revision {found}, the replica at {revision}: it lost its documents, or got those "
-    f"of an older backup | {_WHICH_DOCUMENTS}",
+    "follow_token_refused": "it does not accept the token of this replica | make a new one on that node with "
+    "`trunkline token create NAME --role replica`, and start this node again with it",
+    "source_is_older": "it is at revision {found}, the replica at {revision}: it lost its configuration, or was "
+    f"restored from an older backup | {_WHICH_DOCUMENTS}",
     "primary_is_older": "{nodes: and } has revision {newest}, this primary only {revision}, perhaps because an old "
-    "backup was restored here | to take over the newer configuration, run `trunkline promote` at this node. To keep "
-    "that of this node on all nodes, run `trunkline promote --force` at it",
-    "source_has_others": "its revision {revision} is another write than that of the replica: the two have different "
-    f"documents | {_WHICH_DOCUMENTS}",
+    "backup was restored on it | to take over the newer configuration, run `trunkline promote` at this node. To keep "
+    "this node's configuration on all nodes, run `trunkline promote --force` instead",
+    "source_has_others": "its revision {revision} differs from the replica's: the two have different configurations | "
+    f"{_WHICH_DOCUMENTS}",
     "etcd_is_older": "etcd is at revision {found}, this node at {revision}: etcd was made anew, or restored from a "
-    "backup | to lose no write, move the documents of the node with the highest revision to another prefix with "
+    "backup | to lose no write, move the configuration of the node with the highest revision to another prefix with "
     "`trunkline move-store`: see docs/several-nodes.md",
     "etcd_full": "etcd has no space: {alarms: and } | compact its history, defragment each member and end the alarm: "
     "`etcdctl compact REVISION`, `etcdctl defrag --cluster`, `etcdctl alarm disarm`",

@@ -47,9 +47,9 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "nameserver_is_cname": "the name server {name} is a CNAME or below a DNAME, which resolvers do not follow | give "
     "it A or AAAA records instead",
     "nameserver_without_address": "the name server {name} has no address in this zone",
-    "zone_is_network": "{name} is a network, and nobody queries such a name | name the zone for its PTR "
+    "zone_is_network": "{name} is a network, and clients never query such a name | name the zone for its PTR "
     "records {reverse}",
-    "glue_missing": "the name server {name} of {cut} has no address here, so resolvers cannot find it",
+    "glue_missing": "the name server {name} of {cut} has no address in this zone, so resolvers cannot find it",
     "zone_name_twice": "{name} contains the name of the zone twice",
     "target_missing": "the {type} of {owner} points to {target}., which does not exist",
     "cname_loop": "the CNAME of {name} leads back to {name}[ through {through:, }], so its clients get no address | "
@@ -77,7 +77,7 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "{name} on the command line, or with the file name {name}.zone",
     "remove_spaces": "a line that begins with a space has the name of the line above: remove the space before {name}",
     "octal_escapes": "read as {name}, because the escapes in this file are octal numbers, as Route 53 writes them",
-    "apex_label": "{given} is read as {name}, because GoDaddy also writes @ for the zone there | write {name}",
+    "apex_label": "{given} is read as {name}, because GoDaddy also writes @ for the zone within names | write {name}",
     "text_ends_at_semicolon": "the text ends with {given}, because a comment begins at the ; | if the rest belongs to "
     "the text, put the whole text in double quotes",
     "record_skipped": "{type} is skipped: {cause}",
@@ -100,12 +100,12 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "directive_values": "{name} takes one value, not {count}",
     "unknown_directive": "{given} is an unknown directive: use $TTL, $ORIGIN, $INCLUDE and $GENERATE",
     "too_many_includes": "more than {limit} files are included: does one include itself?",
-    "include_refused": "$INCLUDE works in the command line only: apply the file there, or insert the included lines",
+    "include_refused": "$INCLUDE works in the command line only: use `trunkline apply`, or insert the included lines",
     "too_many_records": "more than {limit} records",
     "more_warnings": "{count:,} more warnings",
     # Text files
     "file_too_large": "has more than {limit} MiB | divide it into several files, and apply one after the other",
-    "documents_too_large": "the documents have more than {limit} MiB together | apply fewer files at a time",
+    "documents_too_large": "the files have more than {limit} MiB together | apply fewer files at a time",
     "read_as": "read as {encoding}, the encoding of Chinese Windows | save it as UTF-8 to be sure",
     "mark_ignored": "a byte-order mark (U+FEFF) is ignored, which is not visible | delete it",
     "not_utf8": "the byte {byte} in {given} is not UTF-8 text | save it as UTF-8",
@@ -124,7 +124,7 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "single quotes",
     "yaml_colon": "an unquoted value contains a colon followed by a space, or the indentation is wrong | put the value "
     "in quotes, or check the indentation",
-    "yaml_not_closed": f"the {{character}} here is not closed | {_NEAR}",
+    "yaml_not_closed": f"this {{character}} is not closed | {_NEAR}",
     "yaml_bracket": f"a bracket is not closed | {_NEAR}",
     "yaml_indentation": "the indentation of this line matches no line above | indent related lines equally",
     "yaml_after_quotes": "text follows the closing {character}: {found} | put the whole value in double quotes, and "

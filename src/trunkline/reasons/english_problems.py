@@ -57,7 +57,7 @@ PROBLEMS: Mapping[str, str] = {
     "not_a_document": "should be a mapping of fields, not {given}",
     "not_sections": "should be a mapping of sections, not {given} | sections are {names:, }",
     "unknown_section": "unknown section",
-    "not_a_section": "should be a list of documents, not {given} | begin each with a dash (-)",
+    "not_a_section": "should be a list of objects, not {given} | begin each with a dash (-)",
     "second_document": "a second {kind} named {name}; the first is at {first} | rename one or delete it",
     "combine_both": "combine both into one",
     "invisible_character": "{given} contains an invisible character, {character} | write visible characters",
@@ -94,11 +94,11 @@ PROBLEMS: Mapping[str, str] = {
     "www.example.com, or leave host out",
     "wildcard_not_allowed": "a wildcard is not allowed",
     "character_not_allowed": "{given} is not allowed",
-    "ends_in_number": "it ends in a number, but is not an IPv4 address",
+    "ends_in_number": "it ends with a number, but is not an IPv4 address",
     "host_too_long": "it is longer than {limit} characters, or a label is longer than {label_limit}",
     "no_ascii_form": "it has no ASCII form (IDNA)",
     "invalid_header_name": "{given} is not a valid header name (RFC 9110 section 5.1)",
-    "header_set_elsewhere": "{given} cannot be set here: {cause}",
+    "header_set_elsewhere": "{given} cannot be set as a header: {cause}",
     "header_host": "use the field host",
     "header_connection": "each check uses a new connection",
     "header_content_length": "it is set from request_body",
@@ -118,7 +118,8 @@ PROBLEMS: Mapping[str, str] = {
     "answer_invalid": "answer {given} is not valid data of a {type} record: {error}",
     # Other documents
     "line_empty": "a line needs at least one entry in networks or asns",
-    "secret_not_stored": "{given} stands for the stored secret, but none is stored here | write the secret itself",
+    "secret_not_stored": "{given} stands for the stored secret, but this node has none stored | write the secret "
+    "itself",
     "one_url": "give either url or url_env",
     "expires_before_since": "expires is before since",
     "no_all_down_records": "all_down records needs at least one entry in all_down_records",
@@ -127,13 +128,14 @@ PROBLEMS: Mapping[str, str] = {
     "no other records",
     "all_down_records_of_other_type": "all_down_records: {given} cannot be answered for type {type}, but "
     "{wanted: or } can",
-    "not_a_policy": "{given} is not a policy: there are {names:, }[; did you mean {close}?]",
+    "not_a_policy": "{given} is not a policy: the policies are {names:, }[; did you mean {close}?]",
     # How documents fit together
     "document_missing": "there is no {noun} {name} | declare the {noun} first, or in the same apply[; {alternative}]",
     "or_clear_override": "or clear the override: `trunkline override {name} clear`",
     "listed_twice": "{noun} {name}[ at port {port}] is listed twice | keep one",
     "monitor_without_port": "{monitor} is a {protocol} monitor and has no port | leave the port out",
-    "port_missing": "{monitor} names no port, and {protocol} has no default port | name one here or in the monitor",
+    "port_missing": "{monitor} names no port, and {protocol} has no default port | name one in this field or in the "
+    "monitor",
     "other_ip_version": "{monitor} checks over {version}, the endpoint is {type} | use a monitor whose ip_version is "
     "{type}, or none",
     "address_of_other_type": "{name} is {type}, the pool is {wanted} | a pool holds one type[: {default} unless you "

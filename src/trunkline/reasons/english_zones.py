@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 ZONES: Mapping[str, str] = {
     # Signed zones: warnings about documents
-    "dnssec_records_replaced": "the zone is signed here, so these DNSSEC records ({types:, }) are not served | delete "
+    "dnssec_records_replaced": "trunkline signs the zone, so these DNSSEC records ({types:, }) are not served | delete "
     "them",
     "signing_ended": "the zone is no longer signed: as long as its parent has a DS record, validating resolvers answer "
     "SERVFAIL | sign it until that record is deleted and its TTL has passed: `trunkline dnssec {name}` shows it",
@@ -16,19 +16,19 @@ ZONES: Mapping[str, str] = {
     "parent_zone_with_ds": "{parent} has a DS record for it, but it is not signed, so validating resolvers answer "
     "SERVFAIL | delete the DS record of {name} in {parent}",
     "parent_zone_with_other_ds": "the DS record in {parent} fits none of its keys, so validating resolvers answer "
-    "SERVFAIL | replace it there by {{name: {name}., type: DS, data: ['{ds}']}}",
+    "SERVFAIL | replace it with {{name: {name}., type: DS, data: ['{ds}']}}",
     "parent_zone_without_ds": "it is signed, but {parent} has no DS record for it, so resolvers do not validate it | "
     "add {{name: {name}., type: DS, data: ['{ds}']}} to {parent}",
     # The next step
     "zone_signed": "signed from now on: `trunkline dnssec {name}` shows the DS record that its parent needs",
-    "not_signed": "the zone is not signed | set dnssec to true in its document; if its records are from a zone file, "
-    "in one without records",
+    "not_signed": "the zone is not signed | set dnssec to true in its configuration; if its records are from a zone "
+    "file, leave records out",
     "signing_begins": "the zone gets its first key in a moment | try again",
     "ds_too_early": "do not add the DS record of key {tag} before {at}: until then caches may have answers "
     "without signatures",
     "new_ds_too_early": "keep the old DS record until {at}: until then caches may not know key {tag}",
     "publish_ds": "the registrar can add the DS record of key {tag} to the parent zone",
-    "replace_ds": "have the registrar replace the DS record of key {old} by that of key {new}, then run `trunkline "
+    "replace_ds": "have the registrar replace the DS record of key {old} with that of key {new}, then run `trunkline "
     "dnssec retire {name}`",
     "delete_old_ds": "have the registrar delete the DS record of key {tag}, then run `trunkline dnssec retire {name}`",
     "retire_key": "run `trunkline dnssec retire {name}`",
@@ -38,9 +38,9 @@ ZONES: Mapping[str, str] = {
     "one_key": "the zone has only one key | `trunkline dnssec roll {name}` adds a new one",
     "two_keys": "the zone already has an old and a new key | have the DS record replaced, then run `trunkline dnssec "
     "retire {name}`",
-    "old_ds_needed": "the parent still has the DS record of key {old} | have the registrar replace it by that of key "
+    "old_ds_needed": "the parent still has the DS record of key {old} | have the registrar replace it with that of key "
     "{new}, and try again when it has done so",
-    "keys_changed": "someone else has changed the keys | try again",
+    "keys_changed": "the keys have been changed meanwhile | try again",
     # The DS records at the parent
     "parent_with_other_ds": "no DS record at the parent fits a key of the zone, so resolvers that validate answer "
     "SERVFAIL | have the registrar replace them: `trunkline dnssec {name}` shows the right one",
@@ -54,39 +54,41 @@ ZONES: Mapping[str, str] = {
     "add them, or leave tsig out",
     "copy_unsigned": "the zone is signed, and copies of it would lack the signatures, so that resolvers refuse their "
     "answers | set dnssec to false, or use more nodes in place of secondary servers",
-    "records_of_primaries": "the records come from the primary servers ({primaries:, }), so those given here are not "
-    "used | change them there, and leave records out",
+    "records_of_primaries": "the records come from the primary servers ({primaries:, }), so those in the configuration "
+    "are not used | change them on the primary, and leave records out",
     "serial_not_higher": "other name servers may have copies with a serial up to {highest}, and ignore {serial}, so "
     "the zone gets the next one after these | to choose the serial, write a higher one",
     # Transfers
-    "no_primaries": "the zone has no primary servers: its records are in its document | to transfer it, add primaries",
+    "no_primaries": "the zone has no primary servers: its records are in its configuration | to transfer it, add "
+    "primaries",
     "zone_not_transferred": "zone {zone} cannot be transferred: {causes:; }; it is answered from the last records, and "
     "transfers are tried again",
     "zone_never_transferred": "zone {zone} has not been transferred yet: {causes:; }; queries for it are refused until "
     "then, and transfers are tried again",
     "zone_transfer_unusable": "zone {zone} with serial {serial} from {server} cannot be used: {cause}; it is answered "
     "from the last records",
-    "zone_signed_at_primary": "zone {zone} from {server} is signed, and answers here would lack its signatures | "
-    "transfer the unsigned zone, or sign it here: set dnssec to true, and replace the DS record",
+    "zone_signed_at_primary": "zone {zone} from {server} is signed, and this node's answers would lack its signatures "
+    "| transfer the unsigned zone, or let trunkline sign it: set dnssec to true, and replace the DS record",
     "zones_not_transferred": "{causes:; }[; and {more:,} more zones]",
     "zone_changed_meanwhile": "zone {zone} was changed during its transfer",
     "problem_of_record": "{place}: {problem}",
     "primary_failed": "{server}[, queried from {source}]: {cause}",
     "serial_went_back": "it has serial {serial}, and this node has {present}, which is newer | increase the serial at "
     "the primary, or run `trunkline zone retransfer`",
-    "transfer_refused": "response code {rcode} | allow transfers to this node there, and compare the TSIG key",
+    "transfer_refused": "response code {rcode} | allow transfers to this node on the primary, and compare the TSIG key",
     "transfer_not_authoritative": "it is not authoritative for the zone | see whether it has loaded the zone",
     "transfer_key_refused": "it refuses the TSIG key: {error} | compare name, algorithm and secret, and the clocks",
-    "transfer_not_signed": "the response has no TSIG signature | configure the key there too",
+    "transfer_not_signed": "the response has no TSIG signature | configure the key on the other server too",
     "transfer_invalid": "invalid response: {error}",
     "secondary_not_notified": "zone {zone}: {server} has not confirmed the new serial: {cause}",
-    "notify_refused": "response code {rcode} to NOTIFY | allow NOTIFY from this node there, and compare the TSIG key",
+    "notify_refused": "response code {rcode} to NOTIFY | allow NOTIFY from this node on the secondary, and compare the "
+    "TSIG key",
     "copy_behind": "zone {zone}: secondary server {server} still has serial {serial}, and the nodes have {present} | "
     "see its log: it must accept NOTIFY from the nodes, and reach their port 53 over TCP",
     "copy_ahead": "zone {zone}: secondary server {server} has serial {serial}, and ignores the lower {present} of the "
-    "nodes | transfer the whole zone there again, or give it a SOA record with a higher serial here",
+    "nodes | retransfer the whole zone on the secondary, or configure a SOA record with a higher serial in trunkline",
     "copy_missing": "zone {zone}: secondary server {server} does not answer for it: response code {rcode} | configure "
-    "the zone there, with the nodes as primary servers",
+    "the zone on the secondary, with the nodes as primary servers",
     "transfer_too_large": "the zone has more than {limit} MB | divide it",
     # Dynamic updates
     "updates_with_primaries": "the records of this zone come from its primary servers | send updates to a primary "
@@ -94,12 +96,12 @@ ZONES: Mapping[str, str] = {
     "key_differs": "another TSIG key of this zone is named {name} too | write the same algorithm and secret, or choose "
     "another name",
     "type_not_updated": "{type} records cannot come from updates | leave the type out: the node creates them itself",
-    "dynamic_records_stay": "records from dynamic updates stay as they are stored, so those given here are not used | "
-    "leave dynamic_records out",
-    "delete_dynamic_records": "change the record, or delete what a dynamic update wrote there: `trunkline zone "
+    "dynamic_records_stay": "records from dynamic updates stay as they are stored, so those in the configuration are "
+    "not used | leave dynamic_records out",
+    "delete_dynamic_records": "change the record, or delete the records that dynamic updates wrote: `trunkline zone "
     "delete-dynamic {name}`",
     "no_dynamic_records": "there are no[ {type}] records of {name} that came from dynamic updates[ | `trunkline show "
     "zone {zone}` lists them]",
     "dynamic_records_without_key": "these records came from dynamic updates, and no key may change them any more | "
-    "delete those that nobody needs: `trunkline zone delete-dynamic {name}`",
+    "delete those that are no longer needed: `trunkline zone delete-dynamic {name}`",
 }

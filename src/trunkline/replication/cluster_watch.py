@@ -78,7 +78,9 @@ class ClusterWatch:
             for code in (UNREACHABLE, DIFFERS, LAGS):
                 self._node.problems.clear(code)
             if self._lasts(DIFFERS, alerting.name, DIFFERS_AFTER, self._differs(this, alerting)):
-                log.warning(f"{alerting.name} answers otherwise by the same revision: copying all documents again")
+                log.warning(
+                    f"{alerting.name} gives different answers from the same revision: copying the configuration again"
+                )
                 self._since.pop((DIFFERS, alerting.name))
                 await self._reload()
             return
@@ -103,7 +105,7 @@ class ClusterWatch:
             if isinstance(self._node.store, ReplicatedStore):
                 await self._node.store.copy_again()
         except TrunklineError as error:
-            log.warning(f"the documents cannot be copied again: {error}")
+            log.warning(f"the configuration cannot be copied again: {error}")
         else:
             async with self._node.writing, self._node.handing_over():  # closes the store, then opens and reads it again
                 pass

@@ -232,7 +232,7 @@ class EtcdLogin:
         if found.get("code") == INVALID_ARGUMENT:
             raise Unauthorized(f"etcd refuses the user {self._account['name']}: {message}")
         if not (response.is_success or IS_OFF in message):
-            raise httpx.HTTPError(f"nobody can log in: {message}")
+            raise httpx.HTTPError(f"the login failed: {message}")
         self._token = found.get("token", "")
 
     def is_outdated(self, used: Mapping[str, str], error: Mapping[str, Any]) -> bool:

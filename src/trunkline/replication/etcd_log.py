@@ -204,7 +204,7 @@ class EtcdLog:
         value = encoded_json({"revision": copy.contents.revision, **await self._values.put_parts(COPY.dump_json(copy))})
         head = encoded_json({"revision": copy.last.revision, "digest": digest_of(copy.last)})
         if not (await self._put_if(Head(0, ""), {"checkpoint": value, "head": head}, "checkpoint")).made:
-            raise Conflict("another node began to write there meanwhile")
+            raise Conflict("another node began to write to this prefix meanwhile")
 
     async def refusal(self) -> Reason | None:
         """Why etcd takes no writes, though it answers; None if it does."""
@@ -361,8 +361,9 @@ def _head_in(items: Sequence[Item]) -> Head:
 def _refuse_other(revision: Revision, here: str, there: str) -> None:
     if revision and here != there:
         raise Conflict(
-            f"revision {revision} is another write in etcd than at this node, which has documents of its own. To take "
-            "over those in etcd, stop this node, remove everything in its state folder but `token`, and start it again"
+            f"revision {revision} differs between etcd and this node, which has a configuration of its own. To take "
+            "over the one in etcd, stop this node, remove everything in its state folder but `token`, and start it "
+            "again"
         )
 
 

@@ -249,7 +249,9 @@ async def _move(path: Path, url: EtcdUrl, *, dry_run: bool) -> Copy:
     try:
         if revision := (await log.head()).revision:
             remedy = "choose another prefix, or start the node with this --store and an empty state folder"
-            raise Conflict(f"{log.name} holds documents under {url.prefix} already, at revision {revision}: {remedy}")
+            raise Conflict(
+                f"{log.name} holds a configuration under {url.prefix} already, at revision {revision}: {remedy}"
+            )
         if is_restored and not dry_run:
             await _skip_serials(store)
         copy = await copy_of(store)

@@ -48,7 +48,7 @@ def roles_of(node: Node) -> NodeRoles:
     """Those of a primary and its replicas; Conflict if the node shares its documents in another way."""
     if isinstance(node.store, ReplicatedStore) and node.store.roles:
         return node.store.roles
-    raise Conflict("these nodes share their documents through etcd: all are equal, and none is the primary")
+    raise Conflict("these nodes share their configuration through etcd: all are equal, and none is the primary")
 
 
 async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) -> Revision:
@@ -61,7 +61,7 @@ async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) 
         raise Conflict(f"{name} cannot become the primary: {why}")
     if roles.newer:
         raise Conflict(
-            f"{node.place} has older documents than other nodes: run `trunkline promote` at {node.place} first"
+            f"{node.place} has an older configuration than other nodes: run `trunkline promote` at {node.place} first"
         )
     url = node.config.nodes[name].url
     try:
@@ -101,8 +101,8 @@ async def _has_handed_over(roles: NodeRoles, name: str, *, force: bool) -> bool:
                 "be reached then, this node replaces it"
             ) from error
         raise Conflict(
-            f"{primary.name} does not hand over: {error}. `trunkline promote --force` goes on without it, and without "
-            "the writes that only it has"
+            f"{primary.name} does not hand over: {error}. `trunkline promote --force` continues without it, and "
+            "without the writes that only it has"
         ) from error
     try:
         async with asyncio.timeout(MOVES_WITHIN):
@@ -110,8 +110,8 @@ async def _has_handed_over(roles: NodeRoles, name: str, *, force: bool) -> bool:
                 await roles.moved.wait()
     except TimeoutError:
         raise Conflict(
-            f"{primary.name} has handed over, but its last writes have not arrived here within {MOVES_WITHIN:g} s: "
-            "this node is the primary as soon as they have"
+            f"{primary.name} has handed over, but its last writes have not reached this node within {MOVES_WITHIN:g} "
+            "s: this node is the primary as soon as they have"
         ) from None
     return True
 
@@ -147,15 +147,15 @@ def _refuse_if_behind(members: Members, roles: NodeRoles, others: OtherNodes, fo
         if roles.newer > others.newest:
             raise Conflict(
                 f"no node with revision {roles.newer} can be reached: run the command again when one is, or "
-                "give --force to keep the documents of this node"
+                "give --force to keep the configuration of this node"
             )
         return
     replicas = [one for one in members.present() if one.role is NodeRole.REPLICA and one.reachable]
     ahead = {one.name for one in replicas if one.revision > others.newest}
     if unknown := sorted(ahead | others.silent - set(former)):
         raise Conflict(
-            f"{', '.join(unknown)} cannot be reached from here, and may have writes that this node would not get: run "
-            "the command again when that works, or give --force to go on without them"
+            f"{', '.join(unknown)} cannot be reached, and may have writes that this node would not get: run "
+            "the command again when that works, or give --force to continue without them"
         )
 
 
@@ -224,6 +224,6 @@ def _refusal(name: str, error: BaseException) -> BaseException:
     if not isinstance(error, TrunklineError):
         return error
     return Conflict(
-        f"the writes of {name} cannot be taken over: {error}. Promote that node, or give --force to go on without the "
-        "writes that only it has"
+        f"the writes of {name} cannot be taken over: {error}. Promote that node, or give --force to continue without "
+        "the writes that only it has"
     )

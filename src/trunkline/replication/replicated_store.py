@@ -250,7 +250,7 @@ class ReplicatedStore:
                 while self.copied < revision:
                     await self._progress.next_event().wait()
         except TimeoutError:
-            log.warning(f"revision {revision} is written, but has not arrived here after {COPY_TIMEOUT:g} s")
+            log.warning(f"revision {revision} is written, but has not reached this node after {COPY_TIMEOUT:g} s")
 
     async def _copy_first(self) -> None:
         """Copies all documents, and waits for a source that is not available yet. Raises StoreUnreadable for other
@@ -261,7 +261,7 @@ class ReplicatedStore:
                 return await self.copy_again()
             except NOT_AVAILABLE_YET as error:
                 if not is_logged:
-                    log.warning(f"waiting for {self._source_name}, to copy its documents: {error}")
+                    log.warning(f"waiting for {self._source_name}, to copy its configuration: {error}")
                 is_logged = True
                 await asyncio.sleep(RETRY_DELAY)
             except TrunklineError as error:
@@ -292,7 +292,7 @@ class ReplicatedStore:
         """Sets why the source cannot be followed, and logs when this begins and ends."""
         name = self._source_name
         if failure and not self._failure:
-            log.warning(f"{name} cannot be followed: {failure}; answering from the documents copied last")
+            log.warning(f"{name} cannot be followed: {failure}; answering from the configuration copied last")
         if self._failure and not failure:
             log.info(f"following {name} again")
         self._failure = failure
@@ -316,7 +316,7 @@ class ReplicatedStore:
         """Copies the next writes; waits for some time if there are none yet."""
         found = await source.writes(self.copied, self._digest)
         if found.forgotten:
-            log.info(f"{source.name} has no history back to revision {self.copied}: copying all documents")
+            log.info(f"{source.name} has no history back to revision {self.copied}: copying the whole configuration")
             await self.replace(await source.copy())
         tokens = deque(sorted(found.tokens, key=lambda one: one.revision))
         for write in found.writes:

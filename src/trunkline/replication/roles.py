@@ -102,7 +102,7 @@ class NodeRoles:
             await self.compare({name: self.node_at(url) for name, url in urls.items() if name != self.node})
             await asyncio.sleep(CONFIRMED_WITHIN)
         except Exception:
-            log.exception("internal error while asking other nodes for newer documents")
+            log.exception("internal error while querying other nodes for a newer configuration")
         self.store.writable.set()
 
     def confirm(self) -> None:
@@ -129,7 +129,7 @@ class NodeRoles:
             self.primary = self.node_at(url)
         elif promotion and not self.is_primary:
             self.store.refusal = text(
-                f"{promotion.node} is the primary now, and its URL is not known here: restart this node with --follow "
+                f"{promotion.node} is the primary now, and its URL is unknown: restart this node with --follow "
                 "and that URL"
             )
         self.store.follow(self.primary if url else None)

@@ -16,7 +16,7 @@ from trunkline.store.json_object import encode, quoted
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """All documents at one revision. `last` is the write of that revision; None if the store is empty. `tokens` are the
+    """All objects at one revision. `last` is the write of that revision; None if the store is empty. `tokens` are the
     last client tokens that were used."""
 
     contents: Contents

@@ -82,7 +82,7 @@ def save_writes(folder: Path, writes: Sequence[Write], primary: str) -> None:
     """Writes them to a new file there. What nodes write by themselves does not count."""
     wanted = [one for one in writes if any(map(_is_for_people, one.changes))]
     if not wanted:
-        log.info(f"taking over the documents of {primary}: no write is lost")
+        log.info(f"taking over the configuration of {primary}: no write is lost")
         return
     now = datetime.now(UTC)
     path = folder / f"{PREFIX}{now:%Y%m%dT%H%M%S}{SUFFIX}"

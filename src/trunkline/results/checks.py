@@ -40,8 +40,8 @@ class LocationStatus:
     """A location; `tasks` is the number of health checks that it runs, `heard` when it last sent anything (seconds
     since the epoch).
 
-    `here` says that this node itself checks from there, `node` that some node does, and `silent` that it has checks but
-    no current report.
+    `here` says that this node itself checks from this location, `node` that some node does, and `silent` that it has
+    checks but no current report.
     """
 
     name: str

@@ -105,7 +105,7 @@ class Fallback:
 
 @dataclass(frozen=True, slots=True)
 class Simulation:
-    """What would happen if some addresses failed, with the documents of `revision` and the current health.
+    """What would happen if some addresses failed, with the configuration of `revision` and the current health.
 
     `addresses_out` would be removed from answers; `kept_by_hand` stay although they fail (manual mode, an override);
     `unnoticed` have no monitor. `brake` is not empty if the brake would hold the changes until they are released, and

@@ -14,7 +14,7 @@ from trunkline.results.answers import AnswerChange
 
 
 class ChangeKind(StrEnum):
-    """What happens to a document."""
+    """What happens to an object."""
 
     CREATED = "created"
     CHANGED = "changed"
@@ -24,13 +24,13 @@ class ChangeKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class DocumentChange:
-    """The change of one document.
+    """The change of one object.
 
     `fields` names the top-level fields that differ; for a zone's `records` the record sets that are + new, ~ changed or
     - deleted: "+ mail.example.com A", at most 20 and then "… and 3 more".
 
     `differences` has the old and new values, for lists those of each member, without secrets; at most 1,000. For
-    documents that viewers may not read it has only the names of the fields.
+    objects that viewers may not read it has only the names of the fields.
 
     `timing` says within how many seconds a new or changed monitor detects failures, or caches follow a new TTL;
     for an access domain that is not enabled, that it does not answer; for a zone that is signed from now on, what to do
@@ -47,11 +47,11 @@ class DocumentChange:
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """What a change would do to documents and answers, and the revision that it was compared with.
+    """What a change would do to objects and answers, and the revision that it was compared with.
 
     `answers_when_up` change later, if servers that are down are up by the checks that the change gives them.
 
-    `warnings` report valid but unusual settings in the documents concerned, `warning_reasons` the same as data.
+    `warnings` report valid but unusual settings in the objects concerned, `warning_reasons` the same as data.
     """
 
     revision: int
@@ -69,7 +69,7 @@ class Plan:
 class ApplyResult:
     """The result of a change, and its revision; `published` says that the engine answers from it.
 
-    `warnings` report valid but unusual settings in the documents concerned, `warning_reasons` the same as data.
+    `warnings` report valid but unusual settings in the objects concerned, `warning_reasons` the same as data.
     """
 
     revision: int
@@ -84,7 +84,7 @@ class ApplyResult:
 
 @dataclass(frozen=True, slots=True)
 class RecordedChange:
-    """A document before and after a write, None if there was none. Both are empty if the reader may not see them."""
+    """An object before and after a write, None if there was none. Both are empty if the reader may not see them."""
 
     kind: str
     key: str
@@ -94,7 +94,7 @@ class RecordedChange:
 
 @dataclass(frozen=True, slots=True)
 class HistoryEntry:
-    """One write: who, when (seconds since the epoch), why, and each document before and after. `left_out` is the number
+    """One write: who, when (seconds since the epoch), why, and each object before and after. `left_out` is the number
     of changes that are missing, because fewer were requested."""
 
     revision: int
@@ -107,7 +107,7 @@ class HistoryEntry:
 
 @dataclass(frozen=True, slots=True)
 class Referrer:
-    """A document that depends on another. `through` names the one in between, empty for a direct reference."""
+    """An object that depends on another. `through` names the one in between, empty for a direct reference."""
 
     kind: str
     key: str
@@ -116,7 +116,7 @@ class Referrer:
 
 @dataclass(frozen=True, slots=True)
 class References:
-    """All documents that depend on one: direct references first, then references to those, and so on."""
+    """All objects that depend on one: direct references first, then references to those, and so on."""
 
     kind: str
     key: str

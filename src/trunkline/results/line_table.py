@@ -234,7 +234,7 @@ class Used:
 @dataclass(frozen=True, slots=True)
 class FieldAgreement:
     """One field in one `family` (4 or 6): of the addresses for which they have a value, how many have the same value
-    here (`alike`), another one (`otherwise`) or none (`silent`). In IPv4 addresses or IPv6 /48 networks."""
+    in the table (`alike`), another one (`otherwise`) or none (`silent`). In IPv4 addresses or IPv6 /48 networks."""
 
     field: str
     family: int

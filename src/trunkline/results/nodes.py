@@ -16,7 +16,7 @@ class NodeRole(StrEnum):
 
 
 class RolloutState(StrEnum):
-    """Whether a node waits because other nodes apply new documents first.
+    """Whether a node waits because other nodes apply a new revision first.
 
     The state is "held" if that takes longer than `settings.rollout.wait`.
     """
@@ -30,18 +30,18 @@ class RolloutState(StrEnum):
 class Member:
     """The status of a node. All times are in seconds since the epoch.
 
-    `revision`       of its newest documents
+    `revision`       of its newest configuration
     `published`      the revision that it answers with
     `heard`          when it last sent its status; None if it has not done so since this node started
     `digest`         a digest of its answers: nodes with the same published revision should have the same one
     `table_since`    when its newest line table was selected
     `alerted`        the time of the last event that it sent an alert for
-    `rollout`        whether newer documents or a line table wait for other nodes
+    `rollout`        whether a newer revision or line table waits for other nodes
     `overrides`      the revision up to which it has applied overrides, which never wait
     `checked`        the last revision with which it answered correctly, if it applies changes first
     `table_in_use`   when the line table was selected that it uses
     `table_checked`  the same for the last line table with which it answered correctly
-    `because`        why it does not answer with its newest documents
+    `because`        why it does not answer from its newest revision
     `url`            the URL of its API for other nodes; empty if unknown
     `promotable`     whether its version can become the primary
     `asks_to_take_over`  whether it becomes the primary only when the former one confirms it

@@ -63,7 +63,7 @@ class OverrideStatus:
 
 @dataclass(frozen=True, slots=True)
 class DirectReferrers:
-    """How many documents refer to one directly, and the keys of some of them."""
+    """How many objects refer to one directly, and the keys of some of them."""
 
     count: int
     some: tuple[str, ...]
@@ -118,8 +118,8 @@ class ZoneStatus:
 class AddressStatus:
     """An address with its health; `tasks` has the result of each monitor, `referrers` are pools.
 
-    `held` says that the brake holds its change of status: answers still use the one before. `because` then includes the
-    current result of its checks.
+    `held` says that the brake holds its change of status: answers still use the previous one. `because` then includes
+    the current result of its checks.
     """
 
     name: str
@@ -259,7 +259,7 @@ class StatusCount:
 
 @dataclass(frozen=True, slots=True)
 class Summary:
-    """The number of documents by section, and of health checks.
+    """The number of objects by section, and of health checks.
 
     A health task is a monitor on an address at a port; a probe task is one of those at one location. `status` counts
     addresses, pools and access domains by section; it is empty until the node answers.
@@ -282,7 +282,7 @@ class Alive:
 @dataclass(frozen=True, slots=True)
 class Ready:
     """Whether the node answers DNS queries, and why. `problems` are the parts of it that do not work now, `revision` is
-    that of its newest documents."""
+    that of its newest configuration."""
 
     ready: bool
     because: str
@@ -299,11 +299,11 @@ class Answering:
 
 @dataclass(frozen=True, slots=True)
 class Changes:
-    """The newest documents are at `revision`; `status` is that of the node.
+    """The newest configuration is at `revision`; `status` is that of the node.
 
     `touched` has the rows that may have changed since the ETag that was sent, as the lists under `/status` return them.
     It is null if any row may have changed, or more than a hundred, or if the request wants none. Created and deleted
-    documents are not included: they change the revision in `status`.
+    objects are not included: they change the revision in `status`.
     """
 
     revision: int
@@ -323,7 +323,7 @@ class StatusRows:
 
 @dataclass(frozen=True, slots=True)
 class Dependencies:
-    """Documents by section, and the status of those that have one."""
+    """Objects by section, and the status of those that have one."""
 
     documents: Mapping[str, Sequence[Any]]
     status: StatusRows

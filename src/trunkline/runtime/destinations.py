@@ -112,5 +112,5 @@ def plain_http_warning(urls: Iterable[str]) -> str:
         return ""
     return (
         f"tokens are sent to {', '.join(found)} without encryption: use https://, or give --insecure to accept it; "
-        "a later release will refuse it without that option"
+        "a future version will refuse it without that option"
     )

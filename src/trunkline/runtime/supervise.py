@@ -29,7 +29,7 @@ async def restart_on_error(loop: Callable[[], Awaitable[None]], name: str) -> No
         except StoreNotWritable:
             delay = WRITE_RETRY_DELAY  # the check of the store reports it
         except EntryUnreadable as error:
-            log.error(f"{name} cannot go on, and is tried again in {delay:g} s: {error}")
+            log.error(f"{name} cannot continue, and is tried again in {delay:g} s: {error}")
         except StoreUnreadable:
             raise
         except Exception:
@@ -39,7 +39,7 @@ async def restart_on_error(loop: Callable[[], Awaitable[None]], name: str) -> No
 
 def note_internal_error(work: str, error: Exception) -> Reason:
     """Logs and returns an error in work for one of many objects, which must not stop that for the others."""
-    log.error(f"internal error in {work}; everything else goes on", exc_info=error)
+    log.error(f"internal error in {work}; everything else continues", exc_info=error)
     return internal_error(error)
 
 

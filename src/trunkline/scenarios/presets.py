@@ -208,8 +208,8 @@ def next_steps(scenario: Scenario, *, new_zone: bool) -> tuple[str, ...]:
             )
     target = scenario.name.replace("*", "any", 1)
     steps.append(
-        f"to use it for a name that is hosted elsewhere, add a record there: www.shop.example. CNAME {target}. "
-        "(the apex of a zone cannot have a CNAME: host that zone here, and use its name for the access domain)"
+        f"to use it for a name that is hosted elsewhere, add a record to its zone: www.shop.example. CNAME {target}. "
+        "(the apex of a zone cannot have a CNAME: host that zone on trunkline, and use its name for the access domain)"
     )
     return tuple(steps)
 

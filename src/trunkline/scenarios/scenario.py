@@ -192,7 +192,7 @@ class ServerScenario(Scenario):
     judgement: Judgement = Field(Judgement.ANY_OK, description="how many addresses of a pool must be available")
 
     prefix: Name | None = Field(
-        None, description="beginning of the documents' names; default: the first label of the domain name"
+        None, description="beginning of the objects' names; default: the first label of the domain name"
     )
     pool_names: tuple[Name, ...] = Field(
         (), description="names of the pools, in order; default: the prefix and the purpose of each pool"

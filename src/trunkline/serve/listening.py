@@ -98,7 +98,7 @@ def bind_unix_socket(path: Path, owner: Identity | None, backlog: int) -> Iterat
                 os.chown(path, owner.user, owner.group)
             path.chmod(MODE)
         except OSError as error:
-            why = "another process listens there" if path.is_socket() else error.strerror or str(error)
+            why = "another process listens on it" if path.is_socket() else error.strerror or str(error)
             raise AddressInUse(f"cannot listen for HTTP on {path}: {why}; choose another with --http") from None
         listener.listen(backlog)
         yield listener

@@ -60,7 +60,7 @@ Denied = Annotated[
     list[str] | None,
     typer.Option(
         metavar="NETWORK",
-        help="Health checks, alerts and zone transfers may not connect there: a network such as 10.0.0.0/8, "
+        help="Deny health checks, alerts and zone transfers a destination: a network such as 10.0.0.0/8, "
         "private or loopback; repeatable. Always denied: link-local addresses and metadata services of clouds.",
     ),
 ]
@@ -236,8 +236,8 @@ def read_follow_token(file: Path | None) -> str:
     token = read_token_file(file) if file else os.environ.get(FOLLOW_TOKEN, "")
     if not token:
         raise typer.BadParameter(
-            "--follow needs a token of the node there: run `trunkline token create NAME --role replica` there, and "
-            f"give it here by --follow-token-file or {FOLLOW_TOKEN}"
+            "--follow needs a token of the node to follow: run `trunkline token create NAME --role replica` on that "
+            f"node, and pass it with --follow-token-file or {FOLLOW_TOKEN}"
         )
     return token
 

@@ -77,7 +77,7 @@ class Server:
         notified = NotifiedZones(node, members, secondary_zones.notify)
         self._loops = {
             "watch over other nodes": ClusterWatch(node, members).run,
-            "check of new documents": Rollout(node, members).run,
+            "check of new revisions": Rollout(node, members).run,
             "watch over agents": LocationWatch(node, members.is_alerting).run,
             "zone transfers": secondary_zones.run,
             "NOTIFY to other servers": app.state.announcements.run,
@@ -181,7 +181,7 @@ class Server:
                         self._node.writing.release()
                         raise
         except (UpgradeFailed, Conflict) as failure:
-            log.error(f"{failure}; this process goes on")
+            log.error(f"{failure}; this process keeps running")
             self._systemd.notify(READY=1, STATUS=f"not replaced: {failure}")
             return
         log.info(f"process {new.pid} answers; this one ends")

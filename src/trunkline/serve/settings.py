@@ -76,7 +76,7 @@ class Settings:
         place: Annotated[
             str | None,
             typer.Option(
-                help="Name of the location from which it checks servers; default: here, or with --follow or --store "
+                help="Name of the location from which it checks servers; default: `here`, or with --follow or --store "
                 "the host name."
             ),
         ] = None,
@@ -108,7 +108,7 @@ class Settings:
             str,
             typer.Option(
                 metavar="URL",
-                help="Share all documents with other nodes through etcd: etcd://HOST:PORT,HOST:PORT/PREFIX, or "
+                help="Share the configuration with other nodes through etcd: etcd://HOST:PORT,HOST:PORT/PREFIX, or "
                 "etcds:// with TLS; default: a file in the state folder.",
             ),
         ] = "",

@@ -29,7 +29,7 @@ Body = Annotated[Mapping[str, Any], AsDictionary()]
 
 @dataclass(frozen=True, slots=True)
 class StoredDocument:
-    """A document in the store; `revision` is that of its last change."""
+    """An object in the store; `revision` is that of its last change."""
 
     kind: str
     key: str
@@ -52,7 +52,7 @@ class Edit:
 
 @dataclass(frozen=True, slots=True)
 class Contents:
-    """All documents at one revision, ordered by kind and key."""
+    """All objects at one revision, ordered by kind and key."""
 
     revision: Revision
     documents: tuple[StoredDocument, ...]
@@ -60,7 +60,7 @@ class Contents:
 
 @dataclass(frozen=True, slots=True)
 class StoredChange:
-    """The change of one document by a write: `before` is None if it was created, `after` if it was deleted."""
+    """The change of one object by a write: `before` is None if it was created, `after` if it was deleted."""
 
     kind: str
     key: str

@@ -55,7 +55,7 @@ def _differences(edits: Sequence[Edit], stored: Callable[[str, str], StoredText 
 def require_distinct(edits: Sequence[Edit]) -> None:
     """Raises ValueError for two edits of the same document: which one to apply would be a guess."""
     if len({(edit.kind, edit.key) for edit in edits}) < len(edits):
-        raise ValueError("two edits in one write name the same document")
+        raise ValueError("two edits in one write name the same object")
 
 
 def require_document_revision(edit: Edit, present: Revision) -> None:

@@ -209,6 +209,6 @@ def replace_in(text: str, replacements: Iterable[tuple[int, str, str]]) -> str:
             part += parts[last]
             last += 1
         if not part.startswith(old, at):
-            raise EntryUnreadable("the history of a document does not fit it (restore the store from a backup)")
+            raise EntryUnreadable("the history of an object does not fit it (restore the store from a backup)")
         parts[first:last] = [part[:at] + new + part[at + len(old) :]]
     return "".join(parts)

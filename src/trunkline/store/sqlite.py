@@ -220,7 +220,7 @@ class SqliteStore:
             if found is None:
                 found = await self._run(lambda: self._writes_after(revision))
             if self._replaced != replaced:
-                raise StoreReplaced("all documents were replaced by those of another node (read the store anew)")
+                raise StoreReplaced("the configuration was replaced with that of another node (read the store anew)")
             return found
 
         return follow(self._notifier, after, written_after)

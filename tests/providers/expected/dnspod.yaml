@@ -65,6 +65,6 @@ access_domains:
 # 3 record sets, 2 access domains, 5 lines
 # 4 to look at:
 #   go.example.com  is forwarded to https://www.example.net/, which has no equivalent: a web server has to redirect
-#   lab.example.com  A 192.0.2.9 is on the line 我的分组, which is unknown here: define it by its networks, see docs/lines.md
-#   txt.example.com  has TXT records of its own on mobile: here all lines get the same
+#   lab.example.com  A 192.0.2.9 is on the line 我的分组, which trunkline does not know: define it by its networks, see docs/lines.md
+#   txt.example.com  has TXT records of its own on mobile: after the import, all lines get the same
 #   example.com  its NS record is f1g1ns1.dnspod.net.: name your own name servers with --nameserver

@@ -61,6 +61,6 @@ lines:
 # Messages:
 # 6 record sets, 1 access domain, 5 lines
 # 3 to look at:
-#   www.example.com  has an answer for NA-US-CA alone, which is no line here: left out
+#   www.example.com  has an answer for NA-US-CA alone, which is not a line in trunkline: left out
 #   www.example.com  198.51.100.9 is set to down in octoDNS: left out
 #   example.com  its NS record is ns1.example.net.: name your own name servers with --nameserver

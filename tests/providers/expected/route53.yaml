@@ -137,7 +137,7 @@ lines:
 # 4 record sets, 9 access domains, 6 lines
 # 5 to look at:
 #   example.com  is an alias for dualstack.web-1.us-east-1.elb.amazonaws.com: add the A records of that name
-#   www.example.com  has an answer for US-CA alone, which is no line here: left out
+#   www.example.com  has an answer for US-CA alone, which is not a line in trunkline: left out
 #   api.example.com  a record set has the weight 0, which is used only if all others fail: left out
-#   near.example.com  is answered by latency or distance: here by continent, others get the first
+#   near.example.com  is answered by latency or distance: after the import by continent, others get the first
 #   example.com  its NS record is ns-1.awsdns-01.org.: name your own name servers with --nameserver

@@ -216,7 +216,7 @@ async def ask_override(t: Translator, name: str, state: Literal["up", "down", "d
     }[state]
     with titled_dialog(title) as dialog:
         Text("p", meaning)
-        reason = ui.input(t("Reason (everyone can read it)")).props("autofocus autocomplete=off").classes("wide")
+        reason = ui.input(t("Reason (visible to all users)")).props("autofocus autocomplete=off").classes("wide")
         lengths = {hours: t("{hours} h", hours=hours) if hours else t("until it is removed") for hours in HOURS}
         until = ui.select(lengths, value=0, label=t("Duration")).classes("wide")
         _, go = dialog_buttons(dialog, t("Cancel"), t("Preview"), lambda: dialog.submit(True))

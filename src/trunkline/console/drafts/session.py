@@ -155,7 +155,7 @@ class DraftSession:
         now = await self.ctx.read_documents(draft.used())
         back = draft.reverted_on(now)
         if not back.changes:
-            self.ctx.show_error_text(self.ctx.t("There is nothing to undo: other people have changed all of it since."))
+            self.ctx.show_error_text(self.ctx.t("There is nothing to undo: other users have changed all of it since."))
             return False
         why = await confirm_plan(self.ctx.t, await self.ctx.call(self.ctx.client.plan, back.documents()), reason)
         if why is not None:
@@ -210,7 +210,7 @@ class DraftBar:
         self._review.set_visibility(bool(draft.changes) and not conflicts)
         self._undo.set_visibility(applied is not None)
         self._summary_text.set_text(self._summary())
-        changed = self._t("Changed by someone else in the meantime: {what}", what=self._list(conflicts))
+        changed = self._t("Changed by another user in the meantime: {what}", what=self._list(conflicts))
         self._conflict_text.set_text(changed if conflicts else "")
 
     def focus(self) -> None:

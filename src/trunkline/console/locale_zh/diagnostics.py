@@ -27,11 +27,11 @@ WORDS = {
     "after": "之后",
     "Addresses down": "不可用的地址",
     "Pools down": "不可用的地址池",
-    "Forced up by an override": "因人工指定而保持可用",
+    "Forced up by an override": "因强制上线而保持可用",
     "Not monitored, so the failure would go unnoticed": "未监控，故障不会被发现",
     "Lines that lose their own pools": "专属地址池全部不可用的线路",
     "All down, with a fallback answer": "全部不可用，返回兜底应答",
-    "Held back by the brake": "将被制动暂缓",
+    "Held back by the brake": "将被切换保护暂缓",
     # Probe
     "In each province from left to right: {carriers} (a dot: no networks known)": "每个省份从左到右依次为：{carriers}（圆点表示没有已知网段）",
     "Probe": "拨测",

@@ -1,11 +1,11 @@
 """What can be wrong with documents, in Chinese, by its code: the templates of `trunkline.reasons.english_problems`."""
 
-_APEX = "{name} 是托管区的根域名，已有 SOA 和 NS 记录，不能使用 CNAME"
+_APEX = "{name} 是区域的根域名，已有 SOA 和 NS 记录，不能使用 CNAME"
 
 PROBLEMS = {
     # Values
     "missing": "缺少此项",
-    "extra_forbidden": "此处没有这个字段 | 请删去",
+    "extra_forbidden": "没有这个字段 | 请删去",
     "literal_error": "应为 {expected}，而不是 {given}",
     "greater_than_equal": "应不小于 {ge}，而不是 {given}",
     "less_than_equal": "应不大于 {le}，而不是 {given}",
@@ -87,10 +87,10 @@ PROBLEMS = {
     "host_too_long": "超过 {limit} 个字符，或两个点之间超过 {label_limit} 个字符",
     "no_ascii_form": "无法转换为 ASCII 形式（IDNA）",
     "invalid_header_name": "{given} 不是有效的请求头名称（RFC 9110 第 5.1 节）",
-    "header_set_elsewhere": "此处不能填写 {given}：{cause}",
+    "header_set_elsewhere": "不能将 {given} 设为请求头：{cause}",
     "header_host": "请使用字段 host",
     "header_connection": "每次检查使用单独的连接",
-    "header_content_length": "它由请求体决定",
+    "header_content_length": "该值由请求体决定",
     "header_transfer_encoding": "请求体按原样发送",
     "invalid_header_variable": "{given} 不能用于请求头：变量名必须以 {prefix} 开头，且只含字母、数字和下划线",
     "header_twice": "{name} 出现了两次",
@@ -106,7 +106,7 @@ PROBLEMS = {
     "answer_invalid": "{given} 不是有效的 {type} 记录值：{error}",
     # Other documents
     "line_empty": "线路需要网段或 AS 号，至少填写一项",
-    "secret_not_stored": "{given} 代表已保存的密钥，但这里没有保存过 | 请填写密钥本身",
+    "secret_not_stored": "{given} 代表已保存的敏感信息，但本节点没有保存过 | 请填写实际的值",
     "one_url": "请填写 url 或 url_env 之一",
     "expires_before_since": "结束时间早于开始时间",
     "no_all_down_records": "选择“返回指定记录”时，请填写指定应答记录",
@@ -116,10 +116,10 @@ PROBLEMS = {
     "not_a_policy": "{given} 不是策略，可用的有：{names:、}[；是否想写 {close}？]",
     # How documents fit together
     "document_missing": "没有{noun} {name} | 请先声明该{noun}，或在同一次应用中声明[；{alternative}]",
-    "or_clear_override": "或解除人工指定：`trunkline override {name} clear`",
+    "or_clear_override": "或解除强制状态：`trunkline override {name} clear`",
     "listed_twice": "{noun} {name}[（端口 {port}）]出现了两次 | 请保留一个",
     "monitor_without_port": "{monitor} 是 {protocol} 监控，不使用端口 | 请删去端口",
-    "port_missing": "{monitor} 没有指定端口，而 {protocol} 没有默认端口 | 请在此处或在监控中指定端口",
+    "port_missing": "{monitor} 没有指定端口，而 {protocol} 没有默认端口 | 请在此字段或监控中指定端口",
     "other_ip_version": "{monitor} 经 {version} 检查，而地址是 {type} | 请使用 ip_version 为 {type} 或未指定的监控",
     "address_of_other_type": "{name} 是 {type}，而地址池是 {wanted} | 地址池只能包含同一类型的地址[：默认为 {default}，也可将类型设为 {type}]",
     "same_endpoint": "{name} 的地址是 {endpoint}，{other} 也是 | 同一地址在地址池中只能出现一次",
@@ -127,11 +127,11 @@ PROBLEMS = {
     "pools_of_two_types": "策略 {policy} 会同时返回 {name} 的地址和 {other} 的 CNAME | 请使用同一类型的地址池，或选择其他策略：{policies:、}",
     "system_line": "{name} 是内置线路的代码 | 请使用其他线路代码",
     "line_missing": "没有线路 {name} | 可用 `trunkline lines tree` 列出全部线路；或新建自定义线路",
-    "add_zone": "请添加托管区，例如 {name}",
-    "ttl_too_low": "TTL {ttl} 秒低于托管区 {zone} 要求的 {limit} 秒 | 请设为 {limit} 或更大，或调低托管区的 min_ttl",
+    "add_zone": "请添加区域，例如 {name}",
+    "ttl_too_low": "TTL {ttl} 秒低于区域 {zone} 要求的 {limit} 秒 | 请设为 {limit} 或更大，或调低区域的 min_ttl",
     "cname_with_access_domain": "{name} 也是类型为 {type} 的接入域名，CNAME 不能与其他记录并存 | 请保留其一；类型 A 和 AAAA 也可以返回域名",
-    "name_delegated": "{name} 已被委派：{cut} 在托管区 {zone} 中有 NS 记录 | 请将 {cut} 建为托管区，或删除该委派",
-    "name_is_cname": "{name} 在托管区 {zone} 中是 CNAME，不能与其他记录并存 | 请删除该 CNAME，或改为普通的 {type} 记录",
+    "name_delegated": "{name} 已被委派：{cut} 在区域 {zone} 中有 NS 记录 | 请将 {cut} 建为区域，或删除该委派",
+    "name_is_cname": "{name} 在区域 {zone} 中是 CNAME，不能与其他记录并存 | 请删除该 CNAME，或改为普通的 {type} 记录",
     "cname_at_apex": f"{_APEX} | 请使用类型 A 或 AAAA 的地址池，或使用下级域名",
     "domain_at_apex": f"域名以 CNAME 应答；{_APEX} | 请使用 IP 地址，或使用下级域名",
     "points_to_itself": "{target} 就是该接入域名 | 请填写不依赖该接入域名的服务器",

@@ -102,7 +102,7 @@ class _History:
                     why = t.change_reason(write.why) or t("no reason given")
                     Text("span", why, "name" if write.why else "quiet")
                     MarkupElement("span", span(f"{write.by} · "), ago(t, write.at), classes="quiet block")
-                back = ui.button(t("Roll back to here"), icon="history").props("flat dense")
+                back = ui.button(t("Roll back to this revision"), icon="history").props("flat dense")
                 back.on_click(on_page(partial(self._roll_back, revision)))
                 named(back, t("Roll back to revision {n}", n=revision))
             self._draw_changes(write)
@@ -134,7 +134,7 @@ def _draw_change(t: Translator, change: RecordedChange) -> None:
             Text("span", SIGNS[kind], f"sign {kind}").props("aria-hidden=true")
             Text("span", f"{document_title(t, change.kind, change.key)} · {t(kind)}")
         if not found:
-            Text("p", t("Its content is not shown here."), "quiet")
+            Text("p", t("The history does not show its content."), "quiet")
             return
         with draw_table((t("Field"), t("Before"), t("After"))):
             for field, *sides in found:

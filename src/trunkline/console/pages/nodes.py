@@ -43,7 +43,7 @@ class _Nodes:
         self._ctx, self._t, t = ctx, ctx.t, ctx.t
         self._states: dict[str, State] = {}
         with ui.element("section").classes("panel nodes"):
-            Text("p", t("All nodes have the same documents and give the same answers."), "quiet")
+            Text("p", t("All nodes have the same configuration and give the same answers."), "quiet")
             titles = t("Name"), t("State"), t("Role"), t("Revision in use"), t("DNS answers"), t("Software version")
             self._table = DataTable(
                 (*titles, t("Last contact"), ""), self._cells, t("No nodes yet."), self._draw_actions
@@ -121,7 +121,7 @@ def node_states(rows: Sequence[Member]) -> dict[str, State]:
 def explain(t: Translator, node: Member, state: State, newest: int) -> str:
     """A sentence below the state; empty if there is nothing to add."""
     if state is DIFFERS:
-        return t("Its answers are not those of the other nodes at the same revision. See its log.")
+        return t("This node answers differently from the others at the same revision. See its log.")
     if state is BEHIND and not node.because:
         return t("{count} revisions behind", count=newest - node.published)
     return node.because

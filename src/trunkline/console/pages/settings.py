@@ -165,7 +165,13 @@ async def show_start(ctx: PageContext, name: str) -> None:
     with titled_dialog(title, "plan") as dialog:
         Text("p", t("1. On the node, create a token for the agent. It is shown only once."))
         Text("pre", make, "command mono").props("tabindex=0")
-        Text("p", t("2. On the agent's machine, start the agent. Use a URL that reaches the node from there over TLS."))
+        Text(
+            "p",
+            t(
+                "2. On the agent's machine, start the agent. Use a URL that reaches the node from that machine over "
+                "TLS."
+            ),
+        )
         Text("pre", start, "command mono").props("tabindex=0")
         with ui.row().classes("actions"):
             ui.button(t("Close"), on_click=dialog.close).props("autofocus")
@@ -258,7 +264,7 @@ class Tokens:
 
     async def _revoke(self, name: str) -> None:
         t = self._t
-        warning = t("Everyone who uses it loses access immediately. This cannot be undone.")
+        warning = t("Every client that uses this token loses access immediately. This cannot be undone.")
         if name == self._ctx.name:
             warning += " " + t("You are logged in with this token.")
         confirmed = await confirm_by_name(t, t("Revoke {name}", name=name), warning, name, t("Revoke"))
@@ -331,7 +337,7 @@ ROLES = {
     "operator": "Can also change everything except contact groups, tokens and node settings, and roll back.",
     "admin": "Full access, including tokens, contact groups and node settings.",
     "agent": "Only for health check agents: they receive checks and report results.",
-    "replica": "Only for another node, which copies all documents with their secrets.",
+    "replica": "Only for another node, which copies the whole configuration with its secrets.",
 }
 """Role → description."""
 

@@ -53,7 +53,7 @@ class _ZonePage:
                 if self._may_edit:
                     self._first_button = ui.button(self._t("Add records"), icon="add", on_click=self._add)
             if self._is_secondary:
-                Text("p", self._t("The records come from the primary servers. Change them there."), "quiet")
+                Text("p", self._t("The records come from the primary servers. Change them on the primary."), "quiet")
             actions = RowActions(self._save_row, self._delete_row, self._undo_row)
             self._table = RecordTable(self._t, actions, self._marks.request, may_write=self._may_edit)
         self._dynamic = DynamicRecords(ctx, self._draft.zone)
@@ -75,7 +75,7 @@ class _ZonePage:
 
     def _show_conflicts(self, conflicts: Sequence[str]) -> None:
         what = ", ".join(conflicts)
-        message = self._t("Someone else has changed this, and your draft would replace it: {what}", what=what)
+        message = self._t("Another user has changed this, and your draft would replace it: {what}", what=what)
         self._notice.set_text(message if conflicts else "")
 
     async def start(self) -> None:
@@ -104,7 +104,7 @@ class _ZonePage:
         try:
             found = await self._ctx.get(Zone, self._draft.name)
         except NotFound:
-            self._notice.set_text(self._t("Someone else has deleted this zone."))
+            self._notice.set_text(self._t("Another user has deleted this zone."))
             return
         if found.revision < self._draft.revision or found.body == self._draft.zone:
             return  # an older version does not contain what was written here
@@ -112,7 +112,7 @@ class _ZonePage:
             self._draft = replace(self._draft, zone=found.body, revision=found.revision)
             self._dynamic.show(found.body)
         elif self._draft.changes or self._table.editing:
-            self._notice.text = self._t("Someone else has changed this zone. Your draft is based on the older version.")
+            self._notice.text = self._t("Another user has changed this zone. Your draft is based on the older version.")
             self._merge_button.set_visibility(True)
         else:
             self._show_version(found)
@@ -162,9 +162,9 @@ class _ZonePage:
             }
             with ui.element("div").classes("columns"):
                 self._inputs = {field: self._draw_field(field, label) for field, label in labels.items()}
-            hint = self._t("IP addresses, separated by commas. The records are then transferred from there.")
+            hint = self._t("IP addresses, separated by commas. The records are then transferred from these servers.")
             self._inputs["primaries"].props["hint"] = hint
-            hint = self._t("IP addresses, separated by commas. These servers may transfer the zone from here.")
+            hint = self._t("IP addresses, separated by commas. These servers may transfer the zone from this node.")
             self._inputs["secondaries"].props["hint"] = hint
             self._unconfirmed = draw_unconfirmed(self._ctx, self._draft.name)
 

@@ -58,7 +58,7 @@ async def _new_zone(ctx: PageContext) -> None:
             "records.0", t("Name server"), value="ns1", hint=t("A name without a final dot is in this zone.")
         )
         address = fields.text("records.1", t("Name server address"), hint="192.0.2.53")
-        hint = t("IP addresses, separated by commas. The records are then transferred from there.")
+        hint = t("IP addresses, separated by commas. The records are then transferred from these servers.")
         primaries = fields.text("primaries", t("Primary servers"), hint=hint)
 
         async def create() -> str:

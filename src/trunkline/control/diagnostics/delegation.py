@@ -34,7 +34,7 @@ from trunkline.results.diagnostics import Delegation, NameServer
 
 async def check_delegation(node: Node, name: str, lookup: Lookup) -> Delegation:
     """Queries the servers of the parent zone, and then each name server of the zone. Raises NotFound if the zone is not
-    hosted here."""
+    hosted by this node."""
     zone = hosted_zone(node.config, name)
     delegated, parent_problems = await _delegation_of_parent(zone, keys_in_use(node.config, zone), lookup)
     own = tuple(sorted(_own_servers(zone)))

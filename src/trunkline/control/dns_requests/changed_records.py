@@ -202,7 +202,7 @@ class ChangedRecords:
         if not may_change(self._permissions, name, type_, self._origin):
             at_apex = name == self._origin and type_ == RdataType.NS
             what = f"{dns.rdatatype.to_text(type_)} records of {to_text(name)}" if type_ else to_text(name)
-            remedy = "change them in its document" if at_apex else "add its name or type to `updates` of the zone"
+            remedy = "change them in its configuration" if at_apex else "add its name or type to `updates` of the zone"
             raise UpdateRefused(Rcode.REFUSED, f"this key may not change {what}", remedy)
 
 
@@ -220,9 +220,9 @@ def _names(types: Iterable[RdataType]) -> str:
 def _of_document(name: dns.name.Name, type_: RdataType) -> UpdateRefused:
     return UpdateRefused(
         Rcode.REFUSED,
-        f"the {_names([type_])} records of {to_text(name)} are in the document of the zone, and updates change only "
-        "what came from updates",
-        "change them in the document",
+        f"the {_names([type_])} records of {to_text(name)} are in the configuration of the zone, and updates change "
+        "only what came from updates",
+        "change them in the configuration",
     )
 
 

@@ -62,7 +62,7 @@ class Updates:
         name = zone_of(message) or ""
         zone = node.config.zones[name]
         if not zone.updates:
-            self._warn(name, client, "the zone has no keys for updates: add `updates` to its document")
+            self._warn(name, client, "the zone has no keys for updates: add `updates` to its configuration")
             return error_response(message, Rcode.REFUSED)
         try:
             signature = verify(message, keys_of(zone.updates))

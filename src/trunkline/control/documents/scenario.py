@@ -25,7 +25,7 @@ from trunkline.store.document_codec import edit_of
 
 @dataclass(frozen=True, slots=True)
 class SetUp:
-    """The documents of a scenario, the result of writing them (None if nothing was written), and the steps left to
+    """The objects of a scenario, the result of writing them (None if nothing was written), and the steps left to
     do."""
 
     documents: tuple[Document, ...]

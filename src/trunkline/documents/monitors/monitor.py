@@ -157,8 +157,8 @@ class Location(Document):
 
     kind: ClassVar[str] = "place"
 
-    city: Annotated[str, SHORT] = Field("", description="a comment for people; at most 500 characters")
-    carrier: Annotated[str, SHORT] = Field("", description="a comment for people; at most 500 characters")
+    city: Annotated[str, SHORT] = Field("", description="a comment; at most 500 characters")
+    carrier: Annotated[str, SHORT] = Field("", description="a comment; at most 500 characters")
 
 
 def _refuse_protocol(data: Mapping[str, Any]) -> Any:

@@ -75,7 +75,9 @@ class Zone(Document):
         (), description="keys of tools that may change records by dynamic updates, such as certbot"
     )
     dynamic_records: tuple[RecordSet, ...] = Field(
-        (), description="record sets from these updates; a stored zone keeps its own, whatever a document has here"
+        (),
+        description="record sets from these updates; a stored zone keeps its own, whatever an apply gives in this "
+        "field",
     )
 
     @field_validator("primaries", "secondaries", mode="before")
