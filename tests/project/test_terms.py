@@ -1,10 +1,13 @@
-"""The code and the guides use standard terms; the glossary in CONTRIBUTING.md lists them."""
+"""The code, its messages and the guides use standard terms; the glossary in CONTRIBUTING.md lists them."""
 
 from __future__ import annotations
 
+import ast
 import re
 from collections.abc import Iterator
 from pathlib import Path
+
+from trunkline.api.app import create_app
 
 ROOT = Path(__file__).parents[2]
 FOLDERS = ("src", "tests", "bench", "scripts", "examples")
@@ -91,12 +94,12 @@ GENERATED = ROOT / "docs" / "performance.md"
 GUIDES = {*ROOT.glob("README*.md"), *ROOT.glob("docs/*.md"), *ROOT.glob("docs/zh-CN/*.md")} - {GENERATED}
 
 
-def avoided_words(text: str) -> dict[str, str]:
-    """The words of a page that the guides avoid, with what to write instead."""
+def avoided_words(text: str, avoided: dict[str, str] = NOT_IN_GUIDES) -> dict[str, str]:
+    """The avoided words of a text, with what to write instead."""
     prose = QUOTED.sub("…", text)
     return {
         found[0]: better
-        for pattern, better in NOT_IN_GUIDES.items()
+        for pattern, better in avoided.items()
         for found in re.finditer(rf"\b({pattern})\b" if pattern.isascii() else pattern, prose, re.IGNORECASE)
     }
 
@@ -109,3 +112,75 @@ def test_guides_use_standard_terms() -> None:
 def test_guides_may_quote_avoided_words() -> None:
     assert avoided_words("[fields](reference/documents.md) in `documents.jsonl`，“托管区”页面，上级线路") == {}
     assert list(avoided_words("Checks go on. 在上级删除")) == ["go on", "上级"]
+
+
+NOT_IN_MESSAGES = NOT_IN_GUIDES | {
+    r"here|(?<!is )(?<!are )there(?! (is|are|was|were|would)\b)": "the name of the node, server or field",
+    r"the one before": "the previous revision, table, certificate",
+    r"someone else": "another user",
+    r"for an internal error": "because of an internal error",
+    r"这里|那里": "具体名称",
+    r"(?<!配置)版本 \{(revision|expected|n)\}": "配置版本",
+}
+"""Patterns that errors, logs, help, the API's description and the console avoid."""
+
+NOT_PROSE = re.compile(
+    r"(?<!版本 )\{[^{}]*\}"  # parameters
+    r"|[\w/]*/documents\b|\bdocuments?\.\w|YAML document"  # paths, JavaScript, and YAML's own term
+    r"|(?s:.*\b(SELECT|INSERT INTO|DELETE FROM|CREATE TABLE|CROSS JOIN)\b.*)"
+)
+
+STORED = (": no cookie of the one before is good any more",)
+"""Reasons of writes that are in users' histories; the console translates them by their text."""
+
+
+def avoided_in_message(text: str) -> dict[str, str]:
+    return {} if text.endswith(STORED) else avoided_words(NOT_PROSE.sub("…", text), NOT_IN_MESSAGES)
+
+
+def messages(source: str) -> Iterator[tuple[int, str]]:
+    """The string literals with their lines, except docstrings and single words in English, which may be names."""
+    nodes = list(ast.walk(ast.parse(source)))
+    docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}
+    for node in nodes:
+        match node:
+            case ast.Constant(value=str(text)) if node not in docstrings and (" " in text or not text.isascii()):
+                yield node.lineno, text
+
+
+def descriptions(schema: object) -> Iterator[str]:
+    """The descriptions at any depth of an OpenAPI schema. Many of them are docstrings."""
+    if isinstance(schema, dict):
+        if isinstance(schema.get("description"), str):
+            yield schema["description"]
+        schema = list(schema.values())
+    if isinstance(schema, list):
+        for part in schema:
+            yield from descriptions(part)
+
+
+def test_messages_use_standard_terms() -> None:
+    found = {
+        f"{path.relative_to(ROOT)}:{line}": words
+        for path in (ROOT / "src").rglob("*.py")
+        for line, text in messages(path.read_text(encoding="utf-8"))
+        if (words := avoided_in_message(text))
+    }
+    assert found == {}
+
+
+def test_help_and_the_description_of_the_api_use_standard_terms() -> None:
+    schema = create_app(None).openapi()  # type: ignore[arg-type]  # the description needs no node
+    help_ = (ROOT / "docs" / "reference" / "command-line.md").read_text(encoding="utf-8").splitlines()
+    texts = [" ".join(text.split()) for text in (*descriptions(schema), *help_)]
+    assert {text: words for text in texts if (words := avoided_in_message(text))} == {}
+
+
+def test_messages_are_checked_but_names_and_docstrings_are_not() -> None:
+    source = """
+"Nobody reads documents here."
+names = "documents", "GET /documents", "{document} exists", "there is no pool", "配置版本 {n}"
+texts = f"{names} go on there", "制动", "版本 {n}"
+"""
+    found = {word for _, text in messages(source) for word in avoided_in_message(text)}
+    assert found == {"go on", "there", "制动", "版本 {n}"}
