@@ -106,6 +106,20 @@ def test_the_token_in_a_file_is_sent_instead_of_the_one_in_the_variable(
     assert "--token and --token-file exclude each other" in ended.stderr
 
 
+def test_a_user_who_may_not_read_the_state_folder_gets_the_remedy(
+    cli: Typer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def refused(path: Path, *_: object, **__: object) -> None:
+        raise PermissionError(13, "Permission denied", str(path))
+
+    with monkeypatch.context() as patch:  # root may read everything
+        patch.setattr("os.access", lambda *_: False)
+        patch.setattr(Path, "open", refused)
+        ended = CliRunner().invoke(cli, ["status", "--state", str(tmp_path)], env={"TRUNKLINE_TOKEN": None})
+    assert ended.exit_code
+    assert "with sudo" in " ".join(ended.stderr.split())
+
+
 def test_a_command_waits_for_the_token_of_a_new_node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(node_address.time, "sleep", lambda seconds: (tmp_path / "token").write_text("secret\n"))
     node = node_address.NodeAddress("http://127.0.0.1:1", "", is_from_folder=True)

@@ -154,7 +154,8 @@ def _read_token(state: Path) -> str | None:
     except FileNotFoundError:
         return None
     except (OSError, UnicodeDecodeError) as error:
-        raise Unauthorized(f"the token in {state / 'token'} cannot be read: {error}") from None
+        remedy = "; run the command with sudo, or give --url and --token" if isinstance(error, PermissionError) else ""
+        raise Unauthorized(f"the token in {state / 'token'} cannot be read: {error}{remedy}") from None
 
 
 def read_token_file(path: str | Path) -> str:

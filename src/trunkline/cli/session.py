@@ -63,7 +63,9 @@ TokenFile = Annotated[
     str | None,
     _shared("--token-file", metavar="FILE", parser=read_token_file, help="A file that contains only the token."),
 ]
-State = Annotated[Path, _shared("--state", envvar="TRUNKLINE_STATE", help="State folder of a node on this machine.")]
+State = Annotated[
+    Path, _shared("--state", envvar="TRUNKLINE_STATE", readable=False, help="State folder of a node on this machine.")
+]
 Insecure = Annotated[
     bool,
     _shared(
