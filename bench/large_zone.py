@@ -15,6 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
+import dns.exception
 import dns.message
 import dns.query
 import dns.tsig
@@ -66,7 +67,7 @@ def _measure(records: int) -> Mapping[str, float]:
             found["restart to answering, s"] = time.perf_counter() - began
             replica.options = "--place", "replica", "--follow", f"http://127.0.0.1:{node.http}"
             replica.options += "--follow-token-file", str(node.state / "token")
-            node.run("show")
+            _wait(lambda: node.run("show"))
             replica.start()
             _replicated(node, replica, "first.large.example")
             found["dynamic update until a replica answers, s"] = _median(
@@ -120,13 +121,19 @@ def _replicated(node: Node, replica: Node, name: str) -> float:
     """Seconds until a replica answers with a new record."""
     began = time.perf_counter()
     _update(node, name)
-    while time.perf_counter() - began < TIMEOUT:
-        with suppress(SystemExit):
-            _answered(replica, name, "192.0.2.1")
-            break
-        time.sleep(0.005)
-    _answered(replica, name, "192.0.2.1")
+    _wait(lambda: _answered(replica, name, "192.0.2.1"))
     return time.perf_counter() - began
+
+
+def _wait(check: Callable[[], object]) -> None:
+    """Repeats a check while it fails."""
+    until = time.monotonic() + TIMEOUT
+    while time.monotonic() < until:
+        with suppress(SystemExit, dns.exception.Timeout):
+            check()
+            return
+        time.sleep(0.005)
+    check()
 
 
 def _at_once(node: Node, label: str) -> float:
