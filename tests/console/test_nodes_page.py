@@ -48,7 +48,9 @@ def test_replica_is_promoted_and_the_dead_primary_is_removed(tmp_path: Path, bro
         ):
             eventually(lambda: "ns2" in first.run("nodes", "list").stdout)
             page = context.new_page()
-            Console(url).log_in(page, "/", token.strip())
+            eventually(lambda: second.run("show").returncode == 0)
+            # Not with the token of the first primary, which is revoked after a promotion.
+            Console(url).log_in(page, "/", (second.state / "token").read_text().strip())
             page.get_by_role("link", name="Nodes").click()
             rows = page.locator("tbody tr")
             expect(rows).to_have_count(2)
