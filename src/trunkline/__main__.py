@@ -10,6 +10,7 @@ import typer
 
 from trunkline.cli.app import create_cli
 from trunkline.cli.command_list import Entry
+from trunkline.runtime.memory import collect_rarely
 
 TRACEBACK = "TRUNKLINE_TRACEBACK"
 """If this environment variable is set, an unexpected error is shown with its traceback."""
@@ -38,6 +39,8 @@ LOCAL_COMMANDS: Mapping[str, Mapping[str, Entry]] = {
 
 def main() -> None:
     """Runs the command line, and exits with the codes of `trunkline.cli.errors`."""
+    collect_rarely()
+    sys.modules.setdefault("httpx._main", None)  # type: ignore[arg-type]  # its optional command line is slow to import
     try:
         command_line()()
     except Exception as error:

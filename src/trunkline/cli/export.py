@@ -13,7 +13,6 @@ import yaml
 from pydantic_core import to_json
 
 from trunkline.cli.errors import escape_quoted, has_controls, print_error
-from trunkline.cli.files import documents_of
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
 from trunkline.documents.kinds import SECTIONS
@@ -46,7 +45,7 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
 
 def sections_to_yaml(sections: Json) -> str:
     """Documents by section, as returned by the node, as the text of a file."""
-    normal = sections_of(documents_of(read_data(sections, "the node")))
+    normal = sections_of([one.document for one in read_data(sections, "the node")])
     return "\n".join(f"{section}:\n{''.join(map(_item, bodies))}" for section, bodies in normal.items())
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import ctypes
 import gc
 from collections.abc import Callable, Iterator
@@ -23,6 +24,13 @@ M_MMAP_THRESHOLD = -3
 
 LARGE = 256 * 1024
 """Bytes from which a block gets memory pages of its own."""
+
+
+def collect_rarely() -> None:
+    """For the start of any command. It keeps what it loads until it exits, so searching these objects again and again,
+    and once more at the exit, would only take time."""
+    gc.set_threshold(*AFTER)
+    atexit.register(gc.freeze)
 
 
 def tune_gc() -> None:
