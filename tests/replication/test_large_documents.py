@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from trunkline.replication.history import next_writes
+from trunkline.replication.history import MOST_BYTES, earlier_writes, next_writes
 from trunkline.replication.source import digest_of
 from trunkline.store.contract import Edit, StoredChange, Write
 from trunkline.store.json_object import JsonObject, encode
@@ -45,4 +45,13 @@ async def test_a_replica_does_not_get_the_former_version_of_a_large_document(tmp
         await store.write(edits, by="ann", why="", at=1.0)
     (write,) = await next_writes(store, 1)
     assert [(one.before, one.after["version"]) for one in write.changes] == [({}, 2), ({"version": 1}, 2)]
+    await store.close()
+
+
+@pytest.mark.anyio
+async def test_the_history_of_a_large_document_is_sent_in_small_steps(tmp_path: Path) -> None:
+    store, many = SqliteStore.open(tmp_path / "store.db"), [f"text {number}" for number in range(MOST_BYTES // 10)]
+    for version in range(4):
+        await store.write([Edit("large", "a", {"many": many, "version": version})], by="ann", why="", at=1.0)
+    assert [one.revision for one in await earlier_writes(store, 4)] == [3]
     await store.close()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import replace
 from functools import partial
-from itertools import accumulate
+from itertools import accumulate, takewhile
 
 from trunkline.control.documents.new_problems import check_again
 from trunkline.documents.node_documents import Promotion
@@ -26,7 +26,7 @@ AT_ONCE = 100
 
 
 MOST_BYTES = 2_000_000
-"""Of the documents in one response with the next writes."""
+"""Of the documents in one response with writes."""
 
 MOST_CHANGES = 2000
 """Changes in one response with earlier writes."""
@@ -66,11 +66,13 @@ async def is_known(store: Store, revision: Revision, digest: str) -> bool:
 
 
 async def earlier_writes(store: Store, before: Revision) -> tuple[Write, ...]:
-    """The last writes before that revision, newest first: at most AT_ONCE, and no more than have MOST_CHANGES in all,
-    unless a single one has more."""
+    """The last writes before that revision, newest first: at most AT_ONCE, and no more than have MOST_CHANGES and
+    MOST_BYTES in all, unless a single one has more."""
     counted = await store.history(limit=AT_ONCE, before=before, changes=1)
     sizes = accumulate(len(one.changes) + one.left_out for one in counted)
-    return await store.history(limit=max(sum(size <= MOST_CHANGES for size in sizes), 1), before=before)
+    found = await store.history(limit=max(sum(size <= MOST_CHANGES for size in sizes), 1), before=before)
+    fitting = takewhile(lambda size: size <= MOST_BYTES, accumulate(map(_size_of, found)))
+    return found[: max(len([*fitting]), 1)]
 
 
 async def promotions(store: Store) -> tuple[Write, ...]:
@@ -93,7 +95,7 @@ async def next_writes(store: Store, after: Revision) -> tuple[Write, ...]:
     for _ in range(count):
         write = await anext(watch)
         write = replace(write, changes=tuple(map(_without_large_before, write.changes)))
-        size += sum(_size(one.before) + _size(one.after) for one in write.changes)
+        size += _size_of(write)
         if found and size > MOST_BYTES:
             break
         found.append(write)
@@ -104,6 +106,10 @@ def _without_large_before(change: StoredChange) -> StoredChange:
     """A replica has the former version itself."""
     is_large = isinstance(change.before, EarlierObject) or _size(change.before) >= LARGE
     return replace(change, before={}) if is_large else change
+
+
+def _size_of(write: Write) -> int:
+    return sum(_size(one.before) + _size(one.after) for one in write.changes)
 
 
 def _size(body: Body | None) -> int:
