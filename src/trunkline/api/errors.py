@@ -18,40 +18,26 @@ from starlette.exceptions import HTTPException
 from starlette.requests import ClientDisconnect
 from starlette.routing import Match
 
+from trunkline import errors
 from trunkline.api.bodies import encode
 from trunkline.documents.ip_text import unmap_ipv4
 from trunkline.documents.reading.secret_values import shown_path
 from trunkline.documents.reading.value_errors import value_error
-from trunkline.errors import (
-    BadRequest,
-    Conflict,
-    DocumentError,
-    Forbidden,
-    LayerRefused,
-    LineTableUnreadable,
-    NotFound,
-    NotReady,
-    Problem,
-    StillReferenced,
-    StoreUnreadable,
-    TrunklineError,
-    Unauthorized,
-)
 from trunkline.reasons.reason import Reason, reason_of, text
 from trunkline.runtime.logs import LogLimit, log
 
-STATUS: Mapping[type[TrunklineError], HTTPStatus] = {
-    DocumentError: HTTPStatus.UNPROCESSABLE_ENTITY,
-    LayerRefused: HTTPStatus.UNPROCESSABLE_ENTITY,
-    NotFound: HTTPStatus.NOT_FOUND,
-    StillReferenced: HTTPStatus.CONFLICT,
-    Conflict: HTTPStatus.PRECONDITION_FAILED,
-    Unauthorized: HTTPStatus.UNAUTHORIZED,
-    Forbidden: HTTPStatus.FORBIDDEN,
-    LineTableUnreadable: HTTPStatus.SERVICE_UNAVAILABLE,
-    StoreUnreadable: HTTPStatus.SERVICE_UNAVAILABLE,
-    NotReady: HTTPStatus.SERVICE_UNAVAILABLE,
-    BadRequest: HTTPStatus.BAD_REQUEST,
+STATUS: Mapping[type[errors.TrunklineError], HTTPStatus] = {
+    errors.DocumentError: HTTPStatus.UNPROCESSABLE_ENTITY,
+    errors.LayerRefused: HTTPStatus.UNPROCESSABLE_ENTITY,
+    errors.NotFound: HTTPStatus.NOT_FOUND,
+    errors.StillReferenced: HTTPStatus.CONFLICT,
+    errors.Conflict: HTTPStatus.PRECONDITION_FAILED,
+    errors.Unauthorized: HTTPStatus.UNAUTHORIZED,
+    errors.Forbidden: HTTPStatus.FORBIDDEN,
+    errors.LineTableUnreadable: HTTPStatus.SERVICE_UNAVAILABLE,
+    errors.StoreUnreadable: HTTPStatus.SERVICE_UNAVAILABLE,
+    errors.NotReady: HTTPStatus.SERVICE_UNAVAILABLE,
+    errors.BadRequest: HTTPStatus.BAD_REQUEST,
 }
 """Errors that are not listed are internal: 500."""
 
@@ -70,7 +56,7 @@ class ErrorBody:
 
     error: str
     message: str
-    problems: tuple[Problem, ...] = ()
+    problems: tuple[errors.Problem, ...] = ()
     reasons: tuple[Reason, ...] = ()
 
 
@@ -86,7 +72,7 @@ which takes seconds. Only `/healthz/dns` names the model, which adds its schema.
 
 def translate_errors(app: FastAPI) -> None:
     """Installs a handler for every way in which a request can fail."""
-    app.add_exception_handler(TrunklineError, _known_error)
+    app.add_exception_handler(errors.TrunklineError, _known_error)
     app.add_exception_handler(RequestValidationError, _invalid_parameters)
     app.add_exception_handler(HTTPException, _routing_error)
     app.add_exception_handler(ClientDisconnect, _client_gone)
@@ -94,31 +80,31 @@ def translate_errors(app: FastAPI) -> None:
 
 
 async def _known_error(request: Request, error: Exception) -> Response:
-    assert isinstance(error, TrunklineError)
-    if isinstance(error, Unauthorized | Forbidden):
+    assert isinstance(error, errors.TrunklineError)
+    if isinstance(error, errors.Unauthorized | errors.Forbidden):
         request.app.state.access_log.refused(client_address(request), error)
     status = next((STATUS[cls] for cls in type(error).__mro__ if cls in STATUS), HTTPStatus.INTERNAL_SERVER_ERROR)
-    headers = {"WWW-Authenticate": "Bearer"} if isinstance(error, Unauthorized) else None
-    problems = error.problems if isinstance(error, DocumentError) else ()
+    headers = {"WWW-Authenticate": "Bearer"} if isinstance(error, errors.Unauthorized) else None
+    problems = error.problems if isinstance(error, errors.DocumentError) else ()
     reasons = tuple(one.reason for one in problems) or (reason_of(error),)
     return _response(status, ErrorBody(type(error).__name__, _sentence(error), problems, reasons), headers)
 
 
-def _sentence(error: TrunklineError) -> str:
-    if not isinstance(error, DocumentError) or len(error.problems) < 2:
+def _sentence(error: errors.TrunklineError) -> str:
+    if not isinstance(error, errors.DocumentError) or len(error.problems) < 2:
         return str(error)
     return f"{error.problems[0]}; and {len(error.problems) - 1} more"
 
 
 async def _invalid_parameters(request: Request, error: Exception) -> Response:
     assert isinstance(error, RequestValidationError)
-    return await _known_error(request, DocumentError([*map(_problem, error.errors())]))
+    return await _known_error(request, errors.DocumentError([*map(_problem, error.errors())]))
 
 
-def _problem(error: Any) -> Problem:
+def _problem(error: Any) -> errors.Problem:
     """One of Pydantic's errors; the first step of its path is the place, such as "query"."""
     place, *field = [str(step) for step in error["loc"]] or [""]
-    return Problem(place, shown_path(field), value_error(error))
+    return errors.Problem(place, shown_path(field), value_error(error))
 
 
 async def _routing_error(request: Request, error: Exception) -> Response:
@@ -126,7 +112,7 @@ async def _routing_error(request: Request, error: Exception) -> Response:
     status = HTTPStatus(error.status_code)
     if status is HTTPStatus.NOT_FOUND:
         return await _known_error(
-            request, NotFound(f"there is no route {request.url.path}: /openapi.json lists all routes")
+            request, errors.NotFound(f"there is no route {request.url.path}: /openapi.json lists all routes")
         )
     sentence = f"{request.method} {request.url.path}: {error.detail}"
     headers = error.headers
@@ -144,7 +130,7 @@ def _methods_at(request: Request) -> list[str]:
 
 async def _client_gone(request: Request, error: Exception) -> Response:
     """The client does not see this response; it only keeps a traceback out of the log."""
-    return await _known_error(request, BadRequest("the connection ended before the body did"))
+    return await _known_error(request, errors.BadRequest("the connection ended before the body did"))
 
 
 async def _internal_error(request: Request, error: Exception) -> Response:
@@ -177,7 +163,7 @@ class AccessLog:
         self.refusals = Counter(dict.fromkeys(REFUSALS, 0))
         self.logins = 0
 
-    def refused(self, address: str, error: TrunklineError) -> None:
+    def refused(self, address: str, error: errors.TrunklineError) -> None:
         """Counts a refused request, and logs it if it had a token. The error names the token, and has no secret."""
         code = reason_of(error).code
         if code not in REFUSALS:

@@ -10,19 +10,8 @@ from typing import Annotated, Any
 
 from fastapi import Depends, Request, Response
 
+from trunkline.api import bodies
 from trunkline.api.access import Caller, ThisNode
-from trunkline.api.bodies import (
-    UNCHANGED,
-    ZONE_FILE,
-    encode,
-    is_zone_file,
-    matches_etag,
-    merge_patch,
-    not_modified,
-    read_json,
-    respond,
-    zone_from_file,
-)
 from trunkline.api.filters import FILTERS, Filter, matching_keys
 from trunkline.api.headers import Sent, WriteRequest, expected_revision
 from trunkline.api.pagination import Page, SelectedKeys, list_of, page
@@ -68,29 +57,29 @@ class Resource:
         """The ETag is the revision of the object. An address can also be found by its endpoint."""
         key = find_key(node.config, self.model.kind, self.key(request))
         document, revision = self.find(node, key)
-        if matches_etag(request, revision):
-            return not_modified(revision)
-        if isinstance(document, Zone) and ZONE_FILE in request.headers.get("accept", ""):
-            return Response(write_zone_file(document), headers={"ETag": f'"{revision}"'}, media_type=ZONE_FILE)
-        return respond(shown_to(caller, document), etag=revision)
+        if bodies.matches_etag(request, revision):
+            return bodies.not_modified(revision)
+        if isinstance(document, Zone) and bodies.ZONE_FILE in request.headers.get("accept", ""):
+            return Response(write_zone_file(document), headers={"ETag": f'"{revision}"'}, media_type=bodies.ZONE_FILE)
+        return bodies.respond(shown_to(caller, document), etag=revision)
 
     async def put(self, sent: Sent) -> Response:
         """The body is the whole object."""
         key = self.key(sent.request)
-        if self.model is Zone and is_zone_file(sent.request):
-            document, warnings = await zone_from_file(sent.request, sent.node, key)
+        if self.model is Zone and bodies.is_zone_file(sent.request):
+            document, warnings = await bodies.zone_from_file(sent.request, sent.node, key)
         else:
-            document, warnings = await self.document_of(await read_json(sent.request), sent.request, key)
+            document, warnings = await self.document_of(await bodies.read_json(sent.request), sent.request, key)
         applied = await self.prepared(sent, key, lambda expected: self.write(sent, document, expected, warnings))
         return self.write_response(sent.node, key, applied)
 
     async def patch(self, sent: Sent) -> Response:
         """The body is a JSON merge patch (RFC 7396); null restores a default."""
-        key, patch = self.key(sent.request), await read_json(sent.request)
+        key, patch = self.key(sent.request), await bodies.read_json(sent.request)
 
         async def write(expected: int | None) -> ApplyResult:
             present, revision = self.find(sent.node, key)
-            merged = merge_patch(present.model_dump(mode="json"), patch)
+            merged = bodies.merge_patch(present.model_dump(mode="json"), patch)
             document, warnings = await self.document_of(merged, sent.request, key)
             return await self.write(sent, document, revision if expected is None else expected, warnings)
 
@@ -104,7 +93,7 @@ class Resource:
             kind = self.model.kind
             return await delete(sent.node, kind, key, by=sent.caller, why=sent.why, expected=expected, token=sent.token)
 
-        return respond(await self.prepared(sent, key, write, must_exist=True))
+        return bodies.respond(await self.prepared(sent, key, write, must_exist=True))
 
     def key(self, request: Request) -> str:
         """The key in a path. Domain names may be in any case, with or without a final dot."""
@@ -168,7 +157,9 @@ class Resource:
         """The response to a write; the ETag is the document's revision, unless someone has written it since."""
         created = any(change.what is ChangeKind.CREATED for change in applied.documents)
         present = self.revision(node.config, key)
-        return respond(applied, status=201 if created else 200, etag=present if present <= applied.revision else None)
+        return bodies.respond(
+            applied, status=201 if created else 200, etag=present if present <= applied.revision else None
+        )
 
     def revision(self, config: Config, key: str) -> int:
         """The document's revision, 0 if it does not exist."""
@@ -210,7 +201,7 @@ def _add_list(section: str, model: type[Document]) -> None:
             )
 
         def row(key: str) -> bytes:
-            return encode(shown_to(caller, config.documents[kind, key]), model)
+            return bodies.encode(shown_to(caller, config.documents[kind, key]), model)
 
         return page(request, selection, keys, row, config.revision)
 
@@ -225,12 +216,14 @@ def _add_resource(section: str, model: type[Document]) -> None:
         options |= {"response_model": shape, "tags": [section], "openapi_extra": {"parameters": _parameters(path)}}
         router.add(f"{method} {path}", roles, summary, **options)(work)
 
-    whole = {JSON: schema_reference(model), **({ZONE_FILE: {"type": "string"}} if model is Zone else {})}
+    whole = {JSON: schema_reference(model), **({bodies.ZONE_FILE: {"type": "string"}} if model is Zone else {})}
     patch = {"application/merge-patch+json": {"type": "object"}}
     created = {201: {"model": ApplyResult, "description": "Created"}}
-    add("GET", one, resource.read, f"Read one {title}", responses=UNCHANGED)
+    add("GET", one, resource.read, f"Read one {title}", responses=bodies.UNCHANGED)
     if model is AccessDomain:
-        add("GET", f"/{section}/{name}", resource.read, f"Read the one {title} of that name", responses=UNCHANGED)
+        add(
+            "GET", f"/{section}/{name}", resource.read, f"Read the one {title} of that name", responses=bodies.UNCHANGED
+        )
     add("PUT", one, resource.put, f"Create or replace one {title}", body=whole, responses=created)
     add("PATCH", one, resource.patch, f"Change some fields of one {title}", body=patch)
     add("DELETE", one, resource.delete, f"Delete one {title}")

@@ -9,37 +9,22 @@ from contextlib import contextmanager
 
 import typer
 
-from trunkline.errors import (
-    AddressInUse,
-    Conflict,
-    DocumentError,
-    Forbidden,
-    LayerRefused,
-    LineTableUnreadable,
-    NotFound,
-    NotReady,
-    PrivilegeError,
-    StillReferenced,
-    StoreUnreadable,
-    TrunklineError,
-    Unauthorized,
-    Unreachable,
-)
+from trunkline import errors
 
-EXIT_CODE_OF: Mapping[type[TrunklineError], int] = {
-    PrivilegeError: 2,
-    DocumentError: 3,
-    LayerRefused: 3,
-    NotFound: 4,
-    StillReferenced: 5,
-    Conflict: 5,
-    Unauthorized: 6,
-    Unreachable: 7,
-    NotReady: 7,
-    AddressInUse: 8,
-    StoreUnreadable: 9,
-    LineTableUnreadable: 9,
-    Forbidden: 12,
+EXIT_CODE_OF: Mapping[type[errors.TrunklineError], int] = {
+    errors.PrivilegeError: 2,
+    errors.DocumentError: 3,
+    errors.LayerRefused: 3,
+    errors.NotFound: 4,
+    errors.StillReferenced: 5,
+    errors.Conflict: 5,
+    errors.Unauthorized: 6,
+    errors.Unreachable: 7,
+    errors.NotReady: 7,
+    errors.AddressInUse: 8,
+    errors.StoreUnreadable: 9,
+    errors.LineTableUnreadable: 9,
+    errors.Forbidden: 12,
 }
 """The exit code of each class of errors; of all others it is 1."""
 
@@ -52,12 +37,12 @@ def exit_codes() -> Iterator[None]:
     """Ends the command when a TrunklineError is raised inside, with its message and the exit code of its class."""
     try:
         yield
-    except TrunklineError as error:
+    except errors.TrunklineError as error:
         print_error(str(error))
         raise typer.Exit(exit_code_of(error)) from None
 
 
-def exit_code_of(error: TrunklineError) -> int:
+def exit_code_of(error: errors.TrunklineError) -> int:
     """The exit code of an error."""
     return next((EXIT_CODE_OF[cls] for cls in type(error).__mro__ if cls in EXIT_CODE_OF), 1)
 

@@ -8,21 +8,11 @@ from typing import Annotated, TypeVar
 import typer
 from rich.text import Text
 
+from trunkline.cli import output
 from trunkline.cli.changes import SIGNS, ListAll, groups_of
 from trunkline.cli.kinds import full_key, kinds_only, name_after_kind, read_kind
 from trunkline.cli.operations import sent_text
 from trunkline.cli.options import Since, Until, read_period
-from trunkline.cli.output import (
-    STYLES,
-    Output,
-    document_title,
-    first_names,
-    format_time,
-    health_text,
-    more,
-    state_text,
-    table,
-)
 from trunkline.cli.session import Command, Session, create_group
 from trunkline.client import Client
 from trunkline.client.answer_groups import AnswerGroup, group_answers
@@ -81,20 +71,20 @@ def key_in_history(client: Client, kind: str, key: str) -> str:
     for one in keys:
         if client.history(kind, one, limit=1, changes=1):
             return one
-    raise NotFound(f"there is no {document_title(kind, key)}, and never was")
+    raise NotFound(f"there is no {output.document_title(kind, key)}, and never was")
 
 
-def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> Output:
-    rows = table("revision", "time", "by", "changes", "reason")
+def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> output.Output:
+    rows = output.table("revision", "time", "by", "changes", "reason")
     for write in writes:
-        texts = [*(_change(change, with_values=with_values) for change in write.changes), *more(write.left_out)]
-        rows.add_row(str(write.revision), format_time(write.at), write.by, Text("\n").join(texts), write.why)
+        texts = [*(_change(change, with_values=with_values) for change in write.changes), *output.more(write.left_out)]
+        rows.add_row(str(write.revision), output.format_time(write.at), write.by, Text("\n").join(texts), write.why)
     yield rows
 
 
 def _change(change: RecordedChange, *, with_values: bool) -> Text:
     what = "created" if change.before is None else "deleted" if change.after is None else "changed"
-    text = Text(f"{SIGNS[what]} {document_title(change.kind, change.key)}", STYLES[what])
+    text = Text(f"{SIGNS[what]} {output.document_title(change.kind, change.key)}", output.STYLES[what])
     if what == "changed" and with_values:
         for one in body_changes(change.kind, change.before, change.after):
             text.append(f"\n  {change_text(one.field, one.before, one.after)}", "dim")
@@ -146,18 +136,22 @@ def _entries(client: Client, filters: Mapping[str, str | float | None]) -> Itera
         before = page[-1].number
 
 
-def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]]) -> Output:
-    rows = table("time", "access domain", "line", "before", "after", "reason")
+def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]]) -> output.Output:
+    rows = output.table("time", "access domain", "line", "before", "after", "reason")
     for group in groups:
         one = group.row
         answers = (
             Text(", ".join(answer)) if answer else Text("not steered", "dim") for answer in (one.before, one.after)
         )
-        rows.add_row(format_time(one.at), first_names(group.access_domains), one.line, *answers, one.because)
+        rows.add_row(
+            output.format_time(one.at), output.first_names(group.access_domains), one.line, *answers, one.because
+        )
     yield rows
 
 
-def log_command(name: str, shape: type[Entry], about: str, render: Callable[[Sequence[Entry]], Output]) -> Command:
+def log_command(
+    name: str, shape: type[Entry], about: str, render: Callable[[Sequence[Entry]], output.Output]
+) -> Command:
     """The command `trunkline log NAME`, for the log with entries of that type."""
 
     def command(
@@ -175,31 +169,35 @@ def log_command(name: str, shape: type[Entry], about: str, render: Callable[[Seq
     return command
 
 
-def _alerts(entries: Iterable[LoggedAlert]) -> Output:
-    rows = ((str(one.number), format_time(one.at), one.event, one.title, ", ".join(one.groups)) for one in entries)
-    yield table("number", "time", "event", "title", "contact groups", rows=rows)
+def _alerts(entries: Iterable[LoggedAlert]) -> output.Output:
+    rows = (
+        (str(one.number), output.format_time(one.at), one.event, one.title, ", ".join(one.groups)) for one in entries
+    )
+    yield output.table("number", "time", "event", "title", "contact groups", rows=rows)
 
 
-def _notifications(entries: Iterable[LoggedDelivery]) -> Output:
-    rows = table("alert", "time", "group", "channel", "sent", "attempts", "detail")
+def _notifications(entries: Iterable[LoggedDelivery]) -> output.Output:
+    rows = output.table("alert", "time", "group", "channel", "sent", "attempts", "detail")
     for one in entries:
-        start = (str(one.alert), format_time(one.at), one.group, one.channel)
+        start = (str(one.alert), output.format_time(one.at), one.group, one.channel)
         rows.add_row(*start, sent_text(one.ok), str(one.tries), one.detail)
     yield rows
 
 
-def _health(entries: Iterable[LoggedStatus]) -> Output:
-    rows = table("time", "object", "state", "health", "reason")
+def _health(entries: Iterable[LoggedStatus]) -> output.Output:
+    rows = output.table("time", "object", "state", "health", "reason")
     for one in entries:
         state = "disabled" if not one.enabled else "available" if one.available else "unavailable"
-        title = document_title(one.kind, one.key)
-        rows.add_row(format_time(one.at), title, state_text(state), health_text(one.health), one.because)
+        title = output.document_title(one.kind, one.key)
+        rows.add_row(
+            output.format_time(one.at), title, output.state_text(state), output.health_text(one.health), one.because
+        )
     yield rows
 
 
-def _tables(entries: Iterable[LoggedTable]) -> Output:
-    rows = ((format_time(one.at), one.by, one.key, one.version, one.why) for one in entries)
-    yield table("time", "by", "change", "new version", "reason", rows=rows)
+def _tables(entries: Iterable[LoggedTable]) -> output.Output:
+    rows = ((output.format_time(one.at), one.by, one.key, one.version, one.why) for one in entries)
+    yield output.table("time", "by", "change", "new version", "reason", rows=rows)
 
 
 _LOGS = {

@@ -13,17 +13,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from trunkline.cli import node_address
 from trunkline.cli.command_list import PlainCommand, group_of
 from trunkline.cli.errors import escape, escape_quoted, exit_codes, print_error
-from trunkline.cli.node_address import (
-    DEFAULT_STATE,
-    DEFAULT_URL,
-    find_node,
-    given_token,
-    missing_token,
-    read_token_file,
-    token_for,
-)
 from trunkline.errors import NotFound, Unauthorized
 from trunkline.runtime.destinations import plain_http_warning
 
@@ -61,7 +53,9 @@ Token = Annotated[
 # The parser reads the file, so the value of this option is the token.
 TokenFile = Annotated[
     str | None,
-    _shared("--token-file", metavar="FILE", parser=read_token_file, help="A file that contains only the token."),
+    _shared(
+        "--token-file", metavar="FILE", parser=node_address.read_token_file, help="A file that contains only the token."
+    ),
 ]
 State = Annotated[
     Path, _shared("--state", envvar="TRUNKLINE_STATE", readable=False, help="State folder of a node on this machine.")
@@ -156,19 +150,19 @@ def add_command(app: typer.Typer, command: Command, name: str, *, hidden: bool =
 def _open_session(
     context: typer.Context,
     as_json: AsJson = False,
-    url: Url = DEFAULT_URL,
+    url: Url = node_address.DEFAULT_URL,
     token: Token = None,
     token_file: TokenFile = None,
     insecure: Insecure = False,
-    state: State = DEFAULT_STATE,
+    state: State = node_address.DEFAULT_STATE,
 ) -> Iterator[Session]:
     """Its parameters are the options of every command."""
     # Imported here, so that `--help` does not load them.
     from trunkline.cli.kinds import with_suggestion
     from trunkline.cli.node_client import NodeClient, with_origin
 
-    token, node = given_token(context, token, token_file), find_node(context, url, state)
-    token = token_for(node, token, state)
+    token, node = node_address.given_token(context, token, token_file), node_address.find_node(context, url, state)
+    token = node_address.token_for(node, token, state)
     if token and not insecure:
         print_error(plain_http_warning([node.url]))
     with with_origin(node), NodeClient(node, token, timeout=REQUEST_TIMEOUT, keeps_json=as_json) as client:
@@ -179,4 +173,4 @@ def _open_session(
         except Unauthorized:
             if token:
                 raise
-            raise Unauthorized(missing_token(node, state)) from None
+            raise Unauthorized(node_address.missing_token(node, state)) from None

@@ -8,17 +8,8 @@ from typing import Annotated
 import typer
 from rich.text import Text
 
+from trunkline.cli import kinds
 from trunkline.cli.export import body_to_yaml
-from trunkline.cli.kinds import (
-    WITH_NAMES_OF_THEIR_OWN,
-    find_by_name,
-    full_key,
-    is_kind,
-    kind_or_name,
-    name_after_kind,
-    read_kind,
-    similar_kind,
-)
 from trunkline.cli.nodes import NAMES as NODES
 from trunkline.cli.nodes import show_nodes
 from trunkline.cli.output import MAX_ROWS, Output, grid, state_text
@@ -52,10 +43,10 @@ def show(
         str | None,
         typer.Argument(
             help="Only this kind: pools, addresses, zones … Not needed before a name.",
-            autocompletion=kind_or_name,
+            autocompletion=kinds.kind_or_name,
         ),
     ] = None,
-    key: Annotated[str | None, typer.Argument(help="Only this object.", autocompletion=name_after_kind)] = None,
+    key: Annotated[str | None, typer.Argument(help="Only this object.", autocompletion=kinds.name_after_kind)] = None,
     contains: Annotated[
         str | None, typer.Option(help="Only with this text in the name or remark, in upper or lower case.")
     ] = None,
@@ -91,14 +82,14 @@ def _show(session: Session, kind: str | None, key: str | None, filters: Filters)
     if kind is None:
         _show_all(session)
     elif key is not None:
-        kind = read_kind(kind)
-        _show_one(session, kind, full_key(session.client, kind, key))
+        kind = kinds.read_kind(kind)
+        _show_one(session, kind, kinds.full_key(session.client, kind, key))
     elif kind in NODES:
         show_nodes(session)
-    elif is_kind(kind):
-        _show_kind(session, read_kind(kind), filters)
+    elif kinds.is_kind(kind):
+        _show_kind(session, kinds.read_kind(kind), filters)
     elif filters:
-        read_kind(kind)  # raises the usage error
+        kinds.read_kind(kind)  # raises the usage error
     else:
         _show_one(session, *_find(session.client, kind))
 
@@ -106,10 +97,10 @@ def _show(session: Session, kind: str | None, key: str | None, filters: Filters)
 def _find(client: Client, name: str) -> tuple[str, str]:
     """Kind and key of the document of this name. If there is none, the name may be a misspelled kind."""
     try:
-        return find_by_name(client, name, WITH_NAMES_OF_THEIR_OWN)
+        return kinds.find_by_name(client, name, kinds.WITH_NAMES_OF_THEIR_OWN)
     except NotFound:
-        if similar_kind(name):
-            read_kind(name)  # raises the usage error
+        if kinds.similar_kind(name):
+            kinds.read_kind(name)  # raises the usage error
         raise
 
 

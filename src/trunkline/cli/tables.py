@@ -9,17 +9,8 @@ from typing import Any
 from rich.console import RenderableType
 from rich.text import Text
 
+from trunkline.cli import output
 from trunkline.cli.export import to_yaml
-from trunkline.cli.output import (
-    HEALTH,
-    ditto,
-    format_seconds,
-    format_time,
-    health_text,
-    reason_beside,
-    state_text,
-    table,
-)
 from trunkline.client import Json
 from trunkline.documents.contact_group import Channel
 from trunkline.results.checks import LocationStatus
@@ -27,77 +18,82 @@ from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus
 
 
 def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
-    result = table("access domain", "state", "line", "answer", "reason")
+    result = output.table("access domain", "state", "line", "answer", "reason")
     for row in rows:
         name, state = f"{row.name}/{row.type}", _state(row, otherwise="fallback")
         if not row.answers:
             result.add_row(name, state, "", Text("records of the zone", "dim"), row.because)
         above = ""
         for answer in row.answers:
-            result.add_row(name, state, answer.line, ", ".join(answer.answer), ditto(answer.because, above))
+            result.add_row(name, state, answer.line, ", ".join(answer.answer), output.ditto(answer.because, above))
             name, state, above = "", Text(), answer.because
     return result
 
 
 def _pools(rows: Iterable[PoolStatus]) -> RenderableType:
-    result = table("pool", "state", "health", "policy", "addresses", "reason")
+    result = output.table("pool", "state", "health", "policy", "addresses", "reason")
     for row in rows:
         policy = f"{row.policy}, {row.on_duty} is active" if row.on_duty else row.policy
         reason = "" if row.health == "ok" else row.because
-        result.add_row(row.name, _state(row), health_text(row.health), policy, ", ".join(row.addresses), reason)
+        result.add_row(row.name, _state(row), output.health_text(row.health), policy, ", ".join(row.addresses), reason)
     return result
 
 
 def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
-    result = table("address", "endpoint", "state", "health", "since", "reason")
+    result = output.table("address", "endpoint", "state", "health", "since", "reason")
     for row in rows:
         since = max((task.since for task in row.tasks if task.since), default=None)
-        reasons = [reason_beside(row.health, row.because), *(_override_details(row.override) if row.override else ())]
-        time, reason = format_time(since) if since else "", "; ".join(filter(None, reasons))
-        result.add_row(row.name, row.endpoint, _state(row), health_text(row.health), time, reason)
+        reasons = [
+            output.reason_beside(row.health, row.because),
+            *(_override_details(row.override) if row.override else ()),
+        ]
+        time, reason = output.format_time(since) if since else "", "; ".join(filter(None, reasons))
+        result.add_row(row.name, row.endpoint, _state(row), output.health_text(row.health), time, reason)
     return result
 
 
 def _override_details(override: OverrideStatus) -> Iterator[str]:
     """When an overridden address has expired from caches, and when the override ends."""
     if override.drained_at:
-        yield f"expires from caches at {format_time(override.drained_at)}"
+        yield f"expires from caches at {output.format_time(override.drained_at)}"
     if override.still_answered:
         yield f"still answered for {', '.join(override.still_answered)}"
     if override.expires:
-        yield f"until {format_time(override.expires)}"
+        yield f"until {output.format_time(override.expires)}"
 
 
 def _state(row: AddressStatus | PoolStatus | DomainStatus, *, otherwise: str = "unavailable") -> Text:
-    return state_text("disabled" if not row.enabled else "available" if row.available else otherwise)
+    return output.state_text("disabled" if not row.enabled else "available" if row.available else otherwise)
 
 
 def _locations(rows: Iterable[LocationStatus]) -> RenderableType:
-    result = table("location", "city", "carrier", "state", "tasks", "last report", "remark")
+    result = output.table("location", "city", "carrier", "state", "tasks", "last report", "remark")
     for row in rows:
-        state = state_text("silent" if row.silent else "reporting" if row.tasks else "idle")
-        result.add_row(row.name, row.city, row.carrier, state, f"{row.tasks:,}", format_time(row.heard), row.remark)
+        state = output.state_text("silent" if row.silent else "reporting" if row.tasks else "idle")
+        result.add_row(
+            row.name, row.city, row.carrier, state, f"{row.tasks:,}", output.format_time(row.heard), row.remark
+        )
     return result
 
 
 def results_by_location(address: AddressStatus) -> RenderableType:
     """The last result of each check of an address at each location."""
-    result = table("monitor", "port", "location", "state", "since", "result")
+    result = output.table("monitor", "port", "location", "state", "since", "result")
     for task in address.tasks:
         monitor, port = task.monitor, str(task.port or "")
         if not task.places:
-            result.add_row(monitor, port, "", health_text(task.state), "", task.detail)
+            result.add_row(monitor, port, "", output.health_text(task.state), "", task.detail)
         for report in task.places:
-            since = format_time(report.since) if report.since else ""
+            since = output.format_time(report.since) if report.since else ""
             detail = report.detail if report.counts else f"{report.detail}; does not count now"
-            result.add_row(monitor, port, report.place, health_text(report.state), since, detail)
+            result.add_row(monitor, port, report.place, output.health_text(report.state), since, detail)
             monitor, port = "", ""
     return result
 
 
 def health_filter(text: str) -> str:
     """Health as the API names it, also if it is given in the word that tables show: `down` is `exceptional`."""
-    return next((value for value, name in HEALTH.items() if name == text.lower()), text)
+    return next((value for value, name in output.HEALTH.items() if name == text.lower()), text)
 
 
 def _settings(rows: Iterable[Json]) -> RenderableType:
@@ -117,13 +113,13 @@ def _text(value: Json) -> str:
 
 
 FORMATS: Mapping[str, Callable[[Any], str | Text]] = {
-    "ttl": format_seconds,
-    "interval": format_seconds,
-    "timeout": format_seconds,
+    "ttl": output.format_seconds,
+    "interval": output.format_seconds,
+    "timeout": output.format_seconds,
     "records": lambda records: f"{len(records):,}",
-    "state": state_text,
-    "since": format_time,
-    "expires": lambda at: format_time(at) if at else "",
+    "state": output.state_text,
+    "since": output.format_time,
+    "expires": lambda at: output.format_time(at) if at else "",
     "channels": _channel_titles,
 }
 """How fields of documents are formatted, if not as text."""
@@ -155,7 +151,7 @@ COLUMNS: Mapping[str, Mapping[str, str]] = {
 
 def _documents(columns: Mapping[str, str], rows: Iterable[Json]) -> RenderableType:
     cells = ([FORMATS.get(field, _text)(row.get(field)) for field in columns.values()] for row in rows)
-    return table(*columns, rows=cells)
+    return output.table(*columns, rows=cells)
 
 
 TABLES: Mapping[str, Callable[[Any], RenderableType]] = {

@@ -16,12 +16,7 @@ from trunkline.documents.token import Role
 from trunkline.results.answers import Incidents, Traffic
 from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
 from trunkline.results.diagnostics import Delegation, Explanation, ParentDs, ProbeRow, Simulation
-from trunkline.results.documents import (
-    ApplyResult,
-    Released,
-    Retransferred,
-    Rolled,
-)
+from trunkline.results.documents import ApplyResult, Released, Retransferred, Rolled
 from trunkline.results.line_table import CatalogueLine, ClientLines, TableCoverage, TableStatus, TestedResolver
 from trunkline.results.logs import DeliveryResult, LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable
 from trunkline.results.nodes import Member, Promoted, RemovedNode

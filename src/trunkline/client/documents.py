@@ -19,17 +19,8 @@ from trunkline.documents.kinds import SECTION_OF, SECTIONS
 from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.errors import DocumentError, NotTrunkline, Problem
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import (
-    ApplyResult,
-    HistoryEntry,
-    Plan,
-    Preset,
-    References,
-    ScenarioSetUp,
-)
-from trunkline.results.status import (
-    Dependencies,
-)
+from trunkline.results.documents import ApplyResult, HistoryEntry, Plan, Preset, References, ScenarioSetUp
+from trunkline.results.status import Dependencies
 
 T = TypeVar("T")
 

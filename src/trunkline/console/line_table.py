@@ -18,22 +18,13 @@ from trunkline.client import Client, Json, line_table
 from trunkline.client.line_table import Progress
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
+from trunkline.console.parts import widgets
 from trunkline.console.parts.confirm import draw_rest, draw_warning
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import LINE_FIELDS, field_name, line_title
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, with_note
 from trunkline.console.parts.relative_time import format_time
-from trunkline.console.parts.widgets import (
-    Text,
-    dialog_buttons,
-    dialog_result,
-    on_page,
-    row_button,
-    title_row,
-    titled_dialog,
-    upload_button,
-)
 from trunkline.errors import TrunklineError
 from trunkline.results.line_table import DomainImpact, JobStatus, LayerStatus, LineImpact, TableInfo, TableStatus, Used
 
@@ -68,12 +59,12 @@ class LineTablePanel:
         t, may = ctx.t, ctx.has_role("operator")
         self._can_remove = may and any(layer.imported for layer in found.layers)
         with ui.element("section").classes("panel"):
-            with title_row(t("Line table")):
+            with widgets.title_row(t("Line table")):
                 if may:
-                    upload_button(t, t("Import data"), self._import, max_size=MAX_FILE_SIZE)
-            Text("p", found.version)
+                    widgets.upload_button(t, t("Import data"), self._import, max_size=MAX_FILE_SIZE)
+            widgets.Text("p", found.version)
             if found.made:
-                Text("p", created_text(t, found.made), "quiet")
+                widgets.Text("p", created_text(t, found.made), "quiet")
             titles = t("Layer"), t("Contents"), t("Source"), t("Age"), t("Ranges")
             with draw_table((*titles, "") if self._can_remove else titles, name=t("Line table"), numbers=titles[-1:]):
                 for layer in found.layers:
@@ -83,7 +74,7 @@ class LineTablePanel:
                 if may and found.previous:
                     title = t("Restore the previous table")
                     restore = partial(self._confirm, title, partial(restore_previous, ctx.client))
-                    ui.button(title, icon="undo", on_click=on_page(restore)).props("outline")
+                    ui.button(title, icon="undo", on_click=widgets.on_page(restore)).props("outline")
             self._tested = MarkupElement("div", classes="found").props("aria-live=polite")
 
     async def _import(self, event: events.UploadEventArguments) -> None:
@@ -118,7 +109,7 @@ class LineTablePanel:
             if self._can_remove:
                 with ui.element("td").classes("row-actions"):
                     if layer.imported:
-                        row_button(label, partial(self._confirm, label, remove), icon="delete")
+                        widgets.row_button(label, partial(self._confirm, label, remove), icon="delete")
 
 
 def age_text(t: Translator, layer: LayerStatus) -> str:
@@ -146,7 +137,7 @@ async def _ask(ctx: PageContext, path: Path) -> bool:
 
     def draw(fields: Fields) -> Callable[[], Awaitable[bool | None]]:
         note = t("The file becomes the top layer. You see which clients change lines before you apply it.")
-        Text("p", note, "quiet")
+        widgets.Text("p", note, "quiet")
         hint = t("Letters, digits, - and _. A layer of the same name is replaced.")
         value = line_table.layer_name(path)
         name = fields.text("name", t("Layer name"), value=value, hint=hint).props("autofocus")
@@ -175,12 +166,12 @@ async def _ask(ctx: PageContext, path: Path) -> bool:
 async def confirm_change(ctx: PageContext, title: str, change: Change) -> bool:
     """Shows the preview and applies the change if the user agrees. Returns whether it was applied."""
     t = ctx.t
-    with titled_dialog(title, "form-dialog") as dialog:
+    with widgets.titled_dialog(title, "form-dialog") as dialog:
         dialog.props("persistent")
         steps = _Steps(t)
         outcome = ui.element("div").classes("outcome")
         why = ui.input(t("Reason (saved with the table)")).props("autocomplete=off").classes("wide")
-        leave, go = dialog_buttons(dialog, t("Cancel"), t("Apply"))
+        leave, go = widgets.dialog_buttons(dialog, t("Cancel"), t("Apply"))
 
     async def plan() -> None:
         planned = await steps.of(ctx, partial(change, {"plan": True}))
@@ -209,7 +200,7 @@ async def confirm_change(ctx: PageContext, title: str, change: Change) -> bool:
     for element in (why, go):
         element.set_visibility(False)
     ui.timer(0, plan, once=True)
-    return bool(await dialog_result(dialog))
+    return bool(await widgets.dialog_result(dialog))
 
 
 class _Steps:
@@ -218,8 +209,8 @@ class _Steps:
     def __init__(self, t: Translator) -> None:
         self._t = t
         self._now: tuple[str, int, int] = ("waiting", 0, 0)
-        self._status = Text("p", "", "quiet").props("role=status")
-        self._refused = Text("p", "", "refused").props("role=alert")
+        self._status = widgets.Text("p", "", "quiet").props("role=status")
+        self._refused = widgets.Text("p", "", "refused").props("role=alert")
         self._timer = ui.timer(LOOK, self._show, active=False)
 
     async def of(self, ctx: PageContext, action: Callable[[Progress], T]) -> T | None:
@@ -259,7 +250,9 @@ def draw_outcome(t: Translator, result: JobStatus) -> None:
     """Draws the effects of a change."""
     if result.rows:
         count = f"{result.rows:,}"
-        Text("p", t("{file} was read as {format}. Rows: {count}", file=result.file, format=result.format, count=count))
+        widgets.Text(
+            "p", t("{file} was read as {format}. Rows: {count}", file=result.file, format=result.format, count=count)
+        )
     for fault in result.faults:
         draw_warning(t("Safety check failed: {fault}", fault=fault), "refused")
     for notice in result.notices:
@@ -270,9 +263,9 @@ def draw_outcome(t: Translator, result: JobStatus) -> None:
 
 def _draw_lines(t: Translator, lines: Sequence[LineImpact]) -> None:
     if not lines:
-        Text("p", t("No client changes lines."))
+        widgets.Text("p", t("No client changes lines."))
         return
-    Text("h3", t("Clients that change lines"))
+    widgets.Text("h3", t("Clients that change lines"))
     titles = t("Line"), t("IPv4 addresses"), t("IPv6 /48 networks")
     with draw_table(titles, name=t("Clients that change lines"), numbers=titles[-2:]):
         for row in lines[:MAX_LISTED]:
@@ -283,9 +276,9 @@ def _draw_lines(t: Translator, lines: Sequence[LineImpact]) -> None:
 
 def _draw_domains(t: Translator, domains: Sequence[DomainImpact]) -> None:
     if not domains:
-        Text("p", t("No DNS answers change."))
+        widgets.Text("p", t("No DNS answers change."))
         return
-    Text("h3", t("Answers that change"))
+    widgets.Text("h3", t("Answers that change"))
     MarkupElement("ul", *(item(t.reason(row.reason)) for row in domains[:MAX_LISTED]))
     draw_rest(t, len(domains) - MAX_LISTED)
 

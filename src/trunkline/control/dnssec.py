@@ -7,14 +7,7 @@ from collections.abc import Callable
 
 import dns.rdataset
 
-from trunkline.control.diagnostics.parent_zone import (
-    Lookup,
-    has_ds_of,
-    hosted_zone,
-    keys_in_use,
-    parent_ds,
-    signing_step,
-)
+from trunkline.control.diagnostics import parent_zone
 from trunkline.control.documents.exclusive import write_internal
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import text_to_wire
@@ -37,9 +30,9 @@ DS_CACHED = 86_400
 def signing_status(node: Node, name: str) -> ZoneSigningStatus:
     """According to the newest documents; raises NotFound."""
     config, now = node.config, time.time()
-    zone = hosted_zone(config, name)
-    keys = keys_in_use(config, zone)
-    reason = signing_step(zone, keys, config, now)
+    zone = parent_zone.hosted_zone(config, name)
+    keys = parent_zone.keys_in_use(config, zone)
+    reason = parent_zone.signing_step(zone, keys, config, now)
     if keys is None:
         return ZoneSigningStatus(name, False, None, None, (), str(reason), reason)
     origin, usable = text_to_wire(name), ds_from(keys, zone, config)
@@ -68,7 +61,7 @@ async def roll_key(node: Node, name: str, *, by: str, why: str, token: ClientTok
 
 
 async def retire_old_key(
-    node: Node, name: str, lookup: Lookup, *, by: str, why: str, token: ClientToken | None = None
+    node: Node, name: str, lookup: parent_zone.Lookup, *, by: str, why: str, token: ClientToken | None = None
 ) -> Retired:
     """Lets the old key be deleted when no cache needs it any more: when the old DS record has expired there, and the
     records that were cached before the new key signed them too (RFC 7583 sections 3.2.2 and 3.3.1).
@@ -81,13 +74,15 @@ async def retire_old_key(
         raise _refusal(name, Reason("one_key", name=name))
     if keys.keys[0].ends:
         return Retired(node.config.revisions[keys.kind, keys.key], keys.keys[0].ends)
-    found = await parent_ds(name, lookup)
+    found = await parent_zone.parent_ds(name, lookup)
     if isinstance(found, Reason):
         raise _refusal(name, found)
     for rdatas in found:
         _refuse_if_needed(name, keys, rdatas)
     config = node.config
-    cached = await off_loop(lambda: longest_ttl(hosted_zone(config, name), config), len(config.access_domains))
+    cached = await off_loop(
+        lambda: longest_ttl(parent_zone.hosted_zone(config, name), config), len(config.access_domains)
+    )
     ends = time.time() + max(cached, max((rdatas.ttl for rdatas in found if rdatas), default=DS_CACHED))
 
     def retired(present: ZoneKeys) -> ZoneKeys:
@@ -100,9 +95,9 @@ async def retire_old_key(
 
 def _refuse_if_needed(name: str, keys: ZoneKeys, rdatas: dns.rdataset.Rdataset) -> None:
     """Refuses if a server of the parent has a DS record of an old key, or only others than that of the new one."""
-    if old := [key for key in keys.keys[:-1] if has_ds_of(rdatas, keys, key)]:
+    if old := [key for key in keys.keys[:-1] if parent_zone.has_ds_of(rdatas, keys, key)]:
         raise _refusal(name, Reason("old_ds_needed", old=old[0].tag, new=keys.newest.tag))
-    if rdatas and not has_ds_of(rdatas, keys, keys.newest):
+    if rdatas and not parent_zone.has_ds_of(rdatas, keys, keys.newest):
         raise _refusal(name, Reason("parent_with_other_ds", name=name))
 
 
@@ -119,8 +114,8 @@ async def _write(
 
 
 def _signed_with(config: Config, name: str) -> ZoneKeys:
-    zone = hosted_zone(config, name)
-    keys = keys_in_use(config, zone)
+    zone = parent_zone.hosted_zone(config, name)
+    keys = parent_zone.keys_in_use(config, zone)
     if keys is None:
         raise _refusal(name, Reason("signing_begins" if zone.dnssec else "not_signed"))
     return keys

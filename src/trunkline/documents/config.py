@@ -13,6 +13,7 @@ from functools import cached_property
 from types import MappingProxyType
 from typing import NamedTuple, TypeVar, cast
 
+from trunkline.documents import node_documents
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.copy_on_write import with_changes
@@ -22,17 +23,6 @@ from trunkline.documents.index import REFERRER, Index, Referrers
 from trunkline.documents.index import Key as Key
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location, Monitor
-from trunkline.documents.node_documents import (
-    NO_SKIP,
-    ActiveMember,
-    BrakeRelease,
-    ClusterNode,
-    CookieSecret,
-    KeptSerial,
-    LastGood,
-    SerialSkip,
-    ZoneDeletion,
-)
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.token import Token
@@ -51,8 +41,8 @@ _NOTHING: Mapping[str, Document] = MappingProxyType({})
 
 _WITH_DEPENDENTS = (
     Override.kind,
-    ActiveMember.kind,
-    LastGood.kind,
+    node_documents.ActiveMember.kind,
+    node_documents.LastGood.kind,
     Location.kind,
     Monitor.kind,
     Address.kind,
@@ -167,18 +157,18 @@ class Config:
     tokens = _of_kind(Token)
     contact_groups = _of_kind(ContactGroup)
     location_documents = _of_kind(Location)
-    nodes = _of_kind(ClusterNode)
+    nodes = _of_kind(node_documents.ClusterNode)
     """The nodes that share these documents, by location; empty if there is only one node."""
-    active_members = _of_kind(ActiveMember)
+    active_members = _of_kind(node_documents.ActiveMember)
     """The members that answer now, of lists whose policy does not return to an earlier member when it recovers. By the
     owner of the list: `access_domain gtm.example.com/A`, or `pool Global`."""
-    last_good = _of_kind(LastGood)
+    last_good = _of_kind(node_documents.LastGood)
     """The addresses that were available last, by the access domain's key."""
     zone_keys = _of_kind(ZoneKeys)
     """The keys of signed zones, by zone."""
-    zone_deletions = _of_kind(ZoneDeletion)
+    zone_deletions = _of_kind(node_documents.ZoneDeletion)
     """The last deletion that changed the copies of a zone, by zone."""
-    kept_serials = _of_kind(KeptSerial)
+    kept_serials = _of_kind(node_documents.KeptSerial)
     """The serials that zones continue from, by zone."""
 
     pools_of_address = _referrers_to(Address)
@@ -211,22 +201,22 @@ class Config:
         return self.settings.tie == "keep" or (self.settings.tie is None and len(self.nodes) > 1)
 
     @cached_property
-    def serial_skip(self) -> SerialSkip:
+    def serial_skip(self) -> node_documents.SerialSkip:
         """How far all serials are ahead of the revisions."""
-        found = self.documents.get((SerialSkip.kind, NO_SKIP.key))
-        return found if isinstance(found, SerialSkip) else NO_SKIP
+        found = self.documents.get((node_documents.SerialSkip.kind, node_documents.NO_SKIP.key))
+        return found if isinstance(found, node_documents.SerialSkip) else node_documents.NO_SKIP
 
     @property
     def brake_release_revision(self) -> int:
         """The revision at which an operator last released the brake, the limit on how many answers may change at once;
         0: never."""
-        return self.revisions.get((BrakeRelease.kind, "brake"), 0)
+        return self.revisions.get((node_documents.BrakeRelease.kind, "brake"), 0)
 
     @property
-    def cookie_secret(self) -> CookieSecret | None:
+    def cookie_secret(self) -> node_documents.CookieSecret | None:
         """The secret for DNS cookies; None until a node has created it."""
-        found = self.documents.get((CookieSecret.kind, "cookies"))
-        return found if isinstance(found, CookieSecret) else None
+        found = self.documents.get((node_documents.CookieSecret.kind, "cookies"))
+        return found if isinstance(found, node_documents.CookieSecret) else None
 
     @property
     def settings(self) -> Settings:

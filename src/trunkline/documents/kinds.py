@@ -4,22 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from trunkline.documents import node_documents
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location, Monitor
-from trunkline.documents.node_documents import (
-    ActiveMember,
-    BrakeRelease,
-    ClusterNode,
-    CookieSecret,
-    KeptSerial,
-    LastGood,
-    Promotion,
-    SerialSkip,
-    ZoneDeletion,
-)
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Token
@@ -43,16 +33,16 @@ SECTIONS: Mapping[str, type[Document]] = {
 _MODELS: tuple[type[Document], ...] = (
     *SECTIONS.values(),
     Token,
-    ActiveMember,
-    LastGood,
-    BrakeRelease,
-    CookieSecret,
+    node_documents.ActiveMember,
+    node_documents.LastGood,
+    node_documents.BrakeRelease,
+    node_documents.CookieSecret,
     ZoneKeys,
-    ZoneDeletion,
-    KeptSerial,
-    SerialSkip,
-    ClusterNode,
-    Promotion,
+    node_documents.ZoneDeletion,
+    node_documents.KeptSerial,
+    node_documents.SerialSkip,
+    node_documents.ClusterNode,
+    node_documents.Promotion,
 )
 
 KINDS: Mapping[str, type[Document]] = {model.kind: model for model in _MODELS}

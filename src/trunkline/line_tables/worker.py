@@ -27,18 +27,8 @@ from select import select
 from trunkline.errors import LayerRefused, LineTableUnreadable, TrunklineError
 from trunkline.imports import formats, open_rows, sniff
 from trunkline.imports.format import Format, ImportOptions
+from trunkline.line_tables import generation
 from trunkline.line_tables.folder import EMBEDDED, Folder
-from trunkline.line_tables.generation import (
-    new_info,
-    read_info,
-    read_layers,
-    read_table,
-    stack,
-    version_of,
-    with_layer,
-    without_layer,
-    write_generation,
-)
 from trunkline.line_tables.jobs import EXIT_NO_RESULT, REQUEST_JSON, RESULT_JSON, JobRequest, JobResult
 from trunkline.lines.compose import ASN, COUNTRY, SPECIAL, SUPERNETS, compose
 from trunkline.lines.custom_lines import apply_custom_lines
@@ -109,14 +99,18 @@ def run(request: JobRequest, folder: Folder, job_folder: Path) -> JobResult:
     if request.kind == "agreement":
         layer, format_name, rows = _read_layer(request, ImportOptions(line=request.line))
         _report("comparing")
-        comparison = compare_layer(stack(imported), layer)
+        comparison = compare_layer(generation.stack(imported), layer)
         return JobResult(format=format_name, rows=rows, comparison=comparison)
     if request.kind == "import":
         options = ImportOptions(line=request.line)
         layer, format_name, rows = _read_layer(request, options)
-        result = _build_table(request, folder, with_layer(imported, layer))
+        result = _build_table(request, folder, generation.with_layer(imported, layer))
         return replace(result, format=format_name, rows=rows, notices=(*options.notices, *result.notices))
-    layers = without_layer(imported, request.name) if request.kind == "remove" else _with_newest_provinces(imported)
+    layers = (
+        generation.without_layer(imported, request.name)
+        if request.kind == "remove"
+        else _with_newest_provinces(imported)
+    )
     return _build_table(request, folder, layers)
 
 
@@ -127,7 +121,7 @@ def _with_newest_provinces(imported: tuple[Layer, ...]) -> tuple[Layer, ...]:
     if own is None:
         return (new, *imported)
     is_older = own.source.format == new.source.format and own.source.date < new.source.date
-    return with_layer(imported, new) if is_older else imported
+    return generation.with_layer(imported, new) if is_older else imported
 
 
 def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer]) -> JobResult:
@@ -137,8 +131,8 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
     allow it to a layer that replaces an embedded one.
     """
     _report("composing")
-    layers = stack(imported)
-    version = version_of(layers) if imported else embedded().version
+    layers = generation.stack(imported)
+    version = generation.version_of(layers) if imported else embedded().version
     table = compose(layers, version, embedded_base())
     _report("comparing")
     current = _named_table("current", folder)
@@ -152,8 +146,10 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
         return result
     _report("writing")
     number, before = folder.next_number(), folder.in_use().current
-    info = new_info(request.kind, request.by, request.why, request.at, table, imported)
-    write_generation(folder.of(number), info, table, imported, folder.of(before) if before != EMBEDDED else None)
+    info = generation.new_info(request.kind, request.by, request.why, request.at, table, imported)
+    generation.write_generation(
+        folder.of(number), info, table, imported, folder.of(before) if before != EMBEDDED else None
+    )
     return replace(result, generation=number)
 
 
@@ -162,7 +158,7 @@ def _is_unchanged(table: LineTable, imported: Sequence[Layer], current: LineTabl
     if separate_private(table) != current or tuple(imported) != _imported_layers(folder):
         return False
     number = folder.in_use().current
-    return number == EMBEDDED or read_info(folder.of(number)).embedded == str(manifest()["version"])
+    return number == EMBEDDED or generation.read_info(folder.of(number)).embedded == str(manifest()["version"])
 
 
 def _used(request: JobRequest, diff: LineTableDiff) -> LineTableDiff:
@@ -209,7 +205,7 @@ def _format(request: JobRequest, path: Path) -> Format:
 
 def _imported_layers(folder: Folder) -> tuple[Layer, ...]:
     current = folder.in_use().current
-    return () if current == EMBEDDED else read_layers(folder.of(current))
+    return () if current == EMBEDDED else generation.read_layers(folder.of(current))
 
 
 def _named_table(name: str, folder: Folder) -> LineTable:
@@ -217,7 +213,7 @@ def _named_table(name: str, folder: Folder) -> LineTable:
     number = {"embedded": EMBEDDED, "current": in_use.current, "previous": in_use.previous}[name]
     if number is None:
         raise LayerRefused("there is no previous table: nothing has been imported yet")
-    return embedded() if number == EMBEDDED else read_table(folder.of(number))
+    return embedded() if number == EMBEDDED else generation.read_table(folder.of(number))
 
 
 def _report(step: str, done: int = 0, of: int = 0) -> None:

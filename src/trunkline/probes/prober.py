@@ -17,13 +17,7 @@ from typing import NamedTuple, Protocol, cast
 
 from trunkline.documents.ip_text import join_host_port
 from trunkline.documents.monitors.monitor import Monitor
-from trunkline.documents.monitors.requests import (
-    HttpReply,
-    HttpRequest,
-    PingRequest,
-    TcpRequest,
-    UdpRequest,
-)
+from trunkline.documents.monitors.requests import HttpReply, HttpRequest, PingRequest, TcpRequest, UdpRequest
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation
 from trunkline.probes.errors import (

@@ -18,17 +18,8 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, ParamSpec, TypeVar
 
+from trunkline import errors
 from trunkline.control.documents.new_problems import work_for
-from trunkline.errors import (
-    BadRequest,
-    Conflict,
-    DocumentError,
-    NotReady,
-    StoreNotWritable,
-    StoreUnreadable,
-    TrunklineError,
-    Unreachable,
-)
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.source import Copy, Source, WriteRequest, digest_of
 from trunkline.runtime.logs import log
@@ -52,10 +43,10 @@ RETRY_DELAY = 1.0
 COPY_TIMEOUT = 10.0
 """Seconds that a write waits until it is in the copy. The source has already stored it then."""
 
-OF_ONE_REQUEST = (BadRequest, DocumentError)
+OF_ONE_REQUEST = (errors.BadRequest, errors.DocumentError)
 """Errors after which the source may accept other requests."""
 
-NOT_AVAILABLE_YET = (Unreachable, NotReady, StoreUnreadable)
+NOT_AVAILABLE_YET = (errors.Unreachable, errors.NotReady, errors.StoreUnreadable)
 """The errors of a source that is starting or restarting."""
 
 
@@ -148,7 +139,7 @@ class ReplicatedStore:
         if self._unsaved:
             await self.save()
         if self._failure:
-            raise StoreNotWritable(Reason("source_not_followed", name=source.name, error=self._failure))
+            raise errors.StoreNotWritable(Reason("source_not_followed", name=source.name, error=self._failure))
         if refusal := await source.refusal():
             raise self._not_writable(refusal)
 
@@ -165,9 +156,9 @@ class ReplicatedStore:
     def _writes_to(self) -> Source | None:
         """None: to the local store. Raises StoreNotWritable if this node may not write."""
         if self.refusal:
-            raise StoreNotWritable(self.refusal)
+            raise errors.StoreNotWritable(self.refusal)
         if self._progress.closed:
-            raise StoreUnreadable(Reason("store_closed"))
+            raise errors.StoreUnreadable(Reason("store_closed"))
         return self.source
 
     async def _request(self, call: Callable[P, Awaitable[T]], *sent: P.args, **options: P.kwargs) -> T:
@@ -175,10 +166,13 @@ class ReplicatedStore:
         self.refuse_if_failing()
         try:
             return await call(*sent, **options)
-        except (Conflict, StoreNotWritable):  # a source raises the second one only for errors of this node
+        except (
+            errors.Conflict,
+            errors.StoreNotWritable,
+        ):  # a source raises the second one only for errors of this node
             raise
-        except TrunklineError as error:
-            self._is_away = self._is_away or isinstance(error, Unreachable)
+        except errors.TrunklineError as error:
+            self._is_away = self._is_away or isinstance(error, errors.Unreachable)
             if not isinstance(error, OF_ONE_REQUEST):
                 self._refused, self._refused_until = reason_of(error), time.monotonic() + RETRY_DELAY
             raise self._not_writable(reason_of(error)) from error
@@ -194,9 +188,11 @@ class ReplicatedStore:
         """The source takes writes again."""
         self._refused_until = 0.0
 
-    def _not_writable(self, error: Reason) -> StoreNotWritable:
+    def _not_writable(self, error: Reason) -> errors.StoreNotWritable:
         remedy = Reason("start_or_promote") if self._is_away and self.roles else None
-        return StoreNotWritable(Reason("source_not_writable", name=self._source_name, error=error, remedy=remedy))
+        return errors.StoreNotWritable(
+            Reason("source_not_writable", name=self._source_name, error=error, remedy=remedy)
+        )
 
     @property
     def _source_name(self) -> str:
@@ -264,8 +260,8 @@ class ReplicatedStore:
                     log.warning(f"waiting for {self._source_name}, to copy its configuration: {error}")
                 is_logged = True
                 await asyncio.sleep(RETRY_DELAY)
-            except TrunklineError as error:
-                raise StoreUnreadable(
+            except errors.TrunklineError as error:
+                raise errors.StoreUnreadable(
                     Reason("source_not_copied", name=self._source_name, error=reason_of(error))
                 ) from error
 
@@ -279,8 +275,8 @@ class ReplicatedStore:
                     self._note_failure(None)
                 self._is_away = False
                 await (self.roles.copy_next() if self.roles else self.copy_next(self.source))
-            except TrunklineError as error:
-                self._is_away, failure = isinstance(error, Unreachable), reason_of(error)
+            except errors.TrunklineError as error:
+                self._is_away, failure = isinstance(error, errors.Unreachable), reason_of(error)
             except Exception as error:
                 log.exception(f"internal error while following {self._source_name}")
                 failure = Reason("internal_error", error=repr(error))
@@ -309,7 +305,7 @@ class ReplicatedStore:
                     await self.local.prepend_history(found)
                 else:
                     self._lacks_history.clear()
-            except TrunklineError:
+            except errors.TrunklineError:
                 await asyncio.sleep(RETRY_DELAY)
 
     async def copy_next(self, source: Source) -> None:
@@ -335,7 +331,7 @@ class ReplicatedStore:
             self._unsaved.append((KnownWrites([write]), tokens))
             try:
                 await self._save()
-            except StoreNotWritable as failure:
+            except errors.StoreNotWritable as failure:
                 self._disk_failure = reason_of(failure)
                 self.local.show(self._unsaved[-1][0])
             except BaseException:

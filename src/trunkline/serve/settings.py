@@ -9,31 +9,7 @@ from typing import Annotated
 import typer
 
 from trunkline.cli.session import Insecure
-from trunkline.serve.options import (
-    Allowed,
-    ChecksAtOnce,
-    Denied,
-    InFormat,
-    LogFormat,
-    References,
-    TlsCertificate,
-    TlsClientCa,
-    TlsKey,
-    console_tls,
-    read_ascii,
-    read_destinations,
-    read_dns,
-    read_follow_token,
-    read_http,
-    read_identity,
-    read_listen,
-    read_node_url,
-    read_place,
-    read_references,
-    read_sources,
-    read_store,
-    read_tls,
-)
+from trunkline.serve import options
 
 DEFAULT_DNS = "127.0.0.1:5300"
 
@@ -69,9 +45,9 @@ class Settings:
         https: Annotated[
             str | None, typer.Option(help="ADDRESS:PORT of the same API with TLS; needs a certificate.")
         ] = None,
-        tls_cert: TlsCertificate = None,
-        tls_key: TlsKey = None,
-        tls_client_ca: TlsClientCa = None,
+        tls_cert: options.TlsCertificate = None,
+        tls_key: options.TlsKey = None,
+        tls_client_ca: options.TlsClientCa = None,
         threads: Annotated[int, typer.Option(min=1, max=256, help="Threads for each DNS address.")] = 1,
         place: Annotated[
             str | None,
@@ -80,10 +56,10 @@ class Settings:
                 "the host name."
             ),
         ] = None,
-        checks_at_once: ChecksAtOnce = 512,
-        reference: References = None,
-        deny_destination: Denied = None,
-        allow_destination: Allowed = None,
+        checks_at_once: options.ChecksAtOnce = 512,
+        reference: options.References = None,
+        deny_destination: options.Denied = None,
+        allow_destination: options.Allowed = None,
         transfer_source: Annotated[
             list[str] | None,
             typer.Option(
@@ -140,7 +116,7 @@ class Settings:
                 "one.",
             ),
         ] = None,
-        log_format: InFormat = LogFormat.TEXT,
+        log_format: options.InFormat = options.LogFormat.TEXT,
         user: Annotated[str | None, typer.Option(help="The user to run as, once root has opened the ports.")] = None,
         group: Annotated[
             str | None, typer.Option(help="The group to run as, with --user; default: that user's own.")
@@ -149,19 +125,19 @@ class Settings:
         """Raises a usage error for a value that cannot be used."""
         self.state, self.threads, self.checks_at_once = state, threads, checks_at_once
         self.log_format, self.insecure = log_format.value, insecure
-        self.dns, self.http = read_dns(dns or [DEFAULT_DNS]), read_http(http)
+        self.dns, self.http = options.read_dns(dns or [DEFAULT_DNS]), options.read_http(http)
         self.https, self.console, self.metrics = (
-            read_listen(one) if one else None for one in (https, console, metrics)
+            options.read_listen(one) if one else None for one in (https, console, metrics)
         )
-        self.identity = read_identity(user, group)
-        self.references = read_references(reference)
-        self.destinations = read_destinations(allow_destination, deny_destination)
-        self.tls = read_tls(tls_cert, tls_key, tls_client_ca)
-        self.console_tls = console_tls(self.tls, https, self.console)
-        self.follow_token = read_follow_token(follow_token_file) if follow else ""
-        self.store, self.follow = read_store(store, follow), read_node_url("--follow", follow)
-        self.advertise = read_node_url("--advertise", advertise)
-        self.place = read_place(place, alone=not (store or follow))
-        self.hostname, self.nsid = read_ascii(hostname), read_ascii(nsid)
-        self.transfer_source = read_sources(transfer_source)
+        self.identity = options.read_identity(user, group)
+        self.references = options.read_references(reference)
+        self.destinations = options.read_destinations(allow_destination, deny_destination)
+        self.tls = options.read_tls(tls_cert, tls_key, tls_client_ca)
+        self.console_tls = options.console_tls(self.tls, https, self.console)
+        self.follow_token = options.read_follow_token(follow_token_file) if follow else ""
+        self.store, self.follow = options.read_store(store, follow), options.read_node_url("--follow", follow)
+        self.advertise = options.read_node_url("--advertise", advertise)
+        self.place = options.read_place(place, alone=not (store or follow))
+        self.hostname, self.nsid = options.read_ascii(hostname), options.read_ascii(nsid)
+        self.transfer_source = options.read_sources(transfer_source)
         self.process = secrets.token_hex(8)

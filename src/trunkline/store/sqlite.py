@@ -18,19 +18,7 @@ from typing import Self, TypeVar
 from weakref import WeakValueDictionary
 
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreReplaced, StoreUnreadable
-from trunkline.store import sqlite_groups, sqlite_history, sqlite_log
-from trunkline.store.contract import (
-    LIMITED,
-    ClientToken,
-    Contents,
-    Edit,
-    LogEntry,
-    Recheck,
-    Revision,
-    StoredChange,
-    UsedToken,
-    Write,
-)
+from trunkline.store import contract, sqlite_groups, sqlite_history, sqlite_log
 from trunkline.store.edits import changed, require_store_revision
 from trunkline.store.large_texts import COMPLETE_LAST
 from trunkline.store.sqlite_damage import DamageSearch
@@ -47,7 +35,7 @@ SLICE = 2000
 """Rows that are deleted at once, so that other operations need not wait for long."""
 
 
-class KnownWrites(list[Write]):
+class KnownWrites(list[contract.Write]):
     """A list that weak references can point to."""
 
 
@@ -63,13 +51,13 @@ class SqliteStore:
         self._failure: StoreUnreadable | None = None
         self._thread = ThreadPoolExecutor(1, thread_name_prefix="store")
         self._notifier, self._replaced = Notifier(), 0
-        self._watched = WeakValueDictionary[Revision, KnownWrites]()
+        self._watched = WeakValueDictionary[contract.Revision, KnownWrites]()
         self._newest: KnownWrites | None = None
         self._requested = 0
         """Number of requested writes. What was found after the last one is still true, because no other process writes
         to the file."""
-        self._last: tuple[int, Revision] = -1, 0
-        self._unused: tuple[int, ClientToken | None] = -1, None
+        self._last: tuple[int, contract.Revision] = -1, 0
+        self._unused: tuple[int, contract.ClientToken | None] = -1, None
 
     @classmethod
     def open(cls, path: Path | str, *, create: bool = True) -> Self:
@@ -77,22 +65,22 @@ class SqliteStore:
         cause and a remedy."""
         return cls(Path(path), *open_file(Path(path), create=create))
 
-    async def read(self, *kinds: str) -> Contents:
+    async def read(self, *kinds: str) -> contract.Contents:
         """See Store.read."""
         return await self._run(lambda: self._read(kinds))
 
-    def _read(self, kinds: Sequence[str]) -> Contents:
-        return Contents(sqlite_history.last_revision(self._connection), self._documents.read(kinds))
+    def _read(self, kinds: Sequence[str]) -> contract.Contents:
+        return contract.Contents(sqlite_history.last_revision(self._connection), self._documents.read(kinds))
 
-    async def read_at(self, revision: Revision) -> Contents:
+    async def read_at(self, revision: contract.Revision) -> contract.Contents:
         """See Store.read_at."""
         return await self._run(lambda: sqlite_history.read_at(self._connection, revision))
 
-    async def revision(self) -> Revision:
+    async def revision(self) -> contract.Revision:
         """See Store.revision."""
         return await self._run(lambda: sqlite_history.last_revision(self._connection))
 
-    async def catch_up(self) -> Revision:
+    async def catch_up(self) -> contract.Revision:
         """See Store.catch_up."""
         requested, revision = self._last
         if requested != self._requested:
@@ -101,49 +89,49 @@ class SqliteStore:
             self._last = requested, revision
         return revision
 
-    async def first_revision(self) -> Revision:
+    async def first_revision(self) -> contract.Revision:
         """See Store.first_revision."""
         return await self._run(lambda: sqlite_history.first_revision(self._connection))
 
     async def write(
         self,
-        edits: Sequence[Edit],
+        edits: Sequence[contract.Edit],
         *,
         by: str,
         why: str,
         at: float,
-        expected: Revision | None = None,
-        token: ClientToken | None = None,
-        recheck: Recheck | None = None,
-    ) -> Revision:
+        expected: contract.Revision | None = None,
+        token: contract.ClientToken | None = None,
+        recheck: contract.Recheck | None = None,
+    ) -> contract.Revision:
         """See Store.write."""
         return await self._request_write(edits, (at, by, why), expected, token, ())
 
-    async def copy_write(self, write: Write, tokens: Sequence[UsedToken]) -> None:
+    async def copy_write(self, write: contract.Write, tokens: Sequence[contract.UsedToken]) -> None:
         """Makes the next write of the store that this one copies, and keeps the client tokens used until then."""
-        edits = [Edit(one.kind, one.key, one.after) for one in write.changes]
+        edits = [contract.Edit(one.kind, one.key, one.after) for one in write.changes]
         await self._request_write(edits, (write.at, write.by, write.why), write.revision - 1, None, tokens)
 
     async def _request_write(
         self,
-        edits: Sequence[Edit],
+        edits: Sequence[contract.Edit],
         account: tuple[float, str, str],
-        expected: Revision | None,
-        token: ClientToken | None,
-        copied: Sequence[UsedToken],
-    ) -> Revision:
+        expected: contract.Revision | None,
+        token: contract.ClientToken | None,
+        copied: Sequence[contract.UsedToken],
+    ) -> contract.Revision:
         loop = asyncio.get_running_loop()
         self._requested += 1
         number = self._requested
 
-        def write() -> Revision:
+        def write() -> contract.Revision:
             if token and (used := sqlite_history.used(self._connection, token)):
                 return used.revision
             before = sqlite_history.last_revision(self._connection)
             require_store_revision(expected, before)
             revision, changes = self._write(before, edits, account, token, copied)
             if changes:
-                made = Write(revision, *account, changes)
+                made = contract.Write(revision, *account, changes)
                 self._newest = self._watched[before] = KnownWrites([made])
                 # Here and not after the await: if the caller is cancelled meanwhile, the write is made all the same.
                 loop.call_soon_threadsafe(self._notifier.notify)
@@ -154,13 +142,13 @@ class SqliteStore:
 
     def _write(
         self,
-        before: Revision,
-        edits: Sequence[Edit],
+        before: contract.Revision,
+        edits: Sequence[contract.Edit],
         account: tuple[float, str, str],
-        token: ClientToken | None,
-        copied: Sequence[UsedToken],
-    ) -> tuple[Revision, tuple[StoredChange, ...]]:
-        changes: tuple[StoredChange, ...] = ()
+        token: contract.ClientToken | None,
+        copied: Sequence[contract.UsedToken],
+    ) -> tuple[contract.Revision, tuple[contract.StoredChange, ...]]:
+        changes: tuple[contract.StoredChange, ...] = ()
         with self._transaction():
             found = self._documents.changes_by(edits)
             revision = before + 1 if found else before
@@ -178,11 +166,13 @@ class SqliteStore:
         self._watched[writes[0].revision - 1] = writes
         self._notifier.notify()
 
-    async def changes_by(self, edits: Sequence[Edit]) -> tuple[StoredChange, ...]:
+    async def changes_by(self, edits: Sequence[contract.Edit]) -> tuple[contract.StoredChange, ...]:
         """What a write of these edits would change now; Conflict as it would raise."""
         return await self._run(lambda: tuple(changed(one, 0) for one in self._documents.changes_by(edits)))
 
-    async def replace(self, contents: Contents, last: Write, tokens: Sequence[UsedToken] = ()) -> None:
+    async def replace(
+        self, contents: contract.Contents, last: contract.Write, tokens: Sequence[contract.UsedToken] = ()
+    ) -> None:
         """Replaces all documents, and the whole history by `last`, the write that led to the new ones."""
 
         def replace() -> None:
@@ -195,27 +185,29 @@ class SqliteStore:
         self._replaced += 1
         self._notifier.notify()
 
-    async def keep_tokens(self, tokens: Sequence[UsedToken]) -> None:
+    async def keep_tokens(self, tokens: Sequence[contract.UsedToken]) -> None:
         """Adds tokens of the store that this one copies."""
         await self._run_transaction(lambda: sqlite_history.keep_tokens(self._connection, tokens))
 
-    async def tokens_between(self, first: Revision, last: Revision, most: int) -> tuple[UsedToken, ...]:
+    async def tokens_between(
+        self, first: contract.Revision, last: contract.Revision, most: int
+    ) -> tuple[contract.UsedToken, ...]:
         """The client tokens that were used at these revisions, for a copy of this store."""
         return await self._run(lambda: sqlite_history.tokens_between(self._connection, first, last, most))
 
-    async def newest_tokens(self, most: int) -> tuple[UsedToken, ...]:
+    async def newest_tokens(self, most: int) -> tuple[contract.UsedToken, ...]:
         """The last client tokens that were used, for a new copy of this store."""
         return await self._run(lambda: sqlite_history.newest_tokens(self._connection, most))
 
-    async def prepend_history(self, writes: Sequence[Write]) -> None:
+    async def prepend_history(self, writes: Sequence[contract.Write]) -> None:
         """Adds earlier writes, newest first, to a history that lacks them."""
         await self._run_transaction(lambda: sqlite_history.prepend(self._connection, writes))
 
-    def watch(self, after: Revision) -> AsyncIterator[Write]:
+    def watch(self, after: contract.Revision) -> AsyncIterator[contract.Write]:
         """See Store.watch. Raises StoreReplaced after `replace`: revisions may then repeat with other content."""
         replaced = self._replaced
 
-        async def written_after(revision: Revision) -> Sequence[Write]:
+        async def written_after(revision: contract.Revision) -> Sequence[contract.Write]:
             found = self._known_after(revision)
             if found is None:
                 found = await self._run(lambda: self._writes_after(revision))
@@ -225,7 +217,7 @@ class SqliteStore:
 
         return follow(self._notifier, after, written_after)
 
-    def _known_after(self, revision: Revision) -> Sequence[Write] | None:
+    def _known_after(self, revision: contract.Revision) -> Sequence[contract.Write] | None:
         """As `_writes_after`, but without waiting for the thread; None if that is needed."""
         if found := self._watched.get(revision):
             return found
@@ -235,7 +227,7 @@ class SqliteStore:
         asyncio.get_running_loop().call_soon(setattr, self, "_newest", None)
         return ()
 
-    def _writes_after(self, revision: Revision) -> Sequence[Write]:
+    def _writes_after(self, revision: contract.Revision) -> Sequence[contract.Write]:
         """The next few writes after that revision. Several watches need them at the same time, so they get the same
         objects, which are those of the write itself if it has just been made here."""
         found = self._watched.get(revision)
@@ -252,18 +244,18 @@ class SqliteStore:
         kind: str | None = None,
         key: str | None = None,
         limit: int = 100,
-        before: Revision | None = None,
+        before: contract.Revision | None = None,
         since: float | None = None,
         until: float | None = None,
         by: str | None = None,
         changes: int | None = None,
-    ) -> tuple[Write, ...]:
+    ) -> tuple[contract.Write, ...]:
         """See Store.history."""
         of_writes = {"revision < ?": before, "at >= ?": since, "at <= ?": until, "by = ?": by}
         of_changes = {"kind = ?": kind, "key = ?": key}
         return await self._run(lambda: sqlite_history.newest(self._connection, of_writes, of_changes, limit, changes))
 
-    async def written_with(self, token: ClientToken) -> Write | None:
+    async def written_with(self, token: contract.ClientToken) -> contract.Write | None:
         """See Store.written_with."""
         requested = self._requested
         if self._unused == (requested, token):
@@ -278,7 +270,7 @@ class SqliteStore:
         while await self._run_transaction(lambda: sqlite_history.prune_history(self._connection, before, SLICE)):
             pass
 
-    async def record(self, entries: Sequence[LogEntry]) -> tuple[int, ...]:
+    async def record(self, entries: Sequence[contract.LogEntry]) -> tuple[int, ...]:
         """See Store.record."""
         return await self._run_transaction(lambda: sqlite_log.record(self._connection, entries))
 
@@ -293,12 +285,12 @@ class SqliteStore:
         contains: str | None = None,
         limit: int = 100,
         before: int | None = None,
-    ) -> tuple[LogEntry, ...]:
+    ) -> tuple[contract.LogEntry, ...]:
         """See Store.read_log."""
         wanted = LogQuery(log, kind, key, since, until, contains, before)
         return await self._run(lambda: sqlite_log.read_log(self._connection, wanted, limit))
 
-    async def last_per_subject(self, log: str, *, until: float | None = None) -> tuple[LogEntry, ...]:
+    async def last_per_subject(self, log: str, *, until: float | None = None) -> tuple[contract.LogEntry, ...]:
         """See Store.last_per_subject."""
         return await self._run(lambda: sqlite_log.last_per_subject(self._connection, log, until))
 
@@ -314,7 +306,7 @@ class SqliteStore:
         while more := await self._run(lambda: size.add(self._connection, SLICE)):
             pass
         if more is False:
-            for log in LIMITED:
+            for log in contract.LIMITED:
                 await self._prune(log, Expiry("number < ?", size.oldest))
 
     async def _prune(self, log: str, old: Expiry) -> None:

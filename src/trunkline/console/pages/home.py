@@ -20,16 +20,8 @@ from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Page, PageContext
 from trunkline.console.pages.objects import UNAVAILABLE
+from trunkline.console.parts import formatting
 from trunkline.console.parts.data_table import Rows, StatusPager, draw_table
-from trunkline.console.parts.formatting import (
-    OBJECT_PATHS,
-    document_at,
-    document_title,
-    domain_list,
-    object_path,
-    policy_name,
-    shorten_list,
-)
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago, duration
@@ -107,7 +99,7 @@ async def _draw_drafts(ctx: PageContext) -> None:
 
 
 async def _exists(ctx: PageContext, path: str) -> bool:
-    if found := document_at(path):
+    if found := formatting.document_at(path):
         with suppress(TrunklineError):
             await ctx.call(ctx.client.get, *found)
             return True
@@ -127,8 +119,8 @@ class _Figures(RefreshTask):
             self.rate = _figure(t("Queries per second"))
             self._counts = {
                 "access_domains": _figure(t("Access domains available"), "#access-domains"),
-                "pools": _figure(t("Pools available"), OBJECT_PATHS["pool"]),
-                "addresses": _figure(t("Addresses available"), OBJECT_PATHS["address"]),
+                "pools": _figure(t("Pools available"), formatting.OBJECT_PATHS["pool"]),
+                "addresses": _figure(t("Addresses available"), formatting.OBJECT_PATHS["address"]),
             }
             self._revision = _figure(t("Revision"), "/history")
         self.rate.set_text("0")
@@ -188,7 +180,9 @@ class _Domains:
 
     def _draw_row(self, key: str) -> Callable[[DomainStatus], None]:
         t = self._t
-        link = html_tag("a", {"class": "name", "href": object_path("access_domain", key)}, key.rpartition("/")[0])
+        link = html_tag(
+            "a", {"class": "name", "href": formatting.object_path("access_domain", key)}, key.rpartition("/")[0]
+        )
         shown: DomainStatus | None = None
         with ui.element("tr"):
             name, state, answers = MarkupElement("td"), MarkupElement("td"), MarkupElement("td")
@@ -202,7 +196,7 @@ class _Domains:
             if row != shown:
                 before = {one.line: one.answer for one in shown.answers} if shown else {}
                 shown = row
-                name.show(link, span(f"{row.type} · {policy_name(t, row.policy)}", "quiet block"))
+                name.show(link, span(f"{row.type} · {formatting.policy_name(t, row.policy)}", "quiet block"))
                 state.show(chip(t, state_of(row)), span(t.reason(row.reason), "quiet block why"))
                 answers.show(_answer_list(t, row.answers, before))
 
@@ -221,7 +215,7 @@ def _answer(t: Translator, one: LineStatus, *, moved: bool) -> Markup:
     state, because = line_state(one.rule_name), t.reason(one.reason)
     mark = () if state is NORMAL else (span(icon(state.icon), f"not-normal state-{state.code}"),)
     title = because if state is NORMAL else f"{t(state.label)}: {because}"
-    texts = span(t.line(one.line), "line"), span(shorten_list(one.answer) or t("no records"), "answer")
+    texts = span(t.line(one.line), "line"), span(formatting.shorten_list(one.answer) or t("no records"), "answer")
     return html_tag("li", {"class": "pair updated" if moved else "pair", "title": title}, *mark, *texts)
 
 
@@ -257,13 +251,13 @@ def _event(when: Markup, what: str, because: str) -> Markup:
 
 def _switch(t: Translator, group: AnswerGroup[LoggedSwitch]) -> tuple[float, str, str]:
     row = group.row
-    before, after = shorten_list(row.before) or "–", shorten_list(row.after) or "–"
+    before, after = formatting.shorten_list(row.before) or "–", formatting.shorten_list(row.after) or "–"
     line = f" · {t.line(row.line)}" if row.line else ""
-    return row.at, domain_list(t, group.access_domains, f"{line}: {before} → {after}"), t.reason(row.reason)
+    return row.at, formatting.domain_list(t, group.access_domains, f"{line}: {before} → {after}"), t.reason(row.reason)
 
 
 def _write(t: Translator, row: HistoryEntry) -> tuple[float, str, str]:
-    changed = ", ".join(document_title(t, one.kind, one.key) for one in row.changes)
+    changed = ", ".join(formatting.document_title(t, one.kind, one.key) for one in row.changes)
     more = f" +{row.left_out}" if row.left_out else ""
     return row.at, f"{row.by}: {changed}{more}", t.change_reason(row.why)
 
@@ -302,7 +296,9 @@ class IncidentSection(RefreshTask):
 def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], None]:
     t, (kind, name) = ctx.t, id
     link = html_tag(
-        "a", {"class": "name", "href": object_path(*id)}, name if kind == "address" else document_title(t, *id)
+        "a",
+        {"class": "name", "href": formatting.object_path(*id)},
+        name if kind == "address" else formatting.document_title(t, *id),
     )
     with ui.element("li"):
         cause, effect = MarkupElement("p", classes="incident-cause"), MarkupElement("div", classes="incident-effect")
@@ -321,7 +317,7 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
         drain.set_visibility(kind == "address" and row.state in ("down", "held") and ctx.has_role("operator"))
         canvas.set_visibility(bool(row.examples))
         if row.examples:
-            canvas.props(f'href="{object_path("access_domain", row.examples[0])}"')
+            canvas.props(f'href="{formatting.object_path("access_domain", row.examples[0])}"')
 
     return show
 
@@ -331,7 +327,7 @@ def _details(t: Translator, row: Incident) -> Markup:
     if not row.access_domains:
         return Markup()
     changes = [item(_change(t, one)) for one in row.changes]
-    names = [item(html_tag("a", {"href": object_path("access_domain", key)}, key)) for key in row.examples]
+    names = [item(html_tag("a", {"href": formatting.object_path("access_domain", key)}, key)) for key in row.examples]
     if rest := row.access_domains - len(names):
         names.append(item(t("and {count} more access domains", count=rest), classes="quiet"))
     title = html_tag("summary", {}, t("Details"))
@@ -340,7 +336,7 @@ def _details(t: Translator, row: Incident) -> Markup:
 
 def _change(t: Translator, one: AnswerEffect) -> Markup:
     lines = ", ".join(map(t.line, one.lines))
-    answers = f"{shorten_list(one.before)} → {shorten_list(one.after)}"
+    answers = f"{formatting.shorten_list(one.before)} → {formatting.shorten_list(one.after)}"
     return html_tag("span", {}, span(f"{lines}: "), span(answers, "answer"), span(f" × {one.access_domains}", "quiet"))
 
 

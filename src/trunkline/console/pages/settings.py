@@ -14,6 +14,7 @@ from trunkline.client import Json, is_local
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.page import Group, Page, PageContext, browser_storage, save_choice
+from trunkline.console.parts import widgets
 from trunkline.console.parts.confirm import confirm_by_name
 from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.fields import Fields, delete_document, edit_document, fill_in
@@ -21,17 +22,6 @@ from trunkline.console.parts.markup import MarkupElement, facts, span, with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import DAY, ago, format_time, time_zone_name
 from trunkline.console.parts.state import State, chip
-from trunkline.console.parts.widgets import (
-    Text,
-    copy_button,
-    dialog_result,
-    named,
-    panel,
-    row_button,
-    section_links,
-    title_row,
-    titled_dialog,
-)
 from trunkline.console.server_options import draw_server_options
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import Conflict, DocumentError, Problem
@@ -66,7 +56,7 @@ async def build(ctx: PageContext) -> None:
         "about": t("About"),
     }
     chosen = chosen if chosen in titles else "own"
-    section_links(t("Settings sections"), "/settings?part=", titles, chosen)
+    widgets.section_links(t("Settings sections"), "/settings?part=", titles, chosen)
     match chosen:
         case "own":
             await _draw_token(ctx)
@@ -83,7 +73,7 @@ async def build(ctx: PageContext) -> None:
 
 async def _draw_token(ctx: PageContext) -> None:
     t, me = ctx.t, await ctx.call(ctx.client.me)
-    with panel(t("My token")):
+    with widgets.panel(t("My token")):
         shown = {
             t("Name"): me.name,
             t("Role"): t(me.role),
@@ -91,11 +81,11 @@ async def _draw_token(ctx: PageContext) -> None:
             t("Time zone"): time_zone_name(t),
         }
         MarkupElement("dl", facts(shown), classes="facts")
-        Text("p", t(ROLES.get(me.role, me.role)), "quiet")
+        widgets.Text("p", t(ROLES.get(me.role, me.role)), "quiet")
 
 
 def _draw_choices(t: Translator) -> None:
-    with panel(t("This browser")), ui.element("div").classes("form"):
+    with widgets.panel(t("This browser")), ui.element("div").classes("form"):
         language = ui.select(dict(LANGUAGES), label=t("Language"), value=t.language)
         language.on_value_change(lambda: save_choice("language", language.value))
         themes = {"auto": t("Same as the system"), "light": t("Light"), "dark": t("Dark")}
@@ -113,16 +103,18 @@ def _draw_locations(ctx: PageContext) -> None:
         with ui.element("td").classes("number"):
             if name in own:
                 return
-            row_button(t("Start an agent for {name}", name=name), partial(show_start, ctx, name), t("Start an agent"))
+            widgets.row_button(
+                t("Start an agent for {name}", name=name), partial(show_start, ctx, name), t("Start an agent")
+            )
             if ctx.has_role("operator"):
-                row_button(t("Edit {name}", name=name), partial(edit_location, ctx, name), t("Edit"))
-                row_button(t("Delete {name}", name=name), delete, t("Delete"))
+                widgets.row_button(t("Edit {name}", name=name), partial(edit_location, ctx, name), t("Edit"))
+                widgets.row_button(t("Delete {name}", name=name), delete, t("Delete"))
 
     with ui.element("section").classes("panel"):
-        with title_row(t("Locations")):
+        with widgets.title_row(t("Locations")):
             if ctx.has_role("operator"):
                 ui.button(t("New location"), icon="add", on_click=lambda: edit_location(ctx)).props("unelevated")
-        Text("p", note, "quiet")
+        widgets.Text("p", note, "quiet")
         titles = (t("Name"), t("State"), t("Checks"), t("Last report"), "")
         rows = DataTable(titles, partial(_location_cells, t), t("No locations yet."), draw_actions)
     ctx.on_update(lambda state: rows.show({one.name: one for one in state.locations}))
@@ -162,20 +154,20 @@ async def show_start(ctx: PageContext, name: str) -> None:
     t = ctx.t
     title = t("Start an agent for {name}", name=name)
     make, start = commands(name, EXAMPLE if is_local(ctx.client.url) else ctx.client.url)
-    with titled_dialog(title, "plan") as dialog:
-        Text("p", t("1. On the node, create a token for the agent. It is shown only once."))
-        Text("pre", make, "command mono").props("tabindex=0")
-        Text(
+    with widgets.titled_dialog(title, "plan") as dialog:
+        widgets.Text("p", t("1. On the node, create a token for the agent. It is shown only once."))
+        widgets.Text("pre", make, "command mono").props("tabindex=0")
+        widgets.Text(
             "p",
             t(
                 "2. On the agent's machine, start the agent. Use a URL that reaches the node from that machine over "
                 "TLS."
             ),
         )
-        Text("pre", start, "command mono").props("tabindex=0")
+        widgets.Text("pre", start, "command mono").props("tabindex=0")
         with ui.row().classes("actions"):
             ui.button(t("Close"), on_click=dialog.close).props("autofocus")
-    await dialog_result(dialog)
+    await widgets.dialog_result(dialog)
 
 
 def commands(name: str, url: str) -> tuple[str, str]:
@@ -201,7 +193,7 @@ def agent_state(t: Translator, location: LocationStatus) -> tuple[State, str]:
 def _draw_about(ctx: PageContext) -> None:
     """Version, status and addresses of the node, and a link to the API reference."""
     t = ctx.t
-    with panel(t("This node")):
+    with widgets.panel(t("This node")):
         shown = MarkupElement("dl", classes="facts")
         if ctx.client.url.startswith("http"):  # browsers cannot read from a Unix socket
             with ui.element("p"):
@@ -231,15 +223,15 @@ class Tokens:
         self._refresh = RefreshTask(self._read)
         t, self._may = ctx.t, ctx.has_role("admin")
         with ui.element("section").classes("panel"):
-            with title_row(t("Tokens")):
+            with widgets.title_row(t("Tokens")):
                 if self._may:
                     ui.button(t("New token"), icon="add", on_click=self._create).props("unelevated")
-            Text("p", t("Tokens give access to the API, the command line and this console."), "quiet")
+            widgets.Text("p", t("Tokens give access to the API, the command line and this console."), "quiet")
             titles = t("Name"), t("Role"), t("Created"), t("Expires"), t("Last used"), ""
             self._rows = DataTable(titles, self._cells, t("No tokens yet."), self._draw_actions)
         if not self._may:
-            Text("p", t("Only admins can create and revoke tokens."), "quiet")
-        with panel(t("Roles")):
+            widgets.Text("p", t("Only admins can create and revoke tokens."), "quiet")
+        with widgets.panel(t("Roles")):
             MarkupElement("dl", facts({t(role): t(text) for role, text in ROLES.items()}), classes="facts")
         ctx.on_update(lambda state: self._refresh.request_for(state.revision))
 
@@ -260,7 +252,7 @@ class Tokens:
         label = self._t("Revoke {name}", name=name)
         with ui.element("td").classes("number"):
             if self._may and name != LOCAL:
-                row_button(label, partial(self._revoke, name), self._t("Revoke"))
+                widgets.row_button(label, partial(self._revoke, name), self._t("Revoke"))
 
     async def _revoke(self, name: str) -> None:
         t = self._t
@@ -286,9 +278,9 @@ async def ask_new_token(ctx: PageContext) -> MadeToken | None:
     def draw(fields: Fields) -> Callable[[], Awaitable[MadeToken]]:
         name = fields.text("name", t("Name"), hint=t("Who or what uses it. The history shows this name."))
         name.props("autofocus").on("keydown.enter", fields.submit)
-        Text("h3", t("Role"))
+        widgets.Text("h3", t("Role"))
         role = ui.radio({one: f"{t(one)}: {t(text)}" for one, text in ROLES.items()}, value="viewer")
-        named(role, t("Role")).classes("choices")
+        widgets.named(role, t("Role")).classes("choices")
         names = {one.name: one.name for one in ctx.state.locations if not one.here}
         location = ui.select({"": t("All locations"), **names}, label=t("Location"), value="").classes("wide")
         fields.add("place", location.bind_visibility_from(role, "value", value="agent"))
@@ -312,16 +304,16 @@ async def ask_new_token(ctx: PageContext) -> MadeToken | None:
 
 async def show_secret(t: Translator, made: MadeToken) -> None:
     """Shows the secret until the user confirms that it is saved. Escape and clicks outside do not close the dialog."""
-    with titled_dialog(t("The secret of {name}", name=made.name)) as dialog:
+    with widgets.titled_dialog(t("The secret of {name}", name=made.name)) as dialog:
         dialog.props("persistent")
-        Text("p", t("Copy it now: it is shown only once, because the node stores only its hash."))
+        widgets.Text("p", t("Copy it now: it is shown only once, because the node stores only its hash."))
         secret = ui.input(t("Secret"), value=made.secret).props("readonly autofocus").classes("wide mono")
-        copied = Text("p", "", "quiet").props("role=status")
+        copied = widgets.Text("p", "", "quiet").props("role=status")
 
         with ui.row().classes("actions"):
-            copy_button(t, secret, copied)
+            widgets.copy_button(t, secret, copied)
             ui.button(t("I have saved it"), on_click=lambda: dialog.submit(True))
-    await dialog_result(dialog)
+    await widgets.dialog_result(dialog)
 
 
 def expiry_text(t: Translator, token: TokenInfo) -> str:

@@ -16,14 +16,7 @@ import dns.name
 import dns.rcode
 from dns.rdatatype import RdataType
 
-from trunkline.control.diagnostics.parent_zone import (
-    Lookup,
-    hosted_zone,
-    judge,
-    keys_in_use,
-    parent_not_found,
-    query_ds,
-)
+from trunkline.control.diagnostics import parent_zone
 from trunkline.documents.dns_name import to_text
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
@@ -32,11 +25,11 @@ from trunkline.reasons.reason import Reason, several
 from trunkline.results.diagnostics import Delegation, NameServer
 
 
-async def check_delegation(node: Node, name: str, lookup: Lookup) -> Delegation:
+async def check_delegation(node: Node, name: str, lookup: parent_zone.Lookup) -> Delegation:
     """Queries the servers of the parent zone, and then each name server of the zone. Raises NotFound if the zone is not
     hosted by this node."""
-    zone = hosted_zone(node.config, name)
-    delegated, parent_problems = await _delegation_of_parent(zone, keys_in_use(node.config, zone), lookup)
+    zone = parent_zone.hosted_zone(node.config, name)
+    delegated, parent_problems = await _delegation_of_parent(zone, parent_zone.keys_in_use(node.config, zone), lookup)
     own = tuple(sorted(_own_servers(zone)))
     servers = await asyncio.gather(*(_check_server(zone, server, lookup) for server in sorted({*delegated, *own})))
     problems = [
@@ -49,14 +42,14 @@ async def check_delegation(node: Node, name: str, lookup: Lookup) -> Delegation:
 
 
 async def _delegation_of_parent(
-    zone: Zone, keys: ZoneKeys | None, lookup: Lookup
+    zone: Zone, keys: ZoneKeys | None, lookup: parent_zone.Lookup
 ) -> tuple[frozenset[str], tuple[Reason, ...]]:
     """The name servers that the parent zone delegates to, and the problems found."""
     origin = dns.name.from_text(zone.name)
     try:
         parents = await lookup.parent_servers(origin)
     except (dns.exception.DNSException, OSError) as error:
-        return frozenset(), (parent_not_found(error),)
+        return frozenset(), (parent_zone.parent_not_found(error),)
     for address in parents:
         try:
             response = await lookup.query(address, origin, RdataType.NS)
@@ -69,12 +62,14 @@ async def _delegation_of_parent(
     return frozenset(), (Reason("parent_silent"),)
 
 
-async def _ds_problems(zone: Zone, keys: ZoneKeys | None, address: str, lookup: Lookup) -> tuple[Reason, ...]:
+async def _ds_problems(
+    zone: Zone, keys: ZoneKeys | None, address: str, lookup: parent_zone.Lookup
+) -> tuple[Reason, ...]:
     """A problem if resolvers that validate do not accept the zone's answers, because of a DS record."""
-    found = await query_ds(zone.name, address, lookup)
+    found = await parent_zone.query_ds(zone.name, address, lookup)
     if found is None:
         return ()
-    accepted, reason = judge([found], keys)
+    accepted, reason = parent_zone.judge([found], keys)
     return () if accepted else (reason,)
 
 
@@ -101,7 +96,7 @@ def _differences(delegated: frozenset[str], own: Sequence[str]) -> list[Reason]:
     return [Reason(code, names=tuple(sorted(names))) for code, names in differences.items() if names]
 
 
-async def _check_server(zone: Zone, server: str, lookup: Lookup) -> NameServer:
+async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> NameServer:
     """The first address that does not answer correctly decides."""
     addresses = await _addresses_of(zone, server, lookup)
     reason, serial = Reason("nameserver_answers" if addresses else "nameserver_unresolved"), None
@@ -118,7 +113,7 @@ async def _check_server(zone: Zone, server: str, lookup: Lookup) -> NameServer:
     return NameServer(server, addresses, reason.code == "nameserver_answers", str(reason), reason, serial)
 
 
-async def _addresses_of(zone: Zone, server: str, lookup: Lookup) -> tuple[str, ...]:
+async def _addresses_of(zone: Zone, server: str, lookup: parent_zone.Lookup) -> tuple[str, ...]:
     """The addresses in the zone itself come first, because resolvers get them as glue."""
     name = dns.name.from_text(server)
     own = zone.contents.sets.get(name, {})

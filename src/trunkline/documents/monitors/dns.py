@@ -18,13 +18,7 @@ from pydantic import AfterValidator, Field, model_validator
 from trunkline.documents.monitors.monitor import PortMonitor
 from trunkline.documents.monitors.requests import CheckResult, UdpReply, UdpRequest, round_milliseconds
 from trunkline.documents.reading.text_length import CONTENT
-from trunkline.documents.zones.record_data import (
-    MultipleLines,
-    UnquotedSemicolon,
-    comparable_data,
-    read_record_data,
-    why_invalid,
-)
+from trunkline.documents.zones import record_data
 from trunkline.reasons.reason import Reason, text
 
 UDP_SIZE = 1232
@@ -94,7 +88,9 @@ class DnsMonitor(PortMonitor):
             return CheckResult(False, Reason("dns_rcode", rcode=code, expected=self.rcode))
         type_ = dns.rdatatype.from_text(self.query_type)
         found = [data for records in answer.answer if records.rdtype == type_ for data in records]
-        if (expected := self._expected) is not None and comparable_data(expected) not in map(comparable_data, found):
+        if (expected := self._expected) is not None and record_data.comparable_data(expected) not in map(
+            record_data.comparable_data, found
+        ):
             truncated = "TC" if answer.flags & dns.flags.TC else None
             reason = Reason("dns_answer", rcode=code, count=len(found), expected=self.answer, truncated=truncated)
             return CheckResult(False, reason)
@@ -106,8 +102,8 @@ class DnsMonitor(PortMonitor):
             return None
         type_ = dns.rdatatype.from_text(self.query_type)
         try:
-            return read_record_data(type_, self.answer, dns.name.root)
-        except (UnquotedSemicolon, MultipleLines):  # older versions accepted such an answer
+            return record_data.read_record_data(type_, self.answer, dns.name.root)
+        except (record_data.UnquotedSemicolon, record_data.MultipleLines):  # older versions accepted such an answer
             return dns.rdata.from_text(dns.rdataclass.IN, type_, self.answer, dns.name.root, relativize=False)
 
     @model_validator(mode="after")
@@ -115,6 +111,8 @@ class DnsMonitor(PortMonitor):
         try:
             _ = self._expected
         except (dns.exception.DNSException, ValueError) as error:
-            reason = Reason("answer_invalid", given=repr(self.answer), type=self.query_type, error=why_invalid(error))
+            reason = Reason(
+                "answer_invalid", given=repr(self.answer), type=self.query_type, error=record_data.why_invalid(error)
+            )
             raise ValueError(reason) from None
         return self

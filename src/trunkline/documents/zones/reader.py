@@ -16,14 +16,7 @@ from dns.rdatatype import RdataType
 
 from trunkline.documents.dns_name import to_text
 from trunkline.documents.reading.decode import SURROGATE
-from trunkline.documents.zones.lexer import (
-    Entry,
-    LexerError,
-    generated_words,
-    read_entries,
-    to_decimal_escapes,
-    without_apex_label,
-)
+from trunkline.documents.zones import lexer
 from trunkline.documents.zones.record_data import data_text, invalid_data, is_text_type, text_record
 from trunkline.documents.zones.record_head import UnsupportedRecord, is_record, read_head, read_ttl
 from trunkline.documents.zones.zone import RecordSet
@@ -108,20 +101,20 @@ class ZoneReader:
         return tuple(one.location for one in self._sets.values())
 
     def _read(self, text: str, file: str) -> None:
-        text, octal = to_decimal_escapes(text)
+        text, octal = lexer.to_decimal_escapes(text)
         if octal:
             self._location = f"{file}:{octal.line}"
             self._warn(Reason("octal_escapes", name=octal.word))
         if SURROGATE.search(text):  # undecodable bytes are served unchanged
             text = SURROGATE.sub(lambda found: f"\\{ord(found[0]) - 0xDC00:03}", text)
         try:
-            for entry in read_entries(text):
+            for entry in lexer.read_entries(text):
                 self._location, self._last_line = f"{file}:{entry.line}", entry.last_line
                 self._read_entry(entry)
-        except LexerError as error:
+        except lexer.LexerError as error:
             self._problems.append(Problem(f"{file}:{error.line}", "", reason_of(error)))
 
-    def _read_entry(self, entry: Entry) -> None:
+    def _read_entry(self, entry: lexer.Entry) -> None:
         words = entry.words
         try:
             if words[0].startswith("$") and not entry.indented:
@@ -152,7 +145,7 @@ class ZoneReader:
             case "$INCLUDE", [file, origin]:
                 self._read_included(file, self._name(origin))
             case "$GENERATE", _:
-                for owner, *rest in generated_words(words[1:]):
+                for owner, *rest in lexer.generated_words(words[1:]):
                     self._read_record(self._name(owner), rest, {})
             case "$DATE", [_]:
                 pass  # BIND writes it to cache dumps
@@ -269,7 +262,7 @@ class ZoneReader:
             raise ValueError(Reason("not_a_domain_name", given=reprlib.repr(word), cause=cause)) from None
 
     def _without_apex_label(self, word: str) -> str:
-        name = without_apex_label(word)
+        name = lexer.without_apex_label(word)
         if name != word:
             self._skip(word, Reason("apex_label", given=word, name=name))
         return name
@@ -286,7 +279,7 @@ def _strings(word: str) -> list[str]:
     return word[:-1].split('"', 1) if word[-1] == '"' and not word.endswith('\\"') else [word]
 
 
-def _reason(error: Exception, entry: Entry) -> Reason:
+def _reason(error: Exception, entry: lexer.Entry) -> Reason:
     """The reason for the error, with a remedy for a name that is indented."""
     reason = reason_of(error)
     if entry.indented and reason.code == "unknown_record_type" and is_record(entry.words[1:]):

@@ -18,13 +18,7 @@ from dns.rdatatype import RdataType
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import refuse_typographic_quotes, to_text
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
-from trunkline.documents.zones.record_data import (
-    MultipleLines,
-    UnquotedSemicolon,
-    invalid_data,
-    read_record_data,
-    short_data,
-)
+from trunkline.documents.zones import record_data
 from trunkline.reasons.reason import Reason, reason_of, text
 
 T = TypeVar("T")
@@ -326,14 +320,14 @@ def _read_type(text: str, field: str) -> RdataType:
 def _read_rdata(zone: dns.name.Name, type_: RdataType, text: str, field: str) -> tuple[dns.rdata.Rdata, int]:
     """The data and their size in wire format. Data that have no wire format are invalid as well."""
     try:
-        rdata = read_record_data(type_, text, zone)
+        rdata = record_data.read_record_data(type_, text, zone)
         size = len(rdata.to_wire() or b"")
-    except UnquotedSemicolon:
-        raise InvalidRecord(field, Reason("semicolon_unquoted", given=short_data(text))) from None
-    except MultipleLines:
-        raise InvalidRecord(field, Reason("record_of_several_lines", given=short_data(text))) from None
+    except record_data.UnquotedSemicolon:
+        raise InvalidRecord(field, Reason("semicolon_unquoted", given=record_data.short_data(text))) from None
+    except record_data.MultipleLines:
+        raise InvalidRecord(field, Reason("record_of_several_lines", given=record_data.short_data(text))) from None
     except Exception as error:  # dnspython also raises ValueError and others for some types
-        raise InvalidRecord(field, invalid_data(type_, text, error)) from None
+        raise InvalidRecord(field, record_data.invalid_data(type_, text, error)) from None
     if type_ in ENDS_WITH_NAME:
         _refuse_missing_dot(zone, text, field)
     return rdata, size
