@@ -24,7 +24,6 @@ from normal_priority import keep_priority
 from trunkline.__main__ import LOCAL_COMMANDS, main
 from trunkline.cli.app import COMMANDS
 from trunkline.lines.embedded import embedded
-from trunkline.replication import members
 
 _FORKS = multiprocessing.get_context("forkserver")
 _FORKS.set_forkserver_preload(
@@ -119,7 +118,6 @@ def _become(
     os.chdir(folder)
     os.environ.clear()
     os.environ.update(environment)
-    members.SILENT_AFTER = float(environment.get("TEST_SILENT_AFTER", members.SILENT_AFTER))
     keep_priority()
     fork_workers()
     sys.argv = ["trunkline", *arguments]

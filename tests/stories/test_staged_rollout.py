@@ -9,7 +9,6 @@ from contextlib import ExitStack, contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-import pytest
 from processes import CLIENTS, MOBILE, TELECOM, UNICOM, Node, eventually, example, running_node, running_servers
 
 from ports import free_port
@@ -51,10 +50,7 @@ def follow(primary: Node, name: str, folder: Path) -> tuple[str, ...]:
     return "--follow", f"http://127.0.0.1:{primary.http}", "--follow-token-file", str(token), "--place", name
 
 
-def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("TEST_SILENT_AFTER", "600")  # a first node that is known to be unreachable would be skipped
+def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path: Path) -> None:
     port = free_port()
     with running_servers(port), received_alerts() as (alerts_at, alerts), ExitStack() as stack:
         ns1 = stack.enter_context(running_node(tmp_path / "ns1", "--place", "ns1"))
