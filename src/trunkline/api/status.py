@@ -7,7 +7,7 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Annotated
 
-from fastapi import Depends, Request, Response
+from fastapi import Depends, Query, Request, Response
 
 from trunkline.api.access import ThisNode
 from trunkline.api.bodies import encode
@@ -19,6 +19,7 @@ from trunkline.control.object_status import STATUSES, domain_dependencies
 from trunkline.control.roles import ALL, VIEWERS
 from trunkline.control.secondary.announce import Announcements
 from trunkline.control.status import domains_by_zone, zone_status
+from trunkline.control.traffic import present_loads
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTION_OF
@@ -29,6 +30,7 @@ from trunkline.node.node import Node
 from trunkline.node.series_recorder import traffic
 from trunkline.results.answers import Traffic
 from trunkline.results.status import NodeStatus, Summary, ZoneStatus
+from trunkline.results.traffic import Loads
 from trunkline.runtime.memory import Latest
 
 router = V1Router("status")
@@ -51,6 +53,17 @@ async def read_summary(node: ThisNode) -> Summary:
 async def read_traffic(node: ThisNode) -> Traffic:
     """Queries in total, by access domain and by line, since the process started: two responses make a rate."""
     return traffic(node.engine, time.time())
+
+
+@router.add("GET /traffic/loads", VIEWERS, "Queries per second by address and pool")
+async def read_loads(
+    node: ThisNode,
+    address: Annotated[list[str] | None, Query(description="only this address", max_length=100)] = None,
+    pool: Annotated[list[str] | None, Query(description="only this pool and its addresses", max_length=100)] = None,
+) -> Loads:
+    """The queries of the last minute at this node, divided as the present answers divide them: a query counts for the
+    address that comes first in its answer. Without parameters, all addresses and pools that get any."""
+    return await asyncio.to_thread(present_loads, node.recorder.meter, node.published, address or (), pool or ())
 
 
 @router.add(

@@ -29,6 +29,7 @@ from trunkline.cli.output import (
     table,
 )
 from trunkline.cli.session import Session
+from trunkline.cli.traffic import render_loads
 from trunkline.results.diagnostics import Considered, Explanation, ProbeRow, Simulation
 
 Name = Annotated[str, typer.Argument(help="Domain name.", autocompletion=names_of("access_domain"))]
@@ -168,6 +169,7 @@ def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
     for fallback in groups_of(result.fallen_back, list_all=list_all)[:rows]:
         answer = f"{', '.join(fallback.row.after) or 'nothing'} ({fallback.row.rule_name})"
         yield Text(f"{first_names(fallback.access_domains)} would have nothing available, and answer {answer}", "red")
+    yield from render_loads(result.traffic)
     yield ""
     changes = count(len(result.answers), "steered answer")
     yield Text(f"with revision {result.revision} and the present health, {changes} would change")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import chain
 from typing import Annotated
 
 import typer
@@ -16,6 +17,7 @@ from trunkline.cli.output import MAX_ROWS, Output, grid, state_text
 from trunkline.cli.session import Session
 from trunkline.cli.status import document_counts
 from trunkline.cli.tables import TABLES, health_filter, results_by_location
+from trunkline.cli.traffic import render_loads
 from trunkline.cli.watch import Watch, watch
 from trunkline.client import STATUS_TYPES, Client, Fetched, Json, StatusPage
 from trunkline.documents.failover_time import monitor_failover
@@ -24,6 +26,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import NotFound, NotReady
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import AddressStatus, DomainStatus, NodeStatus, PoolStatus, ZoneStatus
+from trunkline.results.traffic import Loads
 
 MAX_TABLE_ROWS = 1000
 """Rows of a table of one kind; formatting more takes seconds."""
@@ -169,7 +172,18 @@ def _show_one(session: Session, kind: str, key: str) -> None:
         result["unconfirmed"] = client.json_of(status)["unconfirmed"] if status else []
     elif kind == "monitor":
         result["failover"] = failover = monitor_failover(Monitor.model_validate(fetched.body))
-    session.print(result, _render_one(kind, fetched, status, failover))
+    loads = _loads(client, kind, key) if status and kind in ("address", "pool") else None
+    if loads:
+        result["traffic"] = loads
+    session.print(result, chain(_render_one(kind, fetched, status, failover), render_loads(loads or Loads())))
+
+
+def _loads(client: Client, kind: str, key: str) -> Loads | None:
+    """None from nodes of earlier versions."""
+    try:
+        return client.loads(pools=[key]) if kind == "pool" else client.loads([key])
+    except NotFound:
+        return None
 
 
 def _status(client: Client, kind: str, key: str) -> Status | None:

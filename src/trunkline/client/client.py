@@ -34,6 +34,7 @@ from trunkline.results.status import (
     Summary,
     ZoneStatus,
 )
+from trunkline.results.traffic import Loads
 
 T = TypeVar("T")
 
@@ -168,6 +169,10 @@ class Client(DocumentClient):
     def traffic(self) -> Traffic:
         """The number of queries since the process started: in total, by access domain and by line."""
         return self.read(Traffic, "GET", "/v1/traffic")
+
+    def loads(self, addresses: Sequence[str] = (), pools: Sequence[str] = ()) -> Loads:
+        """Queries per second of these addresses, and of these pools with their addresses; without any, of all."""
+        return self.read(Loads, "GET", "/v1/traffic/loads", {"address": [*addresses], "pool": [*pools]})
 
     def series(self, kinds: Sequence[str], keys: Sequence[str] = (), *, limit: int = 20) -> Day:
         """Numbers of the last 24 hours in steps of five minutes, of these keys or of the `limit` largest. Kinds are

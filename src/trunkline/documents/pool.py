@@ -39,6 +39,12 @@ class Address(Document):
     monitors: tuple[MonitorReference, ...] = Field(
         (), description="how it is checked; without monitors it always counts as up"
     )
+    capacity: Annotated[int, Field(strict=True, ge=1, le=1_000_000_000)] | None = Field(
+        None,
+        exclude_if=lambda capacity: capacity is None,  # nodes of earlier versions refuse unknown fields
+        description="the DNS queries per second at one node whose clients it can serve; plans and simulations warn "
+        "from 80 %. It does not change answers",
+    )
 
     @property
     def type(self) -> EndpointType:

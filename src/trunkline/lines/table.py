@@ -92,9 +92,14 @@ class LineTable:
         return other | public
 
     @cached_property
+    def class_sizes(self) -> Sequence[int]:
+        """The number of IPv4 addresses in each class."""
+        return self.client_classes.v4.sizes(len(self.classes))
+
+    @cached_property
     def matched(self) -> Mapping[str, int]:
         """The number of IPv4 addresses of each line that has any addresses; 0 if it has only IPv6 addresses."""
-        sizes, of_v6 = self.client_classes.v4.sizes(len(self.classes)), set(self.client_classes.v6.classes)
+        sizes, of_v6 = self.class_sizes, set(self.client_classes.v6.classes)
         found: dict[str, int] = {}
         for number, (size, lines) in enumerate(zip(sizes, self.classes, strict=True)):
             for line in lines if size or number in of_v6 else ():

@@ -324,6 +324,7 @@ class Node(NodeStatus):
             self._log_queries,
             self._state_file.save_loop,
             self.recorder.run,
+            self.recorder.run_meter,
             own.store_active_members,
             own.end_overrides,
         )

@@ -8,17 +8,14 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable, Iterator, Mapping
-from functools import cache, lru_cache
 from operator import sub
 from pathlib import Path
 from threading import Lock
 
-import dns.name
-import dns.rdatatype
-
 from trunkline.engine import Engine
 from trunkline.health.recent import CheckCounts, Recent
 from trunkline.node.journal import write_whole
+from trunkline.node.query_rates import EVERY, QueryMeter, name_text, type_text
 from trunkline.node.series import MOST, STEP, SeriesTable, Sums
 from trunkline.results.answers import DomainQueries, Traffic
 from trunkline.results.series import SeriesKind
@@ -38,7 +35,7 @@ class SeriesRecorder:
     """Adds what the counters gained since the last sample to `table`. Writes the file only while `may_write()`."""
 
     def __init__(self, engine: Engine, recent: Recent, path: Path, may_write: Callable[[], bool]) -> None:
-        self.table = SeriesTable()
+        self.table, self.meter = SeriesTable(), QueryMeter(engine)
         self._engine, self._recent, self._path, self._may_write = engine, recent, path, may_write
         self._one_at_a_time = Lock()
         self._last: tuple[Traffic, Mapping[str, CheckCounts]] | None = None
@@ -51,6 +48,12 @@ class SeriesRecorder:
             if await asyncio.to_thread(self.sample):
                 await self.save()
             await asyncio.sleep(SAMPLE_EVERY)
+
+    async def run_meter(self) -> None:
+        """Samples the queries by access domain and line until cancelled."""
+        while True:
+            await asyncio.sleep(EVERY)
+            await asyncio.to_thread(self.meter.sample)
 
     def load(self) -> None:
         """Reads the file of the last process. Without a usable one the series start anew."""
@@ -117,17 +120,6 @@ def _gained(before: Mapping[str, CheckCounts], after: Mapping[str, CheckCounts])
 def traffic(engine: Engine, now: float) -> Traffic:
     """The queries since the process started, in total, by access domain and by line: the sums over all threads."""
     named, others = engine.top_names(MAX_NAMES)
-    found = tuple(DomainQueries(_name(one.name), _type(one.type), one.times) for one in named)
+    found = tuple(DomainQueries(name_text(one.name), type_text(one.type), one.times) for one in named)
     queries = sum(engine.counters().queries.values())
     return Traffic(now, queries, found, others, engine.queries_by_line())
-
-
-@lru_cache(2 * MAX_NAMES)
-def _name(wire: bytes) -> str:
-    """Cached, because the console asks every few seconds, and the names are nearly always the same."""
-    return dns.name.from_wire(wire, 0)[0].to_text(omit_final_dot=True)
-
-
-@cache
-def _type(number: int) -> str:
-    return dns.rdatatype.to_text(dns.rdatatype.RdataType.make(number))

@@ -7,12 +7,14 @@ from collections.abc import Mapping
 from trunkline.reasons.english_errors import ERRORS
 from trunkline.reasons.english_file_problems import FILE_PROBLEMS
 from trunkline.reasons.english_problems import PROBLEMS
+from trunkline.reasons.english_traffic import TRAFFIC
 from trunkline.reasons.english_zones import ZONES
 
 TEMPLATES: Mapping[str, str] = {
     **PROBLEMS,
     **FILE_PROBLEMS,
     **ERRORS,
+    **TRAFFIC,
     **ZONES,
     # General
     "text": "{text}",

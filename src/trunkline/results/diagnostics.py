@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
+from trunkline.results.traffic import Loads
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +110,7 @@ class Simulation:
 
     `addresses_out` would be removed from answers; `kept_by_hand` stay although they fail (manual mode, an override);
     `unnoticed` have no monitor. `brake` is not empty if the brake would hold the changes until they are released, and
-    says why.
+    says why. `traffic` has the addresses and pools that would get more or fewer queries.
     """
 
     revision: int
@@ -122,6 +123,7 @@ class Simulation:
     fallen_back: tuple[Fallback, ...]
     brake: str
     brake_reason: Reason | None = None
+    traffic: Loads = field(default_factory=Loads)
 
 
 @dataclass(frozen=True, slots=True)

@@ -168,6 +168,7 @@ ADDRESS = Layout(
             choices={"available": "Up", "unavailable": "Down"},
             applies=_if("mode", "manual"),
         ),
+        Field("capacity", "Capacity", "DNS queries at one node; previews warn from 80 %", unit="queries/s"),
         ENABLED,
         REMARK,
     ),

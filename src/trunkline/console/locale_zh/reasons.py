@@ -3,6 +3,7 @@
 from trunkline.console.locale_zh.errors import ERRORS
 from trunkline.console.locale_zh.file_problems import FILE_PROBLEMS
 from trunkline.console.locale_zh.problems import PROBLEMS
+from trunkline.console.locale_zh.traffic import TRAFFIC_REASONS
 from trunkline.console.locale_zh.zones import ZONE_REASONS
 
 STATES = {"up": "上线", "down": "下线"}
@@ -41,6 +42,7 @@ REASONS = {
     **PROBLEMS,
     **FILE_PROBLEMS,
     **ERRORS,
+    **TRAFFIC_REASONS,
     **ZONE_REASONS,
     # General
     "text": "{text}",

@@ -19,6 +19,7 @@ from trunkline.console.parts.fields import search_select
 from trunkline.console.parts.formatting import line_title
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, span
 from trunkline.console.parts.widgets import Text, panel
+from trunkline.console.traffic import loads_markup
 from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Simulation
 
@@ -50,6 +51,8 @@ class _Simulate:
                 }
             self._status = Text("p", "", "message").props("role=status")
             self._inquiry = Inquiry(ctx, self._ask)
+        with panel(t("Traffic that moves")).set_visibility(False) as self._traffic:
+            self._loads = MarkupElement("div")
         with panel(t("Answers that change")).set_visibility(False) as self._answers:
             self._chart = ui.echart({}, renderer="svg").classes("sankey").props("aria-hidden=true")
             self._rows = draw_answer_table(t, t("Answers that change"))
@@ -77,6 +80,7 @@ class _Simulate:
         self._answers.set_visibility(chosen)
         self._effects.set_visibility(chosen)
         if not chosen:
+            self._traffic.set_visibility(False)
             self._status.set_text(self._t("Nothing selected."))
             return
         found = await self._ctx.call(self._ctx.client.simulate, addresses, pools, lines)
@@ -94,6 +98,8 @@ class _Simulate:
         self._chart.options.update(sankey(drawn, (t("before"), t("after"), t("no records")), INK))
         self._chart.style(f"height: {80 + HEIGHT * len(drawn)}px").set_visibility(bool(count)).update()
         self._show_effects(found)
+        self._loads.show(loads_markup(t, found.traffic))
+        self._traffic.set_visibility(bool(found.traffic.addresses or found.traffic.pools))
 
     def _draw_rows(self, groups: Sequence[AnswerGroup[AnswerChange]]) -> None:
         with self._rows.clear():

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from difflib import get_close_matches
 
 from trunkline.control.lookup import find_key, find_line_code
+from trunkline.control.traffic import changed_loads
 from trunkline.documents.config import Config
 from trunkline.documents.reference import Share
 from trunkline.errors import DocumentError, Problem
@@ -16,6 +17,7 @@ from trunkline.health.tally import Verdict
 from trunkline.lines.catalogue import ancestors, canonical, find_line
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState
+from trunkline.node.query_rates import NO_QUERIES, Counted
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.results.diagnostics import Fallback, LostLine, Simulation
@@ -50,7 +52,8 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     published = node.published
     names = failing_addresses(failing, published.compiled.config)
     held = node.publisher.held.statuses if node.publisher.held else ()
-    result = await asyncio.to_thread(_simulate, published, node.health.verdicts, names, held)
+    counted = await asyncio.to_thread(node.recorder.meter.read)
+    result = await asyncio.to_thread(_simulate, published, node.health.verdicts, names, held, counted)
     reason = node.publisher.brake_refusal(len(result.answers))
     return replace(result, brake=str(reason or ""), brake_reason=reason)
 
@@ -78,7 +81,11 @@ def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
 
 
 def _simulate(
-    published: EngineState, verdicts: Verdicts, names: Sequence[str], held: Collection[str] = ()
+    published: EngineState,
+    verdicts: Verdicts,
+    names: Sequence[str],
+    held: Collection[str] = (),
+    counted: Counted = NO_QUERIES,
 ) -> Simulation:
     """The simulation, without the brake's decision."""
     config, before = published.compiled.config, published.availability
@@ -104,6 +111,7 @@ def _simulate(
         own_lines_lost=tuple(dict.fromkeys(_lost_lines(published.compiled, then, sorted(keys)))),
         fallen_back=tuple(_fallbacks(published.compiled, then, sorted(keys))),
         brake="",
+        traffic=changed_loads(counted, published, published.compiler, then),
     )
 
 

@@ -1,0 +1,19 @@
+"""Queries by address and pool, and charts, in Chinese."""
+
+TRAFFIC_REASONS = {
+    "capacity_used": "{name} 每秒承担 {rate} 次查询，为其容量（{capacity}）的 {percent}%",
+    "capacity_needed": "{name} 每秒将承担 {rate} 次查询，为其容量（{capacity}）的 {percent}%",
+    "traffic_counted": "最近 {seconds} 秒的 DNS 查询，仅统计本节点",
+    "traffic_estimated": "每秒 {rate} 次查询所属的线路未单独计数，按网段大小估算",
+    "traffic_left_out": "未计入查询较少的接入域名（每秒 {rate} 次）",
+}
+
+WORDS = {
+    "Traffic": "流量",
+    "Traffic that moves": "流量变化",
+    "No queries were counted in the last minute.": "最近一分钟没有查询。",
+    "{percent} % of capacity": "容量的 {percent}%",
+    "Capacity": "容量",
+    "queries/s": "次查询/秒",
+    "DNS queries at one node; previews warn from 80 %": "单个节点上的 DNS 查询量；达到 80% 时预览会给出警告",
+}

@@ -1,0 +1,58 @@
+"""Queries per second by address and pool: now, and after a change or a failure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from trunkline.console.i18n import Translator
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
+from trunkline.console.parts.widgets import Text
+from trunkline.results.traffic import Load, Loads, rate_text
+
+MAX_ROWS = 12
+"""Addresses that are listed, and pools."""
+
+
+def draw_changed_loads(t: Translator, loads: Loads) -> None:
+    """The part of a preview that says where queries move; nothing if none do."""
+    if loads.addresses or loads.pools:
+        Text("h3", t("Traffic that moves"))
+        MarkupElement("div", loads_markup(t, loads))
+
+
+def loads_markup(t: Translator, loads: Loads) -> Markup:
+    """Warnings, a table with bars, and what the numbers cover."""
+    rows = [(t("Address"), one) for one in loads.addresses[:MAX_ROWS]]
+    rows += [(t("Pool"), one) for one in loads.pools[:MAX_ROWS]]
+    top = max((max(one.now, one.rate) for _, one in rows), default=0.0) or 1.0
+    titles = html_tag("th", {"scope": "col"}, t("Name")), html_tag("th", {"scope": "col"}, t("Queries/s"))
+    body = html_tag("tbody", {}, *(_row(t, kind, one, top) for kind, one in rows))
+    table = html_tag("table", {"class": "plain loads"}, html_tag("thead", {}, html_tag("tr", {}, *titles)), body)
+    rest = len(loads.addresses) + len(loads.pools) - len(rows)
+    notes = [t("… and {count} more", count=rest)] * bool(rest) + [t.reason(one) for one in loads.notes]
+    return join_markup(*_warnings(t, loads), table, html_tag("p", {"class": "quiet loads-note"}, " · ".join(notes)))
+
+
+def _warnings(t: Translator, loads: Loads) -> Iterator[Markup]:
+    for one in loads.addresses[:MAX_ROWS]:
+        if one.warning:
+            yield html_tag("p", {"class": f"warned {_level(one)}"}, icon("warning"), span(t.reason(one.warning)))
+
+
+def _row(t: Translator, kind: str, load: Load, top: float) -> Markup:
+    rates = join_markup(
+        "" if load.then is None else f"{rate_text(load.now)} → ", html_tag("b", {}, rate_text(load.rate))
+    )
+    used = t("{percent} % of capacity", percent=round(100 * load.used)) if load.capacity else ""
+    kept, moved = min(load.now, load.rate), abs(load.rate - load.now)
+    parts = ("load-kept", kept), ("load-gained" if load.rate > load.now else "load-lost", moved)
+    bars = (
+        html_tag("span", {"class": name, "style": f"width: {100 * rate / top:.1f}%"}) for name, rate in parts if rate
+    )
+    cell = span(rates, "load-rates"), " ", span(used, "load-used"), html_tag("div", {"class": "load-bar"}, *bars)
+    name = html_tag("th", {"scope": "row"}, load.name, " ", span(kind, "quiet"))
+    return html_tag("tr", {"class": _level(load)}, name, html_tag("td", {}, *cell))
+
+
+def _level(load: Load) -> str:
+    return "load-over" if load.used > 1 else "load-high" if load.warning else ""

@@ -1,0 +1,14 @@
+"""Reasons about queries by address and pool, in English."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+TRAFFIC: Mapping[str, str] = {
+    "capacity_used": "{name} gets {rate} queries/s, {percent} % of its capacity of {capacity}",
+    "capacity_needed": "{name} would get {rate} queries/s, {percent} % of its capacity of {capacity}",
+    "traffic_counted": "DNS queries of the last {seconds} s, at this node only",
+    "traffic_estimated": "{rate} queries/s are divided by the size of networks, because their lines are not counted "
+    "separately",
+    "traffic_left_out": "{rate} queries/s for access domains with little traffic are left out",
+}

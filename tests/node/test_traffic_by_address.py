@@ -1,0 +1,209 @@
+"""Queries per second by address and pool, compared with the answers to real queries."""
+
+from __future__ import annotations
+
+import socket
+import time
+from collections import Counter
+from collections.abc import AsyncIterator, Mapping
+from contextlib import asynccontextmanager
+from pathlib import Path
+from typing import Any
+
+import dns.message
+import pytest
+from in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
+
+import given
+from trunkline.control.diagnostics.explain import client_query
+from trunkline.control.diagnostics.simulate import Failing, simulate
+from trunkline.control.traffic import present_loads
+from trunkline.documents.document import Document
+from trunkline.errors import NotFound
+from trunkline.node import query_rates
+from trunkline.results.traffic import Load, Loads
+
+pytestmark = pytest.mark.anyio
+
+UNICOM, ABROAD = "10.3.0.1", "198.51.100.1"
+ADDRESSES = given.addresses(*"abcd", monitors=["web"])
+NAMES = {one.endpoint: one.name for one in ADDRESSES}
+GTM = "gtm.example.com"
+
+BY_CARRIER = [
+    given.pool("Mobile", ["a"]),
+    given.pool("Telecom", ["b"]),
+    given.pool("Global", ["c", "d"], policy="round_robin"),
+    given.domain(
+        GTM,
+        [{"pool": pool, "lines": [pool.lower()]} for pool in ("Mobile", "Telecom")]
+        + [{"pool": "Global", "lines": ["default"]}],
+        policy="source_nearest",
+    ),
+]
+
+
+class Clients:
+    """Sends queries over UDP. The node's meter gets its times from here: they are ahead of the real clock."""
+
+    def __init__(self, harness: NodeHarness, server: tuple[str, int]) -> None:
+        self.harness, self.node, self._server, self._now = harness, harness.node, server, time.monotonic() + 1000
+        self.wait(0)
+        self.wait(60)
+
+    def wait(self, seconds: float) -> None:
+        self._now += seconds
+        self.node.recorder.meter.sample(self._now)
+
+    def minute(self, rates: Mapping[str, int], name: str = GTM) -> dict[str, float]:
+        """A minute with so many queries per second from each client. Returns how often each address came first."""
+        responses = Counter[bytes]()
+        with socket.socket(type=socket.SOCK_DGRAM) as sender:
+            sender.settimeout(30)
+            for client, rate in rates.items():
+                query = client_query(name, "A", client).to_wire()
+                for _ in range(60 * rate):
+                    sender.sendto(query, self._server)
+                    responses[sender.recv(1500)] += 1
+        self.wait(60)
+        first = Counter[str]()
+        for response, times in responses.items():
+            first[NAMES[str(dns.message.from_wire(response).answer[0][0])]] += times
+        return {name: times / 60 for name, times in first.items()}
+
+    def loads(self, addresses: str = "", *pools: str) -> Loads:
+        return present_loads(self.node.recorder.meter, self.node.published, [*addresses], pools)
+
+
+@asynccontextmanager
+async def serving(folder: Path, *documents: Document) -> AsyncIterator[Clients]:
+    harness = NodeHarness(folder)
+    (server,) = harness.engine.bind([("127.0.0.1", 0)])
+    for endpoint in NAMES:
+        harness.prober.set_result(endpoint, UP)
+    await harness.put(*{(one.kind, one.key): one for one in (web(), given.zone(), *ADDRESSES, *documents)}.values())
+    try:
+        async with harness.running():
+            await harness.first_checks()
+            yield Clients(harness, server)
+    finally:
+        harness.engine.stop()
+
+
+def rates(loads: tuple[Load, ...]) -> dict[str, float]:
+    return {one.name: one.rate for one in loads}
+
+
+def weighted(kind: str, **weights: int) -> list[dict[str, Any]]:
+    return [{kind: name, "weight": weight} for name, weight in weights.items()]
+
+
+SETUPS = {
+    "by carrier": BY_CARRIER,
+    "pools of different sizes in turn": [
+        given.pool("P", ["a"]),
+        given.pool("Q", ["b", "c", "d"], policy="round_robin"),
+        given.domain(GTM, ["P", "Q"], policy="round_robin"),
+    ],
+    "pools that share an address": [
+        given.pool("P", ["a", "b"], policy="round_robin"),
+        given.pool("Q", ["b", "c"], policy="round_robin"),
+        given.domain(GTM, ["P", "Q"], policy="round_robin"),
+    ],
+    "weights on both levels": [
+        given.pool("P", weighted("address", a=3, b=1), policy="weight"),
+        given.pool("Q", ["c", "d"], policy="sequence"),
+        given.domain(GTM, weighted("pool", P=4, Q=1), policy="weight"),
+    ],
+    "lines in a pool": [
+        given.pool(
+            "P",
+            [
+                {"address": name, "lines": [line]}
+                for name, line in zip("abc", ("mobile", "mobile", "default"), strict=True)
+            ],
+            policy="source_nearest",
+        ),
+        given.domain(GTM, ["P"], policy="sequence"),
+    ],
+}
+
+
+@pytest.mark.parametrize("setup", SETUPS)
+async def test_the_figures_are_those_of_the_real_answers(setup: str, tmp_path: Path) -> None:
+    is_random = "weights" in setup  # 3 of 60 queries/s are six times the standard deviation
+    async with serving(tmp_path, *SETUPS[setup]) as clients:
+        first = clients.minute(
+            {MOBILE: 30, TELECOM: 20, ABROAD: 10} if is_random else {MOBILE: 3, TELECOM: 2, ABROAD: 1}
+        )
+        found = clients.loads()
+    assert rates(found.addresses) == pytest.approx(first, abs=3 if is_random else 0.001)
+    assert sum(rates(found.pools).values()) == pytest.approx(sum(first.values()), abs=0.01)
+    assert (found.seconds, found.estimated, found.left_out) == (60, 0, 0)
+
+
+async def test_a_simulation_has_the_figures_of_the_real_failure_and_warns_of_the_capacity(tmp_path: Path) -> None:
+    small = given.address("c", "192.0.2.3", monitors=["web"], capacity=2)
+    async with serving(tmp_path, *BY_CARRIER, small) as clients:
+        before = clients.minute({MOBILE: 3, TELECOM: 4, ABROAD: 1})
+        found = (await simulate(clients.node, Failing(["b"]))).traffic
+        assert clients.loads("c").addresses == (Load("c", 0.5, None, 2),)
+        clients.harness.prober.set_result("192.0.2.2", DOWN)
+        await clients.harness.wait_until(lambda: "192.0.2.2" not in clients.harness.query(GTM, TELECOM))
+        after = clients.minute({MOBILE: 3, TELECOM: 4, ABROAD: 1})
+        assert (
+            str(clients.loads("", "Global").addresses[0].warning) == "c gets 2.5 queries/s, 125 % of its capacity of 2"
+        )
+    assert [(one.name, one.now, one.then) for one in found.addresses] == [
+        (name, before[name], after.get(name, 0)) for name in "cdb"
+    ]
+    assert found.pools == (Load("Global", 1, 5), Load("Telecom", 4, 0))
+    warnings = [str(one.warning) for one in found.addresses if one.warning]
+    assert warnings == ["c would get 2.5 queries/s, 125 % of its capacity of 2"]
+
+
+async def test_queries_counted_with_other_lines_are_divided_by_the_present_answers(tmp_path: Path) -> None:
+    async with serving(tmp_path, *BY_CARRIER) as clients:
+        clients.minute({MOBILE: 3, TELECOM: 2, UNICOM: 1})
+        fewer = [{"pool": "Mobile", "lines": ["mobile"]}, {"pool": "Telecom", "lines": ["default"]}]
+        await clients.harness.put(given.domain(GTM, fewer, policy="source_nearest"))
+        assert (rates(clients.loads().addresses), clients.loads().estimated) == ({"a": 3, "b": 3}, 0)
+        assert clients.minute({MOBILE: 4, TELECOM: 1}) == rates(clients.loads().addresses)
+
+        await clients.harness.put(BY_CARRIER[-1])
+        found = clients.loads()
+        assert (found.estimated, sum(rates(found.addresses).values())) == (1, pytest.approx(5, abs=0.01))
+        assert "1 queries/s are divided by the size of networks" in str(found.notes[1])
+
+
+async def test_queries_leave_the_figures_after_a_minute(tmp_path: Path) -> None:
+    async with serving(tmp_path, *BY_CARRIER) as clients:
+        clients.minute({MOBILE: 1})
+        for _ in range(6):
+            assert clients.loads("a").addresses[0].now > 0
+            clients.wait(10)
+        assert clients.loads("a").addresses == (Load("a", 0),)
+        with pytest.raises(NotFound, match="there is no pool Mobil"):
+            clients.loads("", "Mobil")
+
+
+async def test_names_beyond_the_limit_are_reported_as_left_out(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(query_rates, "MOST_NAMES", 1)
+    async with serving(tmp_path, *BY_CARRIER, given.domain("rare.example.com", ["Telecom"])) as clients:
+        clients.minute({MOBILE: 3})
+        clients.minute({MOBILE: 2}, "rare.example.com")
+        assert (clients.loads().addresses, clients.loads().left_out) == ((), 2)
+        clients.minute({MOBILE: 2}, "rare.example.com")  # it is the busiest now, but its count before is unknown
+        assert (clients.loads().addresses, clients.loads().left_out) == ((), 2)
+        assert clients.minute({MOBILE: 1}, "rare.example.com") == rates(clients.loads().addresses)
+
+
+@pytest.mark.parametrize(("rate", "warns"), [(7.9, False), (8, True), (11, True)])
+def test_an_address_has_a_warning_from_80_percent_of_its_capacity(rate: float, warns: bool) -> None:
+    assert bool(Load("a", 1, rate, 10).warning) == warns
+    assert Load("a", 1, rate).warning is None
+
+
+def test_an_address_without_a_capacity_is_written_as_earlier_versions_read_it() -> None:
+    assert "capacity" not in given.address("a").model_dump()
+    assert given.address("a", capacity=5).model_dump()["capacity"] == 5
