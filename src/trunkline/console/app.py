@@ -42,9 +42,13 @@ def create_console(url: str, cookie_secret: str) -> ASGIApp:
     app, feeds = FastAPI(openapi_url=None, docs_url=None, redoc_url=None), Feeds(url)
     pages = all_pages()
     pages_app.colors(primary="#0b5cad", positive="#17703a", negative="#b42318")
-    ui.button.default_props("no-caps")
+    ui.button.default_props("no-caps unelevated")
+    for field in (ui.input, ui.textarea, ui.number, ui.select):
+        field.default_props("outlined dense hide-bottom-space")
     pages_app.config.quasar_config["loadingBar"]["skipHijack"] = True  # it has no accessible name
     pages_app.get("/style.css")(_style)
+    for name in ("inter.woff2", "icon.svg"):
+        pages_app.add_static_file(local_file=ASSETS / name, url_path=f"/assets/{name}", max_cache_age=DAY)
     pages_app.include_router(login_routes(url))
     pages_app.get("/health")(_redirect_health)
     pages_app.exception_handler(404)(show_not_found)

@@ -66,11 +66,11 @@ def draw_login(t: Translator, then: str, refused: str) -> None:
     """`then` is the page to open after the login, `refused` the reason why the last token was refused."""
     start_page(t, t("Log in"))
     with ui.element("div").classes("login").props("id=content"), ui.element("div").classes("panel"):
-        Text("h1", "trunkline")
+        Text("h1", "trunkline", "brand")
         Text("p", t("DNS traffic management"))
         with ui.element("form").props("method=post action=/session").classes("fields"):
             Text("label", t("Token")).props("for=token")
-            ui.element("input").props(
+            ui.element("input").classes("input").props(
                 "id=token name=token type=password autocomplete=current-password required autofocus"
             )
             ui.element("input").props(f'type=hidden name=then value="{quote(then, safe="/?=&%")}"')

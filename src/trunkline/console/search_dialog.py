@@ -102,6 +102,7 @@ def add_search_dialog(t: Translator) -> None:
     """Adds the dialog to the page, closed."""
     field = {
         "type": "search",
+        "class": "input",
         "role": "combobox",
         "aria-label": t("Search everything"),
         "aria-expanded": "true",

@@ -43,8 +43,8 @@ ROWS = 15
 EVERY = 2.0
 """Seconds between two updates of query rates and recent changes."""
 
-INCIDENTS = 5
-"""Incidents that are shown at first."""
+INCIDENTS = 3
+"""Incidents that are shown at first: few enough to leave room for the access domains on the first screen."""
 
 INCIDENT_STATES = {
     "down": DOWN,
@@ -63,9 +63,9 @@ async def build(ctx: PageContext) -> None:
     await _draw_drafts(ctx)
     figures = _Figures(ctx)
     await figures.follow(ctx)
-    await draw_queries_by_line(ctx)
     domains = _Domains(ctx)
     await domains.pages.follow(ctx)
+    await draw_queries_by_line(ctx)
     show_changes = _draw_changes(ctx)
 
     def read() -> tuple[Rates, RecentActivity]:
@@ -187,7 +187,6 @@ class _Domains:
         with ui.element("tr"):
             name, state, answers = MarkupElement("td"), MarkupElement("td"), MarkupElement("td")
             rate = Text("td", "0", "number")
-            rate.props["data-title"] = t("Queries/s")
 
         def show(row: DomainStatus) -> None:
             nonlocal shown

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from typing import Generic, NamedTuple, TypeVar
 
@@ -74,7 +75,11 @@ def draw_table(
 
 
 def draw_titles(titles: Sequence[str], numbers: Sequence[str] = ()) -> None:
-    """Draws the head of a table. Columns of buttons have an empty title."""
+    """Draws the head of a table. Columns of buttons have an empty title. Phones show the titles in each row."""
+    table = ui.context.slot.parent.classes("many-columns" if len(titles) > 3 else "")
+    table.style.update(
+        {f"--title-{at}": json.dumps(one, ensure_ascii=False) for at, one in enumerate(titles, 1) if one}
+    )
     with ui.element("thead"), ui.element("tr"):
         for title in titles:
             if title:

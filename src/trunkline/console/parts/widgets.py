@@ -58,7 +58,7 @@ def on_page(action: Callable[P, Awaitable[object]]) -> Callable[P, Awaitable[Non
 def search_input(label: str, on_change: Callable[[], None], value: str = "") -> ui.input:
     """An input that filters a list while the user types."""
     drawn = ui.input(label, value=value, on_change=on_change).classes("search")
-    return drawn.props("dense outlined clearable debounce=100 type=search")
+    return drawn.props("clearable debounce=100 type=search")
 
 
 def panel(title: str, classes: str = "") -> ui.element:
