@@ -10,8 +10,8 @@ import pytest
 from playwright.sync_api import Browser, Page, ViewportSize, expect
 from processes import MOBILE, eventually
 
+from console.accessibility import findings, findings_in_both_themes
 from console.console_server import TutorialConsole
-from console.test_editing import serious
 from given import domain
 from trunkline.console.page import all_pages
 
@@ -24,7 +24,7 @@ EXAMPLES = {
     "/addresses/{name}": "/addresses/server-mobile",
     "/monitors/{name}": "/monitors/web",
 }
-PATHS = [EXAMPLES.get(page.path, page.path) for page in all_pages()]
+PATHS = [EXAMPLES.get(page.path, page.path) for page in all_pages()] + ["/probe?view=places"]
 
 NAMES = 200
 SHOWN = {
@@ -36,6 +36,7 @@ SHOWN = {
         ],
         "zh": ["影响 201 个接入域名：中国联通线路的用户现在解析到 127.1.1.1", "各线路查询量", "201 / 201"],
     },
+    "/probe?view=places": {"en": ["Beijing"], "zh": ["北京"]},
     "/events": {"en": ["201 access domains · China Unicom"], "zh": ["201 个接入域名 · 中国联通"]},
     "/simulate?line=mobile": {"en": ["603 answers would change"], "zh": ["603 条应答将发生变化"]},
     "/pools/Global": {
@@ -55,6 +56,10 @@ FORMS = {
 """Objects with a form that says how long a failover takes."""
 
 IS_AS_WIDE_AS_THE_WINDOW = "document.documentElement.scrollWidth <= document.documentElement.clientWidth"
+
+TABLES_THAT_SCROLL = """[...document.querySelectorAll("main table")]
+  .filter((one) => one.checkVisibility() && one.scrollWidth > one.parentElement.clientWidth + 1)
+  .map((one) => one.innerText.slice(0, 80))"""
 
 NOTE_VIOLATIONS = """
 window.refused = [];
@@ -103,15 +108,17 @@ def test_pages_show_the_outage_fit_the_width_and_have_no_axe_finding(
     for text in SHOWN.get(path, {}).get(language, ()):
         expect(page.locator("main")).to_contain_text(text)
     page.wait_for_function(IS_AS_WIDE_AS_THE_WINDOW)
-    assert serious(page) == []
+    assert page.evaluate(TABLES_THAT_SCROLL) == []
+    assert findings_in_both_themes(page) == []
     if path in FORMS:
         page.get_by_role("button", name=re.compile("^(Edit|编辑)")).first.click()
         expect(page.get_by_role("dialog")).to_contain_text(FORMS[path][language])
-        assert serious(page, "[role=dialog]") == []
+        assert findings(page, "[role=dialog]") == []
         page.get_by_role("dialog").get_by_role("button", name=re.compile("^(Cancel|取消)$")).click()
     page.set_viewport_size(PHONE)  # texts are longer in one language than in the other
     try:
         page.wait_for_function(IS_AS_WIDE_AS_THE_WINDOW)
+        page.wait_for_function(f"{TABLES_THAT_SCROLL}.length === 0", timeout=10_000)
         assert page.evaluate("refused") == []
     finally:
         page.set_viewport_size(size)
