@@ -86,7 +86,7 @@ def test_pools_are_reordered_by_keyboard_and_mouse(open_page: Open, client: Clie
     later.focus()
     page.keyboard.press("Enter")
     draft = page.get_by_role("region", name="Draft")
-    expect(draft).to_contain_text("Access domain gtm.example.com/A: pools")
+    expect(draft).to_contain_text("Access domain gtm.example.com/A: Pools changed")
     card(page, "Pools", "Global").drag_to(card(page, "Pools", "Telecom"))
     in_order = page.get_by_role("region", name="Pools").get_by_role("button")
     expect(in_order).to_have_text([re.compile(name) for name in ("^Global", "^Telecom", "^Mobile", "^Unicom")])
@@ -123,7 +123,7 @@ def test_invalid_input_is_reported_at_its_field_and_kept(open_page: Open) -> Non
     expect(form.get_by_label("Remark")).to_have_value("requested by many")
     form.get_by_label("TTL").fill("30")
     form.get_by_role("button", name="Save to draft").click()
-    expect(page.get_by_role("region", name="Draft")).to_contain_text("remark, ttl")
+    expect(page.get_by_role("region", name="Draft")).to_contain_text("Remark changed, TTL 60 →")
     expect(card(page, "Access domain", "gtm.example.com")).to_contain_text("30 s")
     page.get_by_role("button", name="Discard").click()
     expect(card(page, "Access domain", "gtm.example.com")).to_contain_text("60 s")
@@ -160,7 +160,7 @@ def test_concurrent_edits_of_a_pool_conflict_and_lose_no_change(open_page: Open,
     agree(bob)
     expect(bob.get_by_text("Another user changed this")).to_be_visible()
     expect(bob.get_by_role("region", name="Draft")).to_contain_text(
-        "Changed by another user in the meantime: Pool Mobile: remark"
+        "Changed by another user in the meantime: Pool Mobile: Remark changed"
     )
     assert client.get("pool", "Mobile").body["remark"] == "as ann says"
     bob.get_by_role("button", name="Keep my changes").click()
@@ -179,7 +179,7 @@ def test_writes_of_others_while_a_form_is_open_are_a_conflict(open_page: Open, c
     client.patch("pool", "Global", {"enabled": False})
     expect(card(page, "Pools", "Global")).to_contain_text("Disabled")
     form.get_by_role("button", name="Save to draft").click()
-    expect(page.get_by_text("Changed by another user in the meantime: Pool Global: enabled")).to_be_visible()
+    expect(page.get_by_text("Changed by another user in the meantime: Pool Global: was disabled")).to_be_visible()
     expect(page.get_by_role("button", name="Review and apply")).to_have_count(0)
     page.get_by_role("button", name="Keep my changes").click()
     page.get_by_role("button", name="Review and apply").dblclick()
@@ -271,7 +271,7 @@ def test_an_earlier_version_of_a_document_is_restored_as_a_draft(open_page: Open
     panel = choose(page, "Pools", "Unicom")
     expect(panel).to_contain_text("a better text")
     panel.get_by_role("button", name="Restore previous version").first.click()
-    expect(page.get_by_role("region", name="Draft")).to_contain_text("Pool Unicom: remark")
+    expect(page.get_by_role("region", name="Draft")).to_contain_text("Pool Unicom: Remark changed")
 
 
 def test_the_canvas_its_forms_and_its_plan_have_no_serious_axe_finding(open_page: Open) -> None:

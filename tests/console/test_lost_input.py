@@ -21,4 +21,4 @@ def test_a_value_typed_while_the_connection_breaks_is_saved(open_page: Open) -> 
     form.get_by_label("Remark").fill("typed too early")
     page.evaluate("socket.io.engine.close()")
     form.get_by_role("button", name="Save to draft").click()
-    expect(page.get_by_role("region", name="Draft")).to_contain_text("gtm.example.com/A: remark")
+    expect(page.get_by_role("region", name="Draft")).to_contain_text("gtm.example.com/A: Remark changed")

@@ -71,4 +71,4 @@ def test_a_write_of_others_can_be_reverted_before_the_page_is_updated(open_page:
     panel = choose(page, "Pools", "Unicom")
     expect(panel).to_contain_text("a better text")
     panel.get_by_role("button", name="Restore previous version").first.click()
-    expect(page.get_by_role("region", name="Draft")).to_contain_text("Pool Unicom: remark")
+    expect(page.get_by_role("region", name="Draft")).to_contain_text("Pool Unicom: Remark changed")

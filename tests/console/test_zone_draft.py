@@ -131,19 +131,27 @@ def test_a_row_is_checked_together_with_those_of_its_name_and_the_name_servers()
 
 def test_importing_an_exported_zone_file_changes_nothing() -> None:
     text = write_zone_file(Zone.model_validate(body()))
-    assert draft().with_imported(read_zone_file(text, "example.com", "it").zone).changes == 0
+    assert draft().with_imported(read_zone_file(text, "example.com", "it").zone, is_whole=True).changes == 0
 
 
 def test_an_imported_zone_file_replaces_all_rows() -> None:
     text = "$TTL 600\n@ NS ns1\nns1 60 A 192.0.2.9\nmail MX 10 mx\n"
-    found = draft().with_imported(read_zone_file(text, "example.com", "it").zone)
+    found = draft().with_imported(read_zone_file(text, "example.com", "it").zone, is_whole=True)
     assert marks(found) == {"ns1 A": "changed", "www A": "deleted", "mail MX": "new"}
     assert found.row(0).now == found.row(0).was
 
 
+def test_an_added_zone_file_keeps_the_other_rows_and_the_changes_of_the_draft() -> None:
+    text = "$TTL 600\n@ NS ns1\nmail MX 10 mx\nftp A 192.0.2.9\n"
+    before = draft().with_row(2, RecordInput("www", "A", "", "192.0.2.7"))
+    before, _ = before.with_new_row(RecordInput("FTP.example.com.", "a", "", "192.0.2.8"))
+    found = before.with_imported(read_zone_file(text, "example.com", "it", is_whole=False).zone, is_whole=False)
+    assert marks(found) == {"www A": "changed", "ftp A": "new", "mail MX": "new"}
+
+
 def test_invalid_records_of_a_file_remain_for_the_node_to_refuse() -> None:
     text = "$TTL 60\n@ NS ns1\nns1 A 192.0.2.53\nx CNAME ns1\nx A 192.0.2.9\n"
-    found = draft().with_imported(read_zone_file(text, "example.com", "it").zone)
+    found = draft().with_imported(read_zone_file(text, "example.com", "it").zone, is_whole=True)
     assert {"x CNAME", "x A"} <= marks(found).keys()
 
 

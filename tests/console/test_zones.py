@@ -62,8 +62,9 @@ def test_a_zone_file_is_downloaded_imported_and_answered(
     with page.expect_file_chooser() as chooser:
         page.get_by_role("button", name="Import zone file").click()
     chooser.value.set_files(file)
-    plan = page.get_by_role("dialog")
-    expect(plan.get_by_role("listitem")).to_contain_text(["+ api.example.com A"])
+    page.get_by_role("button", name="Preview").click()
+    plan = page.get_by_role("dialog", name="Preview changes")
+    expect(plan.get_by_role("listitem")).to_have_text(["New api.example.com A 192.0.2.8 (TTL 60 s)"])
     plan.get_by_role("button", name="Apply").click()
     expect(page.get_by_role("row", name=re.compile("^api A 60 192.0.2.8"))).to_be_visible()
     eventually(lambda: console.tutorial.node.ask("192.0.2.99", "api.example.com") == {"192.0.2.8"})

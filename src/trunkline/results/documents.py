@@ -46,8 +46,44 @@ class DocumentChange:
 
 
 @dataclass(frozen=True, slots=True)
+class RecordChange:
+    """The data and TTL of a record set before and after a change. With `steered`, clients get neither, because an
+    access domain answers in its place."""
+
+    name: str
+    type: str
+    what: ChangeKind
+    before: tuple[str, ...]
+    after: tuple[str, ...]
+    ttl_before: int | None
+    ttl_after: int | None
+    steered: bool
+
+
+@dataclass(frozen=True, slots=True)
+class ZoneChange:
+    """How the answers of a zone change: the numbers of its record sets that are deleted, added and changed, and in
+    `records` these sets, the deleted ones first; at most 1,000 of all zones together.
+
+    `dnssec` is true if signing begins, false if it ends, otherwise null; all of its `record_sets` are affected then.
+    With `transferred`, the records will come from other primary servers, so they are not known yet.
+    """
+
+    zone: str
+    deleted: int
+    added: int
+    changed: int
+    records: tuple[RecordChange, ...]
+    dnssec: bool | None = None
+    record_sets: int | None = None
+    transferred: bool = False
+
+
+@dataclass(frozen=True, slots=True)
 class Plan:
     """What a change would do to objects and answers, and the revision that it was compared with.
+
+    `answers` are those of access domains, `zones` has the changes of all other answers.
 
     `answers_when_up` change later, if servers that are down are up by the checks that the change gives them.
 
@@ -59,6 +95,7 @@ class Plan:
     answers: tuple[AnswerChange, ...]
     warnings: tuple[Problem, ...] = ()
     answers_when_up: tuple[AnswerChange, ...] = ()
+    zones: tuple[ZoneChange, ...] = ()
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from functools import partial
 
@@ -12,9 +12,10 @@ from nicegui import ui
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import Change, Draft, members
 from trunkline.console.drafts.kept import KeptDraft
+from trunkline.console.drafts.summary import past_change, planned_change
 from trunkline.console.page import PageContext
 from trunkline.console.parts.confirm import confirm_plan, confirm_write
-from trunkline.console.parts.formatting import document_title, object_path
+from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text, named
 from trunkline.documents.document import Document
@@ -210,7 +211,9 @@ class DraftBar:
         self._review.set_visibility(bool(draft.changes) and not conflicts)
         self._undo.set_visibility(applied is not None)
         self._summary_text.set_text(self._summary())
-        changed = self._t("Changed by another user in the meantime: {what}", what=self._list(conflicts))
+        now = self._session.state.documents
+        theirs = "; ".join(past_change(self._t, *id, draft.changes[id].before, now.get(id)) for id in conflicts)
+        changed = self._t("Changed by another user in the meantime: {what}", what=theirs)
         self._conflict_text.set_text(changed if conflicts else "")
 
     def focus(self) -> None:
@@ -223,12 +226,8 @@ class DraftBar:
         draft, applied = self._session.draft, self._session.applied
         if applied is not None:
             return self._t("Applied as revision {revision}.", revision=applied.revision)
-        changes = self._list({id: one.fields for id, one in draft.changes.items()})
+        changes = "; ".join(planned_change(self._t, one.before, one.after) for one in draft.changes.values())
         return self._t("Draft, not applied yet: {what}", what=changes)
-
-    def _list(self, fields: Mapping[DocumentId, Sequence[str]]) -> str:
-        """The documents with the names of these fields."""
-        return "; ".join(f"{document_title(self._t, *id)}: {', '.join(one) or '–'}" for id, one in fields.items())
 
     def _keep_own(self) -> None:
         self._session.replace_draft(self._session.draft.rebased_on(self._session.state))

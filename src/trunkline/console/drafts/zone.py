@@ -120,21 +120,28 @@ class ZoneDraft:
         rows = (row for row in self.rows if row.shown.type == "NS" or absolute(row.shown.name, self.name) == name)
         return replace(self, rows=tuple(rows))
 
-    def with_imported(self, zone: Zone) -> ZoneDraft:
-        """With exactly the record sets of `zone`. Rows with the same meaning keep their text, and changed ones their
-        position."""
+    def with_imported(self, zone: Zone, *, is_whole: bool) -> ZoneDraft:
+        """With the record sets of `zone` in place of those with the same name and type. If it `is_whole`, all others
+        are deleted. Rows with the same meaning keep their text, and changed ones their position."""
+
+        def key(typed: RecordInput) -> tuple[str, str]:
+            return absolute(typed.name.strip(), self.name), typed.type.strip().upper()
+
         meanings, has = _meanings(zone), {meaning: index for index, meaning in _meanings(self.zone).items()}
         unchanged = {has[meaning] for meaning in meanings.values() if meaning in has}
-        others = [record for index, record in enumerate(zone.records) if meanings.get(index) not in has]
-        changed = {_key(one): one for one in (RecordInput.of(record, self.name) for record in others)}
-        old_rows = [
-            replace(row, now=row.was if row.number in unchanged else changed.pop(_key(row.was), None))
-            for row in self.rows
-            if row.was
-        ]
+        imported = [RecordInput.of(record, self.name) for record in zone.records]
+        changed = {key(one): one for index, one in enumerate(imported) if meanings.get(index) not in has}
+        replaced, rows = {*map(key, imported)}, list[RecordRow]()
+        for row in self.rows:
+            if row.was and row.number in unchanged:
+                rows.append(replace(row, now=row.was))
+            elif not is_whole and key(row.shown) not in replaced:
+                rows.append(row)
+            elif row.was:
+                rows.append(replace(row, now=changed.pop(key(row.was), None if is_whole else row.was)))
         end = 1 + max((row.number for row in self.rows), default=-1)
         new = [RecordRow(end + index, None, one) for index, one in enumerate(changed.values())]
-        return replace(self, rows=(*new, *old_rows))
+        return replace(self, rows=(*new, *rows))
 
     def to_json(self) -> Json | None:
         """The changes as JSON, for `with_saved_changes`; None if there are none."""

@@ -18,6 +18,7 @@ from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text, focus, upload_button
 from trunkline.console.unsaved_input import leave_page
+from trunkline.console.zone.import_dialog import ask_whether_whole
 from trunkline.console.zone.sections import DynamicRecords, SigningSection, draw_unconfirmed, is_only_updated
 from trunkline.console.zone.table import RecordTable, RowActions
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
@@ -264,11 +265,14 @@ class _ZonePage:
         ui.download.content(text, f"{self._draft.name}.zone", "text/dns")
 
     async def _import(self, event: events.UploadEventArguments) -> None:
-        """Replaces the draft by the content of the file and shows the preview."""
-        file, draft = event.file, self._draft
+        """Takes the content of the file into the draft and shows the preview."""
+        file = event.file
         text = decode_text(await file.read(), keep_bytes=True)
-        found = await self._ctx.call(read_zone_file, text, draft.name, file.name)
-        imported = await self._ctx.call(draft.with_imported, found.zone)
+        is_whole = await ask_whether_whole(self._t, file.name)
+        if is_whole is None or not (is_whole or await self._table.save()):
+            return
+        found = await self._ctx.call(read_zone_file, text, self._draft.name, file.name, is_whole=is_whole)
+        imported = await self._ctx.call(self._draft.with_imported, found.zone, is_whole=is_whole)
         self._table.forget()
         self._replace_draft(imported)
         await self._apply(found.warnings)

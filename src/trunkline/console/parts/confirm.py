@@ -7,15 +7,15 @@ from collections.abc import Callable, Sequence
 from nicegui import ui
 
 from trunkline.client.answer_groups import AnswerGroup, answer_text, group_answers
+from trunkline.console.drafts.preview import draw_documents, draw_records
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext, Written
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
-from trunkline.console.parts.formatting import document_title, domain_list
-from trunkline.console.parts.markup import MarkupElement, icon, item, span
+from trunkline.console.parts.formatting import domain_list
+from trunkline.console.parts.markup import MarkupElement, icon, span
 from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
-from trunkline.documents.differences import difference_lines
 from trunkline.results.answers import AnswerChange
-from trunkline.results.documents import ChangeKind, Plan
+from trunkline.results.documents import Plan
 
 MAX_ANSWERS = 50
 """Groups of changed answers that are listed; of the others only the number is shown."""
@@ -70,16 +70,10 @@ async def confirm_by_name(
 
 def draw_plan(t: Translator, plan: Plan) -> None:
     """Draws a plan of the API."""
-    changed = [one for one in plan.documents if one.what != ChangeKind.UNCHANGED]
-    if not changed:
-        Text("p", t("Nothing changes: the node already has this configuration."))
-    for one in changed:
-        Text("h3", f"{document_title(t, one.kind, one.key)} · {t(one.what)}")
-        if one.timing:
-            Text("p", t.reason(one.timing), "quiet")
-        if lines := difference_lines(one.differences, one.fields):
-            MarkupElement("ul", *map(item, lines), classes="plan-fields mono")
-    draw_answers(t, plan.answers)
+    draw_records(t, plan.zones)
+    draw_documents(t, plan)
+    if plan.answers or not plan.zones:
+        draw_answers(t, plan.answers)
     draw_consequences(t, plan)
 
 

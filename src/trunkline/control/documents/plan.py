@@ -9,6 +9,7 @@ from dataclasses import replace
 from trunkline.control.documents.apply import candidate_of, with_stored_parts, without_document
 from trunkline.control.documents.changes import document_changes
 from trunkline.control.documents.commit import warnings, with_notes
+from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import with_renamed
 from trunkline.control.documents.rollback import config_at, rolled_back
 from trunkline.documents.access_domain import AccessDomain
@@ -23,7 +24,7 @@ from trunkline.probes.assignment import expected_of
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import Plan
 from trunkline.snapshot.changes import answer_changes
-from trunkline.snapshot.compile import Compiler
+from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.store.contract import Revision
 
 
@@ -59,16 +60,17 @@ async def plan_rename(node: Node, key: Key, new: str) -> Plan:
 
 async def _plan(node: Node, before: Config, published: EngineState, candidate: Config) -> Plan:
     changes = await asyncio.to_thread(document_changes, before, candidate)
-    answers, when_up = await asyncio.to_thread(_answers, node, published, candidate)
+    then, answers, when_up = await asyncio.to_thread(_answers, node, published, candidate)
+    zones = await asyncio.to_thread(zone_changes, before.zones, changes, (published.compiled, then))
     noted, _ = await asyncio.to_thread(with_notes, before, candidate, ())
-    return Plan(before.revision, changes, answers, await warnings(node, noted, changes), when_up)
+    return Plan(before.revision, changes, answers, await warnings(node, noted, changes), when_up, zones=zones)
 
 
 def _answers(
     node: Node, published: EngineState, candidate: Config
-) -> tuple[tuple[AnswerChange, ...], tuple[AnswerChange, ...]]:
-    """The answers that change at once, and those that follow if checks find servers up that are down now, because the
-    documents change their endpoint or how they are checked."""
+) -> tuple[Compiled, tuple[AnswerChange, ...], tuple[AnswerChange, ...]]:
+    """All answers after the change; those that change at once; and those that follow if checks find servers up that are
+    down now, because the documents change their endpoint or how they are checked."""
     compiler, compiled = published.compiler, published.compiled
     keys = affected_domains(compiled.config, candidate)
     if candidate.lines != compiled.config.lines:
@@ -83,9 +85,9 @@ def _answers(
     then = compiler.recompile(compiled, candidate, available(verdicts), keys)
     at_once = answer_changes((published.compiler, compiled), (compiler, then), keys, with_ttl=True)
     if not (unconfirmed := node.health.unconfirmed(expected)):
-        return at_once, ()
+        return then, at_once, ()
     dependents = candidate.dependents((Address.kind, task.address) for task in unconfirmed)
     keys = {key for kind, key in dependents if kind == AccessDomain.kind}
     confirmed = {task: verdict for task, verdict in verdicts.items() if task not in unconfirmed}
     later = compiler.recompile(then, candidate, available(confirmed), keys)
-    return at_once, answer_changes((compiler, then), (compiler, later), keys)
+    return then, at_once, answer_changes((compiler, then), (compiler, later), keys)

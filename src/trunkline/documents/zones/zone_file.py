@@ -39,11 +39,14 @@ class ZoneFile:
     warnings: tuple[Problem, ...]
 
 
-def read_zone_file(text: str, origin: str, location: str, include: Include | None = None) -> ZoneFile:
+def read_zone_file(
+    text: str, origin: str, location: str, include: Include | None = None, *, is_whole: bool = True
+) -> ZoneFile:
     """Parses a zone file; raises DocumentError with file and line.
 
     Without `include`, $INCLUDE is refused. Most problems, such as records next to a CNAME, are found later when the
     zone document is checked. Name servers without an address are refused here, because zone documents may have them.
+    Unless the file `is_whole`, their addresses may be among the other records of the zone.
     """
     try:
         name = normalize_hosted_name(origin)
@@ -60,7 +63,7 @@ def read_zone_file(text: str, origin: str, location: str, include: Include | Non
     if not zone.records:  # a zone without a list of records would keep those that it has
         raise DocumentError([Problem(location, "", Reason("no_ns_records", zone=name))])
     locations = reader.locations()
-    if found := tuple(nameserver_problems(zone.contents)):
+    if is_whole and (found := tuple(nameserver_problems(zone.contents))):
         raise DocumentError([Problem(locations[_index(one.field)], "", one.reason) for one in found])
     return ZoneFile(zone, locations, reader.warnings())
 

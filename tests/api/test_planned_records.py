@@ -1,0 +1,59 @@
+"""Plans say which records of zones change."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from given import address, domain, pool, records, zone
+from trunkline.client import Client
+
+WWW, MAIL = records("www", "A", "192.0.2.1"), records("mail", "A", "192.0.2.2", ttl=60)
+
+
+@pytest.mark.parametrize(
+    ("sets", "fields", "listed"),
+    [
+        ([WWW, MAIL], {"remark": "other"}, []),
+        ([MAIL, records("WWW.example.com.", "a", "192.0.2.1", ttl=600)], {}, []),
+        ([WWW, {**MAIL, "ttl": 30}], {}, ["changed mail"]),
+        (
+            [records("a", "TXT", "x"), records("mail", "A", "192.0.2.3")],
+            {},
+            ["deleted www", "changed mail", "created a"],
+        ),
+    ],
+)
+def test_record_sets_are_counted_by_their_meaning(
+    gtm: Client, sets: list[dict[str, Any]], fields: dict[str, Any], listed: list[str]
+) -> None:
+    gtm.put(zone("example.com", WWW, MAIL))
+    found = gtm.plan([zone("example.com", *sets, **fields)]).zones
+    assert [f"{one.what} {one.name.partition('.')[0]}" for it in found for one in it.records] == listed
+    counts = tuple(sum(one.startswith(what) for one in listed) for what in ("deleted", "created", "changed"))
+    assert [(one.deleted, one.added, one.changed) for one in found] == ([counts] if listed else [])
+
+
+def test_the_default_ttl_changes_all_record_sets_without_their_own(gtm: Client) -> None:
+    gtm.put(zone("example.com", WWW, MAIL))
+    (found,) = gtm.plan([zone("example.com", WWW, MAIL, ttl=300)]).zones
+    ttls = {one.name: (one.ttl_before, one.ttl_after) for one in found.records}
+    assert ttls["www.example.com"] == (600, 300)
+    assert "mail.example.com" not in ttls
+
+
+def test_new_deleted_signed_and_transferred_zones_change_answers(gtm: Client) -> None:
+    plain = zone("example.com", WWW, MAIL)
+    assert gtm.plan([plain]).zones[0].added == len(plain.records)
+    gtm.put(plain)
+    assert gtm.plan_deletion("zone", "example.com").zones[0].deleted == len(plain.records)
+    (signed,) = gtm.plan([zone("example.com", WWW, MAIL, dnssec=True)]).zones
+    assert (signed.dnssec, signed.record_sets, signed.records) == (True, len(plain.records), ())
+    assert gtm.plan([zone("example.com", WWW, MAIL, primaries=["127.0.0.1:1"])]).zones[0].transferred
+
+
+def test_records_that_an_access_domain_replaces_are_marked(gtm: Client) -> None:
+    gtm.apply([zone("example.com", WWW, MAIL), address("a"), pool("P", ["a"]), domain("www.example.com", ["P"])])
+    (found,) = gtm.plan([zone("example.com")]).zones
+    assert {one.name: one.steered for one in found.records} == {"mail.example.com": False, "www.example.com": True}
