@@ -16,13 +16,17 @@ def record_day(state: Path) -> None:
     for step in range(STEPS):
         load = 1 + min(step, STEPS - step) / 40
         was_up = 0.0 if 100 <= step < 105 else 60.0
+        lines = {"telecom": 90 * load, "mobile": 70 * load, "unicom": 45 * load, "default": 12.0}
         sums = {
-            SeriesKind.LINE_QUERIES: {"telecom": 90 * load, "mobile": 70 * load, "unicom": 45 * load, "default": 12.0},
-            SeriesKind.ACCESS_DOMAIN_QUERIES: {"gtm.example.com/A": 217 * load},
+            SeriesKind.LINE_QUERIES: lines,
+            SeriesKind.ACCESS_DOMAIN_QUERIES: {"gtm.example.com/A": sum(lines.values())},
+            SeriesKind.ACCESS_DOMAIN_LINE_QUERIES: {f"gtm.example.com/A/{line}": rate for line, rate in lines.items()},
+            SeriesKind.ADDRESS_QUERIES: {"server-unicom": lines["unicom"] * was_up / 60},
+            SeriesKind.POOL_QUERIES: {"Unicom": lines["unicom"] * was_up / 60},
             SeriesKind.ADDRESS_LATENCY: {"server-unicom": 0.012 + step % 7 / 1000},
             SeriesKind.ADDRESS_UPTIME: {"server-unicom": was_up / 60},
         }
         at = now - (STEPS - 1 - step) * STEP
-        table.add(at, {kind: {key: (60 * mean, 60) for key, mean in found.items()} for kind, found in sums.items()})
+        table.add(at, {kind: {key: (60 * mean, 60) for key, mean in found.items()} for kind, found in sums.items()}, 60)
     state.mkdir(exist_ok=True)
     (state / SERIES).write_bytes(table.encode())

@@ -1,18 +1,22 @@
-"""Charts of the last 24 hours."""
+"""Charts over time."""
 
 from __future__ import annotations
 
 import re
+from datetime import datetime
 from typing import Any
+from zoneinfo import ZoneInfo
 
 import pytest
 from playwright.sync_api import expect
 
 from console.conftest import Open
 from console.console_server import TutorialConsole
-from trunkline.console.charts import SHORTEST, Axis, Curve, Mark, line_curves, round_up, time_chart
-from trunkline.console.health import uptime_strip
+from console.test_editing import serious
+from console.test_every_page import IS_AS_WIDE_AS_THE_WINDOW, PHONE
+from trunkline.console.charts import SHORTEST, Axis, Curve, Mark, round_up, time_chart
 from trunkline.console.i18n import Translator, zone_of
+from trunkline.console.series_panels import line_curves, name_curves, uptime_strip
 from trunkline.results.series import Day, Series, SeriesKind
 
 T = Translator("en", zone_of("UTC"))
@@ -37,7 +41,25 @@ def test_lines_beyond_the_colours_are_added_up_and_unused_ones_left_out() -> Non
     series = [Series(SeriesKind.LINE_QUERIES, f"line-{number}", (10.0 - number, None)) for number in range(8)]
     curves = line_curves([*series, Series(SeriesKind.LINE_QUERIES, "unused", (0.0, None))], T)
     assert [one.title for one in curves] == [*(f"line-{number}" for number in range(5)), "3 other lines"]
-    assert [*curves[-1].values] == [5.0 + 4.0 + 3.0, 0.0]
+    assert [*curves[-1].values] == [5.0 + 4.0 + 3.0, None]
+
+
+def test_a_line_has_the_same_colour_whatever_its_rank() -> None:
+    series = [
+        Series(SeriesKind.LINE_QUERIES, line, (1.0,)) for line in ("mobile", "telecom", "cn_mobile_beijing", "us")
+    ]
+    colors = {one.title: one.color for one in line_curves(series, T)}
+    assert {one.title: one.color for one in line_curves(series[:0:-1], T)}.items() < colors.items()
+    assert len({*colors.values()}) == 4
+
+
+def test_queries_of_a_name_whose_line_was_not_recorded_are_shown_too() -> None:
+    mobile = Series(SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, "www/A/mobile", (None, None, 6.0, 9.9))
+    total = Series(SeriesKind.ACCESS_DOMAIN_QUERIES, "www/A", (None, 10.0, 10.0, 10.0))
+    assert [(one.title, [*one.values]) for one in name_curves([mobile, total], T)] == [
+        ("mobile", [None, None, 6.0, 9.9]),
+        ("Line not recorded", [None, 10.0, 4.0, 0.0]),
+    ]
 
 
 def test_a_chart_has_its_numbers_and_events_as_text() -> None:
@@ -76,12 +98,44 @@ def test_pages_show_queries_failovers_latency_and_uptime(open_page: Open, consol
     page = open_page("/domains/gtm.example.com/A")
     items = page.get_by_role("listitem")
     expect(page.get_by_text("Failed over", exact=True)).to_be_visible()
-    page.get_by_role("button", name="Queries, last 24 hours").click()
+    page.get_by_role("button", name="Queries by line").click()
     expect(items.filter(has_text="China Unicom: 127.3.3.3").first).to_be_visible()
-    expect(items.filter(has_text=re.compile(r"gtm\.example\.com A\s*now [\d.]+/s"))).to_be_visible()
+    expect(items.filter(has_text=re.compile(r"China Mobile\s*now [\d.]+/s"))).to_be_visible()
     console.go(page, "/")
     expect(items.filter(has_text=re.compile(r"China Telecom\s*now [\d.]+/s, max"))).to_be_visible()
     expect(items.filter(has_text="server-unicom down: refused").first).to_be_visible()
     console.go(page, "/addresses/server-unicom")
     expect(page.get_by_text(re.compile(r"Up after 9\d(\.\d+)? % of the checks"))).to_be_visible()
     expect(page.get_by_text(re.compile(r"now [\d.]+ ms, maximum"))).to_be_visible()
+
+
+@pytest.mark.parametrize(
+    ("options", "week", "line"),
+    [
+        ({"locale": "en-US", "timezone_id": "America/New_York", "color_scheme": "dark"}, "7 d", "China Telecom"),
+        ({"locale": "zh-CN", "timezone_id": "Asia/Kathmandu", "viewport": PHONE}, "7 天", "中国电信"),
+    ],
+    ids=["en", "zh"],
+)
+def test_a_range_shows_the_values_under_the_pointer_in_the_time_of_the_browser(
+    open_page: Open, console: TutorialConsole, options: dict[str, Any], week: str, line: str
+) -> None:
+    page = open_page("/zones", **options)  # the first page of a browser, usually the login, reports its time zone
+    page.wait_for_function("document.cookie.includes('zone=')")
+    console.go(page, "/")
+    page.get_by_role("button", name=week).click()
+    expect(page.get_by_role("button", name=week)).to_have_attribute("aria-pressed", "true")
+    expect(page.locator(".chart-times")).to_contain_text(re.compile(r"\d\d-\d\d "))
+    with console.tutorial.node.client() as client:
+        day = client.series(["line_queries"], ["telecom"], within="7d")
+    known = [(index, value) for index, value in enumerate(day.series[0].values) if value is not None]
+    page.locator(".chart-plot").hover(position={"x": 1, "y": 50})
+    for index, value in known[:2]:
+        start = datetime.fromtimestamp(day.start + index * 3600, ZoneInfo(options["timezone_id"]))
+        expect(page.locator(".chart-values")).to_be_visible()
+        expect(page.locator(".chart-values")).to_contain_text(
+            re.compile(f"^{start:%m-%d %H:%M} .*{line}{value:.0f}\\D")
+        )
+        page.locator(".chart").press("ArrowRight")
+    assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
+    assert serious(page) == []

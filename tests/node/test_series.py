@@ -1,8 +1,11 @@
-"""Numbers of the last 24 hours: from counted queries and checks to the values of each step, also after a restart."""
+"""Numbers over time: from counted queries and checks to the values of each step, also after a restart."""
 
 from __future__ import annotations
 
 import asyncio
+import json
+import zlib
+from array import array
 from dataclasses import replace
 from pathlib import Path
 
@@ -12,12 +15,13 @@ import pytest
 from in_process_node import NodeHarness, healthy
 
 from trunkline.health.recent import CheckCounts
-from trunkline.node.series import MOST, STEP, STEPS, SeriesTable
+from trunkline.node.series import MOST, NEW, STEP, STEPS, SeriesTable
 from trunkline.node.series_recorder import SERIES, check_sums, query_sums
 from trunkline.results.answers import DomainQueries, Traffic
-from trunkline.results.series import SeriesKind
+from trunkline.results.series import RANGES, SeriesKind
 
 LINES, DOMAINS = SeriesKind.LINE_QUERIES, SeriesKind.ACCESS_DOMAIN_QUERIES
+ADDRESSES = SeriesKind.ADDRESS_QUERIES
 NOON = 1_800_000_000.0
 """The beginning of a step."""
 
@@ -53,7 +57,7 @@ def test_the_largest_series_are_kept_and_come_first() -> None:
     assert [one.key for one in found] == [f"{number}.example.com/A" for number in range(MOST + 49, 49, -1)]
     assert [one.key for one in table.read([DOMAINS], ["60.example.com/A", "none"]).series] == ["60.example.com/A"]
     assert len(table.read([DOMAINS], most=3).series) == 3
-    assert len(table.encode()) < 10_000_000 / len(SeriesKind)
+    assert len(table.encode()) < MOST * (8 * STEPS + 60)
 
 
 def traffic(at: float, others: int = 0, **domains: int) -> Traffic:
@@ -86,14 +90,66 @@ async def test_queries_and_checks_of_a_node_are_recorded_and_kept_across_a_resta
         for _ in range(6):
             await asyncio.to_thread(dns.query.udp, dns.message.make_query("one.example.com", "A"), host, 30, port)
         recorder.sample(NOON + 60)
-        assert newest(recorder.table, DOMAINS, 1) == {"one.example.com/A": (0.1,), "two.example.com/A": (0.0,)}
-        assert newest(recorder.table, LINES, 1) == {"default": (0.1,)}
-        kept = recorder.table.read([*SeriesKind])
+        for table in recorder.tables.values():
+            assert newest(table, DOMAINS, 1) == {"one.example.com/A": (0.1,), "two.example.com/A": (0.0,)}
+            assert newest(table, LINES, 1) == {"default": (0.1,)}
+            assert newest(table, SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, 1) == {"one.example.com/A/default": (0.1,)}
+            assert newest(table, ADDRESSES, 1) == {"left": (0.1,)}
+            assert newest(table, SeriesKind.POOL_QUERIES, 1) == {"Left": (0.1,)}
+        kept = [table.read([*SeriesKind]) for table in recorder.tables.values()]
     harness.engine.stop()
 
     restarted = harness.restarted().node.recorder
     restarted.load()
-    assert restarted.table.read([*SeriesKind]) == kept
+    assert [table.read([*SeriesKind]) for table in restarted.tables.values()] == kept
+
+
+def test_time_without_queries_counts_for_the_mean_of_an_address() -> None:
+    table = SeriesTable()
+    for minute, sums in enumerate([{}, {"a": (600, 60)}, {}, {}, {}, {}]):
+        table.add(NOON + 60 * minute, {ADDRESSES: sums}, 60)
+    assert newest(table, ADDRESSES) == {"a": (None, 2.0, 0.0)}
+
+
+def test_the_lines_of_an_access_domain_are_found_by_its_key() -> None:
+    table, kind = SeriesTable(), SeriesKind.ACCESS_DOMAIN_LINE_QUERIES
+    table.add(NOON, {kind: {"www/A/mobile": (1, 1), "www/A/telecom": (2, 1), "www/AAAA/mobile": (3, 1)}}, 1)
+    assert [one.key for one in table.read([kind], ["www/A"]).series] == ["www/A/telecom", "www/A/mobile"]
+
+
+def test_a_table_has_a_limit_also_within_a_long_step() -> None:
+    table = SeriesTable(*RANGES["30d"])
+    table.add(NOON, {ADDRESSES: {str(number): (1, 1) for number in range(2 * MOST)}}, 1)
+    assert len(table.read([ADDRESSES], most=2 * MOST).series) == MOST + NEW
+    assert (MOST + NEW) * len(SeriesKind) * sum(8 * steps + 60 for _, steps in RANGES.values()) < 50_000_000
+
+
+def test_the_file_of_an_earlier_version_is_read_and_fills_the_long_ranges(tmp_path: Path) -> None:
+    names = {"line_queries": ["mobile"], "access_domain_queries": [], "address_latency": [], "address_uptime": []}
+    head = {"step": 300, "steps": 288, "last": int(NOON) // 300 - 1, "names": names}
+    numbers = array("f", [300.0] * 282 + [900.0] * 6 + [300.0] * 288).tobytes()
+    content = json.dumps(head).encode() + b"\n" + numbers
+    (tmp_path / SERIES).write_bytes(b"%08x\n%b" % (zlib.crc32(content), content))
+    recorder = NodeHarness(tmp_path).node.recorder
+    recorder.load()
+    assert newest(recorder.tables["24h"], count=7) == {"mobile": (1.0, *[3.0] * 6)}
+    assert newest(recorder.tables["7d"], count=25) == {"mobile": (None, *[1.0] * 23, 2.0)}
+    assert newest(recorder.tables["30d"], count=7) == {"mobile": (None, *[1.0] * 5, 1.25)}
+    assert json.loads(recorder.tables["24h"].encode().split(b"\n")[1])["names"] == names  # what that version reads
+
+
+def test_after_a_kill_the_long_ranges_keep_their_past_and_get_what_was_not_saved() -> None:
+    day, week = SeriesTable(), SeriesTable(*RANGES["7d"])
+    for at, queries, tables in (
+        (-48 * 3600, 60, (day, week)),
+        (0, 60, (day, week)),
+        (600, 180, (day,)),
+        (3600, 6, (day,)),
+    ):
+        for table in tables:
+            table.add(NOON + at, {LINES: {"mobile": (queries, 60)}}, 60)
+    week.fill_from(day)
+    assert newest(week, count=50) == {"mobile": (1.0, *[None] * 47, 2.0, 0.1)}
 
 
 @pytest.mark.parametrize(
@@ -105,7 +161,7 @@ def test_a_damaged_file_is_reported_and_the_series_start_anew(damage, tmp_path: 
     (tmp_path / SERIES).write_bytes(damage(table.encode()))
     recorder = NodeHarness(tmp_path).node.recorder
     recorder.load()
-    assert newest(recorder.table) == {}
+    assert newest(recorder.tables["24h"]) == {}
     assert "the charts start anew" in capsys.readouterr().out
-    recorder.table.load(table.encode())
-    assert newest(recorder.table, count=1) == {"mobile": (1.0,)}
+    recorder.tables["24h"].load(table.encode())
+    assert newest(recorder.tables["24h"], count=1) == {"mobile": (1.0,)}

@@ -1,4 +1,4 @@
-"""Routes for what happens: waiting for changes, incidents, the last check results, and charts of the last 24 hours."""
+"""Routes for what happens: waiting for changes, incidents, the last check results, and numbers for charts."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from trunkline.health.recent import KEPT
 from trunkline.node.node import Node
 from trunkline.results.answers import Incidents
 from trunkline.results.checks import CheckedTask
-from trunkline.results.series import Day, SeriesKind
+from trunkline.results.series import DEFAULT_RANGE, Day, Range, SeriesKind
 from trunkline.results.status import ChangedStatuses, Changes
 
 router = V1Router("status")
@@ -83,20 +83,24 @@ async def read_checks(
     return checks(node, address, last)
 
 
-@router.add("GET /series", VIEWERS, "Queries, latency and uptime of the last 24 hours")
+@router.add("GET /series", VIEWERS, "Queries, latency and uptime over time")
 async def read_series(
     node: ThisNode,
     kind: Annotated[list[SeriesKind], Query(description="what to return", min_length=1, max_length=len(SeriesKind))],
     key: Annotated[
         list[str] | None,
-        Query(description="only of these: lines, access domains as NAME/TYPE, or addresses", max_length=MAX_SERIES),
+        Query(
+            description="only of these: lines, access domains as NAME/TYPE, addresses or pools", max_length=MAX_SERIES
+        ),
     ] = None,
     limit: Annotated[int, Query(ge=1, le=MAX_SERIES, description="without `key`: how many, the largest first")] = 20,
+    within: Annotated[Range, Query(alias="range", description="the time until now")] = DEFAULT_RANGE,
 ) -> Day:
-    """As this node counted, in steps of five minutes. Queries are per second; latency is the mean in seconds; uptime is
-    the share of checks after which the address was up. A value is null where nothing was counted. What has no data has
-    no series: the node keeps the 1,000 access domains with the most queries, and the first 1,000 addresses by name."""
-    return await asyncio.to_thread(node.recorder.table.read, kind, key or (), limit)
+    """As this node counted, in steps of a minute (1h), five minutes (24h), an hour (7d) or four hours (30d). Queries
+    are per second; latency is the mean in seconds; uptime is the share of checks after which the address was up. A
+    value is null where nothing was counted. What has no data has no series: the node keeps the 1,000 with the most
+    queries of each kind, and the checks of the first 1,000 addresses by name."""
+    return await asyncio.to_thread(node.recorder.tables[within].read, kind, key or (), limit)
 
 
 def _changed_rows(request: Request, node: Node) -> ChangedStatuses | None:

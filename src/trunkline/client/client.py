@@ -21,7 +21,7 @@ from trunkline.results.line_table import CatalogueLine, ClientLines, TableCovera
 from trunkline.results.logs import DeliveryResult, LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable
 from trunkline.results.nodes import Member, Promoted, RemovedNode
 from trunkline.results.security import CookieStatus, Holder, KeyAdded, MadeToken, Retired, TokenInfo, ZoneSigningStatus
-from trunkline.results.series import Day
+from trunkline.results.series import DEFAULT_RANGE, Day
 from trunkline.results.status import (
     AddressStatus,
     Answering,
@@ -174,10 +174,13 @@ class Client(DocumentClient):
         """Queries per second of these addresses, and of these pools with their addresses; without any, of all."""
         return self.read(Loads, "GET", "/v1/traffic/loads", {"address": [*addresses], "pool": [*pools]})
 
-    def series(self, kinds: Sequence[str], keys: Sequence[str] = (), *, limit: int = 20) -> Day:
-        """Numbers of the last 24 hours in steps of five minutes, of these keys or of the `limit` largest. Kinds are
-        "line_queries", "access_domain_queries", "address_latency" and "address_uptime"."""
-        return self.read(Day, "GET", "/v1/series", {"kind": [*kinds], "key": [*keys], "limit": limit})
+    def series(
+        self, kinds: Sequence[str], keys: Sequence[str] = (), *, limit: int = 20, within: str = DEFAULT_RANGE
+    ) -> Day:
+        """Numbers over time, of these keys or of the `limit` largest. Kinds are those of `SeriesKind`; `within` is
+        "1h", "24h", "7d" or "30d"."""
+        ranged = {} if within == DEFAULT_RANGE else {"range": within}  # older nodes refuse unknown parameters
+        return self.read(Day, "GET", "/v1/series", {"kind": [*kinds], "key": [*keys], "limit": limit, **ranged})
 
     def statuses(self, shape: type[T], **filters: Json) -> Sequence[T]:
         """Every status of this type, such as AddressStatus, or those that match the filters."""

@@ -1,37 +1,25 @@
-"""Charts of the last 24 hours, as SVG with the same facts as text below it, and the panels with queries per second.
+"""Charts over time, as SVG with the same facts as text below it.
 
-They are markup from the server, so that a page with a chart needs no further script.
+They are markup from the server, so that a page with a chart needs no library.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Awaitable, Callable, Iterable, Sequence
-from contextlib import suppress
+import zlib
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from functools import partial
 
-from nicegui import ui
-
-from trunkline.client import Client
 from trunkline.console.i18n import Translator
-from trunkline.console.page import PageContext
-from trunkline.console.parts.formatting import shorten_list
-from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, join_markup, span
-from trunkline.console.parts.relative_time import format_time
-from trunkline.console.parts.widgets import Text, panel
-from trunkline.errors import TrunklineError
-from trunkline.results.logs import LoggedStatus, LoggedSwitch
-from trunkline.results.series import Day, Series
+from trunkline.console.parts.markup import Markup, html_tag, item, join_markup, span
+from trunkline.console.parts.relative_time import HOUR, format_time
+from trunkline.results.series import Day
 
-REFRESH_INTERVAL = 60.0
-"""Seconds between two updates of a chart: the node adds to its numbers once a minute."""
-
-COLORS = 6
-"""Colours in the style sheet."""
+NAMED_COLORS = ("telecom", "unicom", "mobile", "edu", "default")
+"""Lines with a colour of their own in the style sheet."""
 
 SHORTEST = 12
-"""Steps that the axis covers at least: an hour. Until a node has data for a day, its chart is shorter."""
+"""Steps that the axis covers at least. Until a node has data for the whole range, its chart is shorter."""
 
 MARKS = 5
 """Events that are listed below the chart; it has a line for each."""
@@ -39,7 +27,17 @@ MARKS = 5
 HEIGHT = 100.0
 """Of the drawing, in its own unit. The style sheet sets the height on the page."""
 
-CLOCK = "%H:%M"
+SHOW_VALUES = """(event) => {
+  const plot = event.currentTarget.querySelector(".chart-plot"), keys = {ArrowLeft: -1, ArrowRight: 1};
+  if (!plot || (event.key && !keys[event.key])) return;
+  const steps = Number(plot.dataset.steps), box = plot.getBoundingClientRect();
+  const wanted = event.key ? Number(plot.dataset.step ?? steps) + keys[event.key]
+    : Math.floor((event.clientX - box.left) / box.width * steps);
+  const step = plot.dataset.step = Math.max(0, Math.min(steps - 1, wanted));
+  plot.style.setProperty("--at", (step + 0.5) / steps);
+  for (const one of plot.querySelectorAll("[data-values]")) one.textContent = one.dataset.values.split("|")[step];
+}"""
+"""Handles events of the pointer and of keys in the element around a chart: shows the values of one step."""
 
 Values = Sequence[float | None]
 
@@ -50,6 +48,7 @@ class Curve:
 
     title: str
     values: Values
+    color: str = "var(--accent)"
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +80,11 @@ class Axis:
         """When the last step ends."""
         return self.start + self.step * self.steps
 
+    @property
+    def form(self) -> str:
+        """How its times are written: with the date if its range is longer than a day."""
+        return "%m-%d %H:%M" if self.step >= HOUR else "%H:%M"
+
     def position(self, at: float) -> float:
         """The time in steps since the start. The node begins a step up to a minute late: until then it is the end."""
         return min((at - self.start) / self.step, self.steps)
@@ -91,13 +95,22 @@ def time_chart(
 ) -> Markup:
     """Areas on top of each other. `day` is a response of /v1/series; `text` writes a value with its unit."""
     axis = Axis.of(day, curves)
-    shown = [Curve(one.title, one.values[-axis.steps :]) for one in curves]
+    shown = [Curve(one.title, one.values[-axis.steps :], one.color) for one in curves]
     totals = [sum(value or 0.0 for value in values) for values in zip(*(one.values for one in shown), strict=True)]
     top = round_up(max(totals, default=0.0))
     seen = [mark for mark in marks if axis.start <= mark.at]
     scale = span(text(top), "chart-top"), span(text(top / 2), "chart-middle")
-    plot = html_tag("div", {"class": "chart-plot", "aria-hidden": "true"}, _drawing(axis, shown, seen, top), *scale)
-    return join_markup(plot, _times(t, axis), _legend(t, axis, shown, text), _events(t, seen))
+    attributes = {"class": "chart-plot", "aria-hidden": "true", "data-steps": str(axis.steps)}
+    plot = html_tag("div", attributes, _drawing(axis, shown, seen, top), *scale, _values(t, axis, shown, text))
+    return join_markup(plot, _times(t, axis), _legend(t, axis, shown, text), _events(t, axis, seen))
+
+
+def line_color(line: str) -> str:
+    """The same in every chart, whatever the other lines are."""
+    if line in NAMED_COLORS:
+        return f"var(--line-{line})"
+    number = zlib.crc32(line.encode())
+    return f"hsl({number % 360} 55% {(38, 52, 66)[number // 360 % 3]}%)"
 
 
 def round_up(value: float) -> float:
@@ -115,9 +128,9 @@ def _first(values: Values) -> int | None:
 def _drawing(axis: Axis, curves: Sequence[Curve], marks: Sequence[Mark], top: float) -> Markup:
     below = [0.0] * axis.steps
     areas = []
-    for number, curve in enumerate(curves):
+    for curve in curves:
         above = [low + (value or 0.0) for low, value in zip(below, curve.values, strict=True)]
-        areas.append(html_tag("path", {"class": f"curve-{number % COLORS}", "d": _area(below, above, top)}))
+        areas.append(html_tag("path", {"style": f"fill: {curve.color}", "d": _area(below, above, top)}))
         below = above
     lines = [
         html_tag("path", {"class": "chart-mark", "d": f"M{axis.position(mark.at):.2f},0V{HEIGHT:g}"}) for mark in marks
@@ -142,123 +155,41 @@ def _times(t: Translator, axis: Axis) -> Markup:
     """The time at the ends of the axis and between them."""
     times = (axis.start + (axis.end - axis.start) * part / 4 for part in range(5))
     return html_tag(
-        "div", {"class": "chart-times", "aria-hidden": "true"}, *(span(format_time(t, at, CLOCK)) for at in times)
+        "div", {"class": "chart-times", "aria-hidden": "true"}, *(span(format_time(t, at, axis.form)) for at in times)
     )
+
+
+def _values(t: Translator, axis: Axis, curves: Sequence[Curve], text: Callable[[float], str]) -> Markup:
+    """The box for the values of one step, with those of all steps for SHOW_VALUES. Curves are listed as they lie."""
+    starts = [axis.start + index * axis.step for index in range(axis.steps)]
+    times = (f"{format_time(t, at, '%m-%d %H:%M')} – {format_time(t, at + axis.step, '%H:%M')}" for at in starts)
+    rows = [html_tag("div", {"class": "quiet", "data-values": "|".join(times)})]
+    for curve in reversed(curves):
+        values = "|".join("–" if one is None else text(one) for one in curve.values)
+        rows.append(html_tag("div", {}, _color(curve), span(curve.title), html_tag("b", {"data-values": values})))
+    return html_tag("div", {"class": "chart-values"}, *rows)
+
+
+def _color(curve: Curve) -> Markup:
+    return html_tag("span", {"class": "chart-color", "style": f"background: {curve.color}"})
 
 
 def _legend(t: Translator, axis: Axis, curves: Sequence[Curve], text: Callable[[float], str]) -> Markup:
     """For each curve its colour, the newest value, and the largest with its time."""
     rows = []
-    for number, curve in enumerate(curves):
+    for curve in curves:
         largest, index = max((value or 0.0, index) for index, value in enumerate(curve.values))
         now = next((one for one in curve.values[:-3:-1] if one is not None), None)  # a step may have just begun
-        when = format_time(t, axis.start + index * axis.step, CLOCK)
+        when = format_time(t, axis.start + index * axis.step, axis.form)
         newest = "–" if now is None else text(now)
         facts = t("now {now}, maximum {largest} at {when}", now=newest, largest=text(largest), when=when)
-        color = span("", f"chart-color curve-{number % COLORS}")
-        rows.append(item(color, span(curve.title, "chart-title"), span(facts, "quiet")))
+        rows.append(item(_color(curve), span(curve.title, "chart-title"), span(facts, "quiet")))
     return html_tag("ul", {"class": "chart-legend"}, *rows)
 
 
-def _events(t: Translator, marks: Sequence[Mark]) -> Markup:
+def _events(t: Translator, axis: Axis, marks: Sequence[Mark]) -> Markup:
     newest = sorted(marks, key=lambda mark: -mark.at)
-    rows = [item(span(format_time(t, mark.at, CLOCK), "chart-when"), span(mark.text)) for mark in newest[:MARKS]]
+    rows = [item(span(format_time(t, mark.at, axis.form), "chart-when"), span(mark.text)) for mark in newest[:MARKS]]
     if len(newest) > MARKS:
         rows.append(item(span(t("… and {count} more", count=len(newest) - MARKS)), classes="quiet"))
     return html_tag("ul", {"class": "chart-events"}, *rows) if rows else Markup()
-
-
-async def draw_queries_by_line(ctx: PageContext) -> None:
-    """A panel for the page Home. It is complete when this returns, so that nothing below it moves later."""
-    with panel(ctx.t("Queries by line, last 24 hours")):
-        update = _draw_chart(ctx, lambda: queries_by_line(ctx.client, ctx.t))
-    await update()
-    ctx.run_every(REFRESH_INTERVAL, update)
-
-
-def draw_queries_of(ctx: PageContext, key: str) -> None:
-    """A panel for the access domain NAME/TYPE. It reads its data when it is opened."""
-    with ui.expansion(ctx.t("Queries, last 24 hours"), icon="show_chart").classes("panel chart-panel") as expansion:
-        body = ui.element("div")
-
-    def draw_once() -> None:
-        if expansion.value and not body.default_slot.children:
-            with body:
-                ctx.run_every(REFRESH_INTERVAL, _draw_chart(ctx, lambda: queries_of(ctx.client, ctx.t, key)))
-
-    expansion.on_value_change(draw_once)
-
-
-def _draw_chart(ctx: PageContext, read: Callable[[], Markup]) -> Callable[[], Awaitable[None]]:
-    """Draws an empty chart. Returns the function that updates it."""
-    chart = MarkupElement("div", classes="chart")
-    nothing = Text("p", ctx.t("No queries were counted yet. The first numbers appear after a minute."), "quiet")
-    nothing.set_visibility(False)
-
-    async def update() -> None:
-        with suppress(TrunklineError):  # the frame reports that the node does not respond
-            found = await ctx.call(read)
-            nothing.set_visibility(not found)
-            chart.set_visibility(bool(found)).show(found)
-
-    return update
-
-
-def per_second(t: Translator, rate: float) -> str:
-    """A rate with its unit; decimals only if it is small."""
-    return t("{rate}/s", rate=f"{rate:,.0f}" if rate >= 10 else f"{rate:.3g}")
-
-
-MAX_SERIES = 100
-"""Lines that are read; all but the largest are one curve."""
-
-MAX_EVENTS = 200
-"""Entries of the log that are read."""
-
-
-def _chart(t: Translator, day: Day, curves: Sequence[Curve], marks: Sequence[Mark]) -> Markup:
-    """Empty without curves."""
-    return time_chart(t, day, curves, marks, partial(per_second, t)) if curves else Markup()
-
-
-def queries_by_line(client: Client, t: Translator) -> Markup:
-    """Of all access domains, with the servers that went down. Raises TrunklineError."""
-    day = client.series(["line_queries"], limit=MAX_SERIES)
-    log = client.log(LoggedStatus, kind="address", since=day.start, limit=MAX_EVENTS)
-    return _chart(t, day, line_curves(day.series, t), failures(log, t))
-
-
-def queries_of(client: Client, t: Translator, key: str) -> Markup:
-    """Of the access domain NAME/TYPE, with its changed answers. Raises TrunklineError."""
-    day = client.series(["access_domain_queries"], [key])
-    log = client.log(LoggedSwitch, key=key, since=day.start, limit=MAX_EVENTS)
-    return _chart(t, day, [Curve(key.replace("/", " "), one.values) for one in day.series], changes(log, t))
-
-
-def line_curves(series: Sequence[Series], t: Translator) -> list[Curve]:
-    """The largest lines that had queries, and the sum of the others."""
-    used = [one for one in series if any(one.values)]
-    named = used if len(used) <= COLORS else used[: COLORS - 1]
-    curves = [Curve(t.line(one.key), one.values) for one in named]
-    if others := [one.values for one in used[len(named) :]]:
-        sums = [sum(value or 0.0 for value in values) for values in zip(*others, strict=True)]
-        curves.append(Curve(t("{count} other lines", count=len(others)), sums))
-    return curves
-
-
-def failures(log: Iterable[LoggedStatus], t: Translator) -> list[Mark]:
-    """The addresses that went down by themselves."""
-    return [
-        Mark(row.at, t("{name} down: {why}", name=row.key, why=t.reason(row.reason)))
-        for row in log
-        if row.enabled and row.health == "exceptional"
-    ]
-
-
-def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
-    """The changed answers of an access domain, without its first ones."""
-    return [
-        Mark(row.at, f"{t.line(row.line)}: {shorten_list(row.before)} → {shorten_list(row.after) or '–'}")
-        for row in log
-        if row.before
-    ]

@@ -5,13 +5,11 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import groupby
 from statistics import median
 
 from nicegui import ui
 
 from trunkline.client import Json, StatusPage
-from trunkline.console.charts import REFRESH_INTERVAL, Axis, Curve, Values, time_chart
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.i18n import Translator
@@ -22,9 +20,9 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import duration, format_time
 from trunkline.console.parts.state import DOWN, UNKNOWN, UP, State, chip, state_of, task_state
 from trunkline.console.parts.widgets import Text
+from trunkline.console.series_panels import strip_part
 from trunkline.results.checks import Check, CheckedTask, LocationStatus
 from trunkline.results.logs import LoggedStatus
-from trunkline.results.series import Day
 from trunkline.results.status import AddressStatus, LocationReport, PoolStatus
 
 CHECKS = 15
@@ -149,7 +147,7 @@ def draw_health_history(session: DraftSession, id: DocumentId) -> Update:
     async def read() -> None:
         log = await ctx.call(ctx.client.log, LoggedStatus, kind=id[0], key=id[1], limit=MAX_PERIODS)
         history = periods(t, log, time.time())
-        strip.show(*(_strip_part(one.state.code, max(one.end - one.start, 0.001)) for one in reversed(history)))
+        strip.show(*(strip_part(one.state.code, max(one.end - one.start, 0.001)) for one in reversed(history)))
         listed.show(*[_period(t, one) for one in history] or [item(t("No events yet."), classes="quiet")])
 
     def show(state: ConsoleState) -> None:
@@ -239,43 +237,3 @@ def _options() -> Json:
         "yAxis": {"type": "value", "min": 0, "name": "ms", "nameTextStyle": {"color": GREY}, **axis},
         "series": [],
     }
-
-
-def draw_day(session: DraftSession, id: DocumentId) -> None:
-    """Latency and uptime of an address over the last 24 hours, of all monitors and locations together."""
-    ctx, t = session.ctx, session.ctx.t
-    with ui.element("section"):
-        Text("h3", t("Last 24 hours"))
-        chart, strip = MarkupElement("div", classes="chart"), MarkupElement("div")
-
-    async def update() -> None:
-        day = await ctx.call(ctx.client.series, ["address_latency", "address_uptime"], [id[1]])
-        series: dict[str, Values] = {one.kind: one.values for one in day.series}
-        latency = [None if one is None else 1000 * one for one in series.get("address_latency", ())]
-        if any(one is not None for one in latency):
-            curve = Curve(t("Latency"), latency)
-            chart.show(time_chart(t, day, [curve], [], lambda value: t("{value} ms", value=f"{value:.3g}")))
-        uptime = series.get("address_uptime")
-        strip.show(*uptime_strip(t, day, uptime) if uptime else [span(t("No checks were counted yet."), "quiet")])
-
-    ctx.run_every(REFRESH_INTERVAL, update)
-
-
-def uptime_strip(t: Translator, day: Day, uptime: Values) -> tuple[Markup, ...]:
-    """The share of checks after which the address was up, and a coloured strip for the time of the chart above."""
-    known = [one for one in uptime if one is not None]
-    share = 100 * sum(known) / len(known) if known else 0.0
-    shown = uptime[-Axis.of(day, [Curve("", uptime)]).steps :]
-    parts = [_strip_part(state, len([*steps])) for state, steps in groupby(map(_state, shown))]
-    text = t("Up after {share} % of the checks", share=f"{share:.2f}".rstrip("0").rstrip("."))
-    return html_tag("div", {"class": "strip", "aria-hidden": "true"}, *parts), html_tag("p", {}, text)
-
-
-def _strip_part(state: str, length: float) -> Markup:
-    return html_tag("span", {"class": f"strip-{state}", "style": f"flex-grow: {length:.3f}"})
-
-
-def _state(uptime: float | None) -> str:
-    if uptime is None:
-        return "none"
-    return "ok" if uptime >= 1 else "partly" if uptime > 0 else "down"

@@ -14,7 +14,7 @@ from trunkline.console.drafts.draft import USER_KINDS, Draft, changed_fields, me
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.layout import LAYOUTS, Field, Values
 from trunkline.console.forms.related import RelatedDocuments, failover_time
-from trunkline.console.health import draw_checks, draw_day, draw_health_history, draw_latencies, draw_monitor_checks
+from trunkline.console.health import draw_checks, draw_health_history, draw_latencies, draw_monitor_checks
 from trunkline.console.i18n import Translator
 from trunkline.console.pages.history import change_kind
 from trunkline.console.parts.data_table import ListPager, Rows, StatusPager
@@ -24,6 +24,7 @@ from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import DISABLED, UNKNOWN, UP, chip, state_of
 from trunkline.console.parts.widgets import Text
+from trunkline.console.series_panels import draw_traffic, draw_uptime
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.pool import Address, Pool
@@ -225,11 +226,12 @@ async def _restore(session: DraftSession, id: DocumentId, body: Json, newest: in
 Section = Callable[[DraftSession, DocumentId], Update | None]
 
 SECTIONS: Mapping[str, tuple[Section, ...]] = {
-    "pool": (draw_members, draw_users, draw_settings, draw_health_history, draw_history),
+    "pool": (draw_members, draw_traffic, draw_users, draw_settings, draw_health_history, draw_history),
     "address": (
         draw_results,
         draw_users,
-        draw_day,
+        draw_traffic,
+        draw_uptime,
         draw_latencies,
         draw_health_history,
         draw_members,

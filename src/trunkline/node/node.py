@@ -108,7 +108,11 @@ class Node(NodeStatus):
         self.health, self.scheduler = self._checks.health, self._checks.scheduler
         self.report_listeners = self._checks.listeners
         self.recorder = SeriesRecorder(
-            engine, self.health.recent, saved.with_name(SERIES), lambda: not self.documents.is_used_elsewhere
+            engine,
+            lambda: self.publisher.published,
+            self.health.recent,
+            saved.with_name(SERIES),
+            lambda: not self.documents.is_used_elsewhere,
         )
         self.token_uses = TokenUses()
         self._check_problems = CheckProblems(self.problems, self.scheduler)

@@ -64,6 +64,7 @@ class QueryMeter:
         self._total = self._others = 0
         self._steps = deque[Counted]()
         self._sum: Counted | None = None
+        self._untaken = NO_QUERIES
 
     def read(self) -> Counted:
         """The last minute, or the time since the start."""
@@ -73,14 +74,22 @@ class QueryMeter:
             self._sum = self._sum or _added(self._steps)
             return self._sum
 
+    def take(self) -> Counted:
+        """The queries since the last call."""
+        with self._lock:
+            self._sample(time.monotonic())
+            taken, self._untaken = self._untaken, NO_QUERIES
+            return taken
+
     def sample(self, now: float | None = None) -> None:
         """Reads the counters. `now` is a time of the monotonic clock."""
         with self._lock:
             self._sample(time.monotonic() if now is None else now)
 
     def _sample(self, now: float) -> None:
+        now = max(now, self._at)
         step, steps = self._gained(now - self._at), self._steps
-        self._at, self._sum = now, None
+        self._at, self._sum, self._untaken = now, None, _added([self._untaken, step])
         steps.append(_added([steps.pop(), step]) if steps and steps[-1].seconds < EVERY else step)
         while sum(one.seconds for one in steps) - steps[0].seconds >= WINDOW:
             steps.popleft()

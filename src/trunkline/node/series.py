@@ -1,4 +1,4 @@
-"""Numbers of the last 24 hours in steps of five minutes, for charts.
+"""Numbers over time in steps of equal length, for charts.
 
 Each value is a mean: a sum, such as queries or latencies, and what it is divided by, such as seconds or responses.
 """
@@ -11,19 +11,29 @@ from array import array
 from collections.abc import Collection, Iterator, Mapping
 from threading import Lock
 
-from trunkline.results.series import Day, Series, SeriesKind
+from trunkline.results.series import RANGES, Day, Series, SeriesKind
 
-STEP = 300
-"""Seconds of a step."""
-
-STEPS = 288
-"""Number of steps that are kept: 24 hours."""
+STEP, STEPS = RANGES["24h"]
 
 MOST = 1000
-"""Series that are kept of each kind. All together take 10 MB at most, in memory and on disk."""
+"""Series that are kept of each kind."""
+
+NEW = 200
+"""Room for further series until the step ends. All ranges together take 50 MB at most, in memory and on disk."""
+
+SPARSE = (SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, SeriesKind.ADDRESS_QUERIES, SeriesKind.POOL_QUERIES)
+"""Kinds whose keys are left out while they have no queries. They are divided by all seconds that were counted."""
+
+SECONDS = "seconds"
+"""The kind and the key of the series that has these seconds."""
 
 Sums = Mapping[str, tuple[float, float]]
 """For each key an amount, and what to divide it by."""
+
+_LATER = (*SPARSE, SECONDS)
+"""Kinds that earlier versions refuse. A file has them at its end, under a name that those versions ignore."""
+
+_FIRST = tuple(kind for kind in SeriesKind if kind not in _LATER)
 
 
 class _Steps:
@@ -31,54 +41,78 @@ class _Steps:
 
     __slots__ = ("amounts", "parts")
 
-    def __init__(self, amounts: bytes = bytes(4 * STEPS), parts: bytes = bytes(4 * STEPS)) -> None:
+    def __init__(self, amounts: bytes, parts: bytes) -> None:
         self.amounts, self.parts = array("f", amounts), array("f", parts)
 
     def move(self, steps: int) -> None:
         for values in (self.amounts, self.parts):
-            del values[:steps]
-            values.extend([0.0] * (STEPS - len(values)))
-
-    def means(self) -> tuple[float | None, ...]:
-        pairs = zip(self.amounts, self.parts, strict=True)
-        return tuple(round(amount / part, 5) if part else None for amount, part in pairs)
+            passed = min(steps, len(values))
+            del values[:passed]
+            values.extend([0.0] * passed)
 
 
 class SeriesTable:
-    """All series. Thread-safe."""
+    """All series of one range: so many `steps` of `step` seconds. Thread-safe."""
 
-    def __init__(self) -> None:
-        self._lock = Lock()
+    def __init__(self, step: int = STEP, steps: int = STEPS) -> None:
+        self._lock, self._step, self._steps = Lock(), step, steps
         self._last = 0
-        """The number of the newest step: seconds since the epoch divided by STEP."""
-        self._kinds: dict[SeriesKind, dict[str, _Steps]] = {kind: {} for kind in SeriesKind}
+        """The number of the newest step: seconds since the epoch divided by `step`."""
+        self._kinds: dict[str, dict[str, _Steps]] = {kind: {} for kind in (*_FIRST, *_LATER)}
 
-    def add(self, at: float, sums: Mapping[SeriesKind, Sums]) -> bool:
-        """Adds to the step of this time. Returns True if it is a new one."""
+    def add(self, at: float, sums: Mapping[SeriesKind, Sums], seconds: float = 0.0) -> bool:
+        """Adds what was counted within `seconds` to the step of this time. Returns True if it is a new one."""
         with self._lock:
-            is_new = self._move_to(int(at // STEP))
-            for kind, found in sums.items():
+            is_new = self._move_to(int(at // self._step))
+            for kind, found in (*sums.items(), (SECONDS, {SECONDS: (0.0, seconds)})):
                 for key, (amount, part) in found.items():
-                    steps = self._kinds[kind].setdefault(key, _Steps())
-                    steps.amounts[-1] += amount
-                    steps.parts[-1] += part
+                    if steps := self._series(kind, key):
+                        steps.amounts[-1] += amount
+                        steps.parts[-1] += part
             return is_new
+
+    def fill_from(self, finer: SeriesTable) -> None:
+        """Takes over the steps of which a table with shorter steps knows more, because it was saved later."""
+        with self._lock, finer._lock:
+            ratio, begins = self._step // finer._step, finer._last - finer._steps + 1
+            self._move_to(max(self._last, finer._last // ratio))
+            numbers = range(max(begins // ratio, self._last - self._steps + 1), finer._last // ratio + 1)
+            spans = {
+                one - self._last - 1: slice(max(one * ratio - begins, 0), (one + 1) * ratio - begins) for one in numbers
+            }
+            for kind, known in finer._kinds.items():
+                for key, source in known.items():
+                    for index, span in spans.items():
+                        parts = sum(source.parts[span])
+                        if parts and (steps := self._series(kind, key)) and parts > steps.parts[index]:
+                            steps.amounts[index], steps.parts[index] = sum(source.amounts[span]), parts
 
     def read(self, kinds: Collection[SeriesKind], keys: Collection[str] = (), most: int = MOST) -> Day:
         """The series with these keys. Without keys, the `most` with the largest sums of each kind, in that order."""
         with self._lock:
             found = tuple(
-                Series(kind, key, self._kinds[kind][key].means())
-                for kind in kinds
-                for key in self._keys(kind, keys, most)
+                Series(kind, key, self._means(kind, key)) for kind in kinds for key in self._keys(kind, keys, most)
             )
-            return Day(float((self._last - STEPS + 1) * STEP), STEP, found)
+            return Day(float((self._last - self._steps + 1) * self._step), self._step, found)
 
-    def _keys(self, kind: SeriesKind, keys: Collection[str], most: int) -> list[str]:
+    def _series(self, kind: str, key: str) -> _Steps | None:
+        """None if it is new, and there is no room for it."""
         known = self._kinds[kind]
-        if keys:
+        if key not in known and len(known) < MOST + NEW:
+            known[key] = _Steps(bytes(4 * self._steps), bytes(4 * self._steps))
+        return known.get(key)
+
+    def _means(self, kind: SeriesKind, key: str) -> tuple[float | None, ...]:
+        steps = self._kinds[kind][key]
+        parts = (self._kinds[SECONDS].get(SECONDS, steps) if kind in SPARSE else steps).parts
+        return tuple(round(one / part, 5) if part else None for one, part in zip(steps.amounts, parts, strict=True))
+
+    def _keys(self, kind: str, keys: Collection[str], most: int) -> list[str]:
+        known = self._kinds[kind]
+        if keys and kind != SeriesKind.ACCESS_DOMAIN_LINE_QUERIES:
             return [key for key in keys if key in known]
-        return sorted(known, key=lambda key: (-sum(known[key].amounts), key))[:most]
+        matching = (key for key in known if not keys or key in keys or key.rpartition("/")[0] in keys)
+        return sorted(matching, key=lambda key: (-sum(known[key].amounts), key))[:most]
 
     def _move_to(self, step: int) -> bool:
         """Begins a new step. If the clock was set back, all steps are taken to be as much earlier."""
@@ -87,15 +121,15 @@ class SeriesTable:
             for kind, known in self._kinds.items():
                 for steps in known.values():
                     steps.move(passed)
-                kept = self._keys(kind, (), MOST)
+                kept = self._keys(kind, (), MOST) if len(known) > MOST else known
                 self._kinds[kind] = {key: known[key] for key in kept if any(known[key].parts)}
         return passed != 0
 
     def encode(self) -> bytes:
         """Everything as bytes: a checksum, a line of JSON with the names, and the numbers."""
         with self._lock:
-            names = {kind.value: [*known] for kind, known in self._kinds.items()}
-            head = {"step": STEP, "steps": STEPS, "last": self._last, "names": names}
+            names, later = ({kind: [*self._kinds[kind]] for kind in kinds} for kinds in (_FIRST, _LATER))
+            head = {"step": self._step, "steps": self._steps, "last": self._last, "names": names, "later": later}
             content = b"\n".join([json.dumps(head).encode(), b"".join(self._numbers())])
         return b"%08x\n%b" % (zlib.crc32(content), content)
 
@@ -112,13 +146,13 @@ class SeriesTable:
             raise ValueError("the checksum is wrong")
         line, _, numbers = content.partition(b"\n")
         head = json.loads(line)
-        if (head["step"], head["steps"]) != (STEP, STEPS):
+        if (head["step"], head["steps"]) != (self._step, self._steps):
             raise ValueError("it has steps of another length")
-        size = 4 * STEPS
+        size = 4 * self._steps
         parts = (numbers[first : first + size] for first in range(0, len(numbers), size))
         kinds = {
-            SeriesKind(kind): {key: _Steps(next(parts), next(parts)) for key in keys}
-            for kind, keys in head["names"].items()
+            kind: {key: _Steps(next(parts), next(parts)) for key in keys}
+            for kind, keys in (head["names"] | head.get("later", {})).items()
         }
         with self._lock:
-            self._last, self._kinds = head["last"], {kind: kinds.get(kind, {}) for kind in SeriesKind}
+            self._last, self._kinds = head["last"], {kind: kinds.get(kind, {}) for kind in self._kinds}

@@ -1,4 +1,4 @@
-"""Records queries and health checks of the last 24 hours for charts, and keeps them in a file across restarts.
+"""Records queries and health checks for charts, and keeps them in files across restarts.
 
 Everything here runs in threads of its own, so that it delays neither health checks nor the publication of answers.
 """
@@ -7,47 +7,61 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Callable, Iterator, Mapping
-from operator import sub
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from heapq import nlargest
+from operator import itemgetter, sub
 from pathlib import Path
 from threading import Lock
 
 from trunkline.engine import Engine
 from trunkline.health.recent import CheckCounts, Recent
 from trunkline.node.journal import write_whole
+from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import EVERY, QueryMeter, name_text, type_text
 from trunkline.node.series import MOST, STEP, SeriesTable, Sums
 from trunkline.results.answers import DomainQueries, Traffic
-from trunkline.results.series import SeriesKind
+from trunkline.results.series import DEFAULT_RANGE, RANGES, SeriesKind
 from trunkline.runtime.logs import log
+from trunkline.snapshot.traffic import Counts, divide
 
 SERIES = "series.bin"
-"""The name of the file, next to the saved snapshot."""
+"""The name of the file with the last 24 hours, next to the saved snapshot. Others are named like series-7d.bin."""
 
-SAMPLE_EVERY = 60.0
-"""Seconds between two samples of the counters."""
+SAMPLE_AT = 58.0
+"""The second of each minute at which the counters are sampled: a sample then covers the step that it is added to."""
 
 MAX_NAMES = 1000
 """Access domains that are counted by name."""
 
 
 class SeriesRecorder:
-    """Adds what the counters gained since the last sample to `table`. Writes the file only while `may_write()`."""
+    """Adds what the counters gained since the last sample to `tables`, one for each range. Writes their files only
+    while `may_write()`."""
 
-    def __init__(self, engine: Engine, recent: Recent, path: Path, may_write: Callable[[], bool]) -> None:
-        self.table, self.meter = SeriesTable(), QueryMeter(engine)
-        self._engine, self._recent, self._path, self._may_write = engine, recent, path, may_write
+    def __init__(
+        self,
+        engine: Engine,
+        published: Callable[[], EngineState],
+        recent: Recent,
+        path: Path,
+        may_write: Callable[[], bool],
+    ) -> None:
+        self.tables, self.meter = {name: SeriesTable(*steps) for name, steps in RANGES.items()}, QueryMeter(engine)
+        self._paths = {name: path.with_stem(f"{path.stem}-{name}") for name in RANGES} | {DEFAULT_RANGE: path}
+        self._engine, self._published, self._recent, self._may_write = engine, published, recent, may_write
         self._one_at_a_time = Lock()
         self._last: tuple[Traffic, Mapping[str, CheckCounts]] | None = None
 
     async def run(self) -> None:
-        """Loads the file, then samples until cancelled."""
+        """Loads the files, then samples until cancelled. A range is saved when its step ends, but at most every five
+        minutes."""
         if self._last is None:
             await asyncio.to_thread(self.load)
         while True:
-            if await asyncio.to_thread(self.sample):
-                await self.save()
-            await asyncio.sleep(SAMPLE_EVERY)
+            if DEFAULT_RANGE in (begun := await asyncio.to_thread(self.sample)):
+                await self.save(begun)
+            await asyncio.sleep(1 + (SAMPLE_AT - 1 - time.time()) % 60)
 
     async def run_meter(self) -> None:
         """Samples the queries by access domain and line until cancelled."""
@@ -56,34 +70,61 @@ class SeriesRecorder:
             await asyncio.to_thread(self.meter.sample)
 
     def load(self) -> None:
-        """Reads the file of the last process. Without a usable one the series start anew."""
-        try:
-            self.table.load(self._path.read_bytes())
-        except FileNotFoundError:
-            pass
-        except (OSError, ValueError) as error:
-            log.warning(f"the charts start anew, because {self._path} cannot be used: {error}")
+        """Reads the files of the last process. What the long ranges lack is taken from the last 24 hours."""
+        for name, table in self.tables.items():
+            try:
+                table.load(self._paths[name].read_bytes())
+            except FileNotFoundError:
+                pass
+            except (OSError, ValueError) as error:
+                log.warning(f"the charts start anew, because {self._paths[name]} cannot be used: {error}")
+            if RANGES[name][0] > STEP:
+                table.fill_from(self.tables[DEFAULT_RANGE])
 
-    def sample(self, now: float | None = None) -> bool:
-        """Reads the counters. Returns True if a new step began."""
+    def sample(self, now: float | None = None) -> list[str]:
+        """Reads the counters. Returns the ranges in which a new step began."""
         at = time.time() if now is None else now
-        counted, checked = traffic(self._engine, at), self._recent.counts()
+        by_line, counted, checked = self.meter.take(), traffic(self._engine, at), self._recent.counts()
         last, self._last = self._last, (counted, checked)
-        if last is None or not 0 < at - last[0].at < 2 * STEP:  # the process or the clock was stopped, or set
-            return self.table.add(at, {})
-        return self.table.add(at, query_sums(last[0], counted) | check_sums(last[1], checked))
+        sums, passed = dict[SeriesKind, Sums](), 0.0
+        if last and 0 < at - last[0].at < 2 * STEP:  # else the process or the clock was stopped, or set
+            passed = at - last[0].at
+            sums = query_sums(last[0], counted) | check_sums(last[1], checked)
+            sums |= divided_sums(by_line.counts, self._published(), passed)
+        return [name for name, table in self.tables.items() if table.add(at, sums, passed)]
 
-    async def save(self, *, always: bool = False) -> None:
-        """Writes the file. With `always`, even if another process is about to take over the folder."""
+    async def save(self, ranges: Iterable[str] = RANGES, *, always: bool = False) -> None:
+        """Writes the files. With `always`, even if another process is about to take over the folder."""
         if self._last and (always or self._may_write()):
-            await asyncio.to_thread(self._write)
+            await asyncio.to_thread(self._write, ranges)
 
-    def _write(self) -> None:
-        try:
-            with self._one_at_a_time:
-                write_whole(self._path, self.table.encode())
-        except OSError as error:
-            log.warning(f"the numbers for charts cannot be saved in {self._path}: {error.strerror}")
+    def _write(self, ranges: Iterable[str]) -> None:
+        with self._one_at_a_time:
+            for name in ranges:
+                try:
+                    write_whole(self._paths[name], self.tables[name].encode())
+                except OSError as error:
+                    log.warning(f"the numbers for charts cannot be saved in {self._paths[name]}: {error.strerror}")
+                    return
+
+
+def divided_sums(counts: Counts, published: EngineState, seconds: float) -> dict[SeriesKind, Sums]:
+    """The queries by line of each access domain, and where the present answers send them; the largest of each kind."""
+    lines = Counter[str]()
+    for (key, codes), queries in counts.items():
+        for line, count in zip(codes, queries, strict=True):
+            if count:
+                lines[f"{key}/{line}"] += count
+    divided = divide(counts, published.compiled, published.compiler.table)
+    found: dict[SeriesKind, Mapping[str, float]] = {
+        SeriesKind.ACCESS_DOMAIN_LINE_QUERIES: lines,
+        SeriesKind.ADDRESS_QUERIES: divided.addresses,
+        SeriesKind.POOL_QUERIES: divided.pools,
+    }
+    return {
+        kind: {key: (count, seconds) for key, count in nlargest(MOST, queries.items(), itemgetter(1))}
+        for kind, queries in found.items()
+    }
 
 
 def query_sums(before: Traffic, after: Traffic) -> dict[SeriesKind, Sums]:

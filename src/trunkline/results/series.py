@@ -1,24 +1,37 @@
-"""Numbers of the last 24 hours, as the API returns them."""
+"""Numbers over time, as the API returns them."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import Literal
+
+Range = Literal["1h", "24h", "7d", "30d"]
+
+RANGES: Mapping[str, tuple[int, int]] = {"1h": (60, 60), "24h": (300, 288), "7d": (3600, 168), "30d": (14400, 180)}
+"""For each range the seconds of a step, and the number of steps."""
+
+DEFAULT_RANGE: Range = "24h"
 
 
 class SeriesKind(StrEnum):
-    """What a series shows: queries per second of a line or an access domain, the mean latency of an address in seconds,
-    or the share of its checks after which it was up."""
+    """What a series shows: queries per second of a line, an access domain, one of its lines, an address or a pool; the
+    mean latency of an address in seconds, or the share of its checks after which it was up."""
 
     LINE_QUERIES = "line_queries"
     ACCESS_DOMAIN_QUERIES = "access_domain_queries"
     ADDRESS_LATENCY = "address_latency"
     ADDRESS_UPTIME = "address_uptime"
+    ACCESS_DOMAIN_LINE_QUERIES = "access_domain_line_queries"
+    ADDRESS_QUERIES = "address_queries"
+    POOL_QUERIES = "pool_queries"
 
 
 @dataclass(frozen=True, slots=True)
 class Series:
-    """The value of each step, the oldest first; null where there is none. `key` is a line, NAME/TYPE or an address."""
+    """The value of each step, the oldest first; null where there is none. `key` is a line, NAME/TYPE,
+    NAME/TYPE/LINE, an address or a pool."""
 
     kind: SeriesKind
     key: str
@@ -27,7 +40,7 @@ class Series:
 
 @dataclass(frozen=True, slots=True)
 class Day:
-    """Series of the last 24 hours. `start` is when the first step began, in seconds since the epoch; each takes `step`
+    """Series of one range. `start` is when the first step began, in seconds since the epoch; each takes `step`
     seconds. The last step is not over yet."""
 
     start: float

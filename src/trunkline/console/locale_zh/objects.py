@@ -225,9 +225,7 @@ WORDS = {
     "{what}: no response to {count} checks": "{what}：{count} 次检查均无响应",
     "{what}: median {median} ms, maximum {maximum} ms; no response to {lost} of {count} checks": "{what}：中位数 {median} ms，最大 {maximum} ms；{count} 次检查中 {lost} 次无响应",
     "No access domain uses it.": "未被任何接入域名使用。",
-    # Charts of the last 24 hours
-    "Queries by line, last 24 hours": "最近 24 小时各线路查询量",
-    "Queries, last 24 hours": "最近 24 小时查询量",
+    # Charts
     "Last 24 hours": "最近 24 小时",
     "No queries were counted yet. The first numbers appear after a minute.": "尚无查询数据，一分钟后开始显示。",
     "No checks were counted yet.": "尚无检查数据。",

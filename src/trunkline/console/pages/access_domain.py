@@ -10,7 +10,6 @@ from nicegui import ui
 from trunkline.console.canvas.drawing import Drawing
 from trunkline.console.canvas.graph import EMPTY, Card, Graph, build_graph
 from trunkline.console.canvas.operations import FormButtons, OperationButtons
-from trunkline.console.charts import draw_queries_of
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.diagnostics.query_form import page_url
 from trunkline.console.drafts.draft import members, move_onto, with_members
@@ -23,6 +22,7 @@ from trunkline.console.parts.formatting import OBJECT_PATHS, kind_name, object_p
 from trunkline.console.parts.markup import MarkupElement
 from trunkline.console.parts.state import chip
 from trunkline.console.parts.widgets import Text, icon_button, named
+from trunkline.console.series_panels import draw_present_traffic, draw_queries_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import DomainStatus, LineStatus
 
@@ -60,8 +60,20 @@ class Canvas:
         titles = (t("Lines"), t("Access domain"), t("Pools"), t("Addresses"), t("Monitors"))
         self._drawing = Drawing(t, titles, self._choose, self._dropped)
         self.forms = FormButtons(session)
-        parts = (OperationButtons(session, self.id).draw, self.forms.draw, partial(draw_history, session))
+        parts = (
+            self._draw_traffic,
+            OperationButtons(session, self.id).draw,
+            self.forms.draw,
+            partial(draw_history, session),
+        )
         self._panel = Panel(t, self._closed, parts)
+
+    def _draw_traffic(self, id: DocumentId) -> Update:
+        if id[0] in ("address", "pool") and id in self.session.state.documents:
+            with ui.element("section"):
+                Text("h3", self._ctx.t("Traffic"))
+                draw_present_traffic(self._ctx, id)
+        return lambda state: None
 
     def _redraw(self) -> None:
         state = self.session.state

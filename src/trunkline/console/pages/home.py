@@ -13,7 +13,6 @@ from nicegui import ui
 from trunkline.client import Client, Json, StatusPage
 from trunkline.client.answer_groups import AnswerGroup
 from trunkline.console.canvas.operations import drain_address
-from trunkline.console.charts import draw_queries_by_line
 from trunkline.console.console_state import CACHED_STATES, DocumentId, row_key
 from trunkline.console.drafts.kept import draft_paths
 from trunkline.console.forms.dialog import open_form
@@ -28,6 +27,7 @@ from trunkline.console.parts.relative_time import ago, duration
 from trunkline.console.parts.state import DOWN, DRAINING, FORCED_DOWN, NORMAL, State, chip, line_state, state_of
 from trunkline.console.parts.widgets import Text, on_page, panel, search_input, title_row
 from trunkline.console.readers import MAX_ENTRIES, Rates, RecentActivity
+from trunkline.console.series_panels import draw_queries_by_line
 from trunkline.errors import TrunklineError
 from trunkline.results.answers import AnswerEffect, Incident
 from trunkline.results.documents import HistoryEntry
