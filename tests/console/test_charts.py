@@ -10,9 +10,9 @@ from zoneinfo import ZoneInfo
 import pytest
 from playwright.sync_api import expect
 
+from console.accessibility import findings_in_both_themes
 from console.conftest import Open
 from console.console_server import TutorialConsole
-from console.test_editing import serious
 from console.test_every_page import IS_AS_WIDE_AS_THE_WINDOW, PHONE
 from trunkline.console.charts import SHORTEST, Axis, Curve, Mark, round_up, time_chart
 from trunkline.console.i18n import Translator, zone_of
@@ -138,4 +138,4 @@ def test_a_range_shows_the_values_under_the_pointer_in_the_time_of_the_browser(
         )
         page.locator(".chart").press("ArrowRight")
     assert page.evaluate(IS_AS_WIDE_AS_THE_WINDOW)
-    assert serious(page) == []
+    assert findings_in_both_themes(page) == []
