@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from zoneinfo import ZoneInfo
 
 from trunkline.alerts.delivery import Delivery
 from trunkline.alerts.text import Alert
@@ -11,9 +12,17 @@ from trunkline.results.logs import DeliveryResult
 
 
 def alert(number: int = 1, event: Event = Event.ADDR_ALERT, title: str = "", body: str = "why") -> Alert:
-    """At 2026-01-02 03:04:05 UTC plus `number` seconds."""
+    """In UTC, at 2026-01-02 03:04:05 UTC plus `number` seconds."""
     return Alert(
-        number, 1767323045.0 + number, event, "address", f"a{number}", title or f"alert {number}", body, ("ops",)
+        number,
+        1767323045.0 + number,
+        event,
+        "address",
+        f"a{number}",
+        title or f"alert {number}",
+        body,
+        ("ops",),
+        zone=ZoneInfo("UTC"),
     )
 
 

@@ -28,7 +28,7 @@ async def test_a_webhook_receives_the_alert() -> None:
         assert await results.next() == [DeliveryResult(3, "ops", "0", True, 1, "sent")]
         got = hook.got.get_nowait()
     assert got["title"] == "trunkline: pool 线路 <P> is available again"
-    assert got["message"] == "all & sundry\n2026-01-02 03:04:08 UTC"
+    assert got["message"] == "all & sundry\nResolved, 2026-01-02 03:04:08 UTC"
     assert got["type"] == "success"
 
 
@@ -54,7 +54,7 @@ async def test_a_webhook_that_recovers_gets_one_message_with_all_alerts() -> Non
         outcomes = await results.next(2)
         titles = [hook.got.get_nowait()["title"] for _ in range(hook.got.qsize())]
     assert [(one.alert, one.ok, one.tries) for one in outcomes] == [(1, True, 2), (2, True, 1)]
-    assert titles == ["trunkline: alert 1", "trunkline: 2 alerts: 2 down"]
+    assert titles == ["trunkline: alert 1", "trunkline: alert 1 (+1 more)"]
 
 
 async def reason(url: str, limit: float = 20) -> str:

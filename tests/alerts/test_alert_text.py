@@ -20,15 +20,15 @@ FOOTER = "What to do: see docs/troubleshooting.md"
 def test_one_alert_is_sent_in_full_with_its_time() -> None:
     message = message_of_all([alert(5, title="pool P is no longer available", body="It is not available: a")], ROOMY)
     assert message.title == "trunkline: pool P is no longer available"
-    assert message.body == f"It is not available: a\n2026-01-02 03:04:10 UTC\n{FOOTER}"
+    assert message.body == f"It is not available: a\nWarning, 2026-01-02 03:04:10 UTC\n{FOOTER}"
 
 
 def test_several_alerts_are_sent_in_full_if_they_fit() -> None:
     message = message_of_all([alert(1), alert(2, Event.ADDR_RESUME, body="good again")], ROOMY)
-    assert message.title == "trunkline: 2 alerts: 1 down, 1 recovered"
+    assert message.title == "trunkline: alert 1 (+1 more)"
     assert message.body.split("\n\n") == [
-        "alert 1\nwhy\n2026-01-02 03:04:06 UTC",
-        f"alert 2\ngood again\n2026-01-02 03:04:07 UTC\n{FOOTER}",
+        "alert 1\nwhy\nWarning, 2026-01-02 03:04:06 UTC",
+        f"alert 2\ngood again\nResolved, 2026-01-02 03:04:07 UTC\n{FOOTER}",
     ]
 
 
@@ -40,12 +40,15 @@ def test_problems_point_to_troubleshooting_and_recoveries_do_not(event: Event) -
 
 
 def test_the_pointer_to_troubleshooting_displaces_nothing() -> None:
-    assert message_of_all([alert(1, body="x" * 70)], TextLimit(250, 100)).body == f"{'x' * 70}\n2026-01-02 03:04:06 UTC"
+    assert (
+        message_of_all([alert(1, body="x" * 60)], TextLimit(250, 100)).body
+        == f"{'x' * 60}\nWarning, 2026-01-02 03:04:06 UTC"
+    )
 
 
 def test_many_alerts_are_sent_as_titles() -> None:
     message = message_of_all([alert(number, body="long " * 50) for number in range(1, 11)], WECOM)
-    assert message.body.splitlines()[0] == "2026-01-02 03:04:06 UTC alert 1"
+    assert message.body.splitlines()[0] == "Warning, 2026-01-02 03:04:06 UTC alert 1"
     assert message.body.splitlines()[10:] == [FOOTER]
 
 
@@ -77,17 +80,17 @@ def test_problems_come_before_recoveries_and_outdated_alerts() -> None:
 
 
 def test_an_sms_has_the_event_its_reason_and_the_number_of_omitted_lines() -> None:
-    title, why = "address web-1 (192.0.2.1) fails its checks", "It is not available: 2 of 2 locations see it down"
+    title, why = "web-1 is down", "It is not available: 2 of 2 locations see it down"
     message = message_of_all([alert(1, title=title, body=f"{why}\nPools that hold it: {'Mobile, ' * 30}")], SMS)
     assert message.title == f"trunkline: {title}"
-    assert message.body == f"{why}\n2026-01-02 03:04:06 UTC\n(1 more line)"
+    assert message.body == f"{why}\nWarning, 2026-01-02 03:04:06 UTC\n(1 more line)"
     assert sms_size(f"{message.title}\r\n{message.body}") <= 160
 
 
 def test_a_long_first_line_is_shortened_and_the_omitted_characters_counted() -> None:
     message = message_of_all([alert(1, body="x" * 1000)], TextLimit(250, 100))
     kept, _, missing = message.body.partition(" ... ")
-    whole = len("x" * 1000 + "\n2026-01-02 03:04:06 UTC")
+    whole = len("x" * 1000 + "\nWarning, 2026-01-02 03:04:06 UTC")
     assert missing == f"{whole - len(kept)} more characters"
 
 

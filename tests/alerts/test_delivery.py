@@ -110,7 +110,7 @@ async def test_alerts_that_waited_for_a_channel_are_sent_as_one_message() -> Non
         clock.wake()
         outcomes = await results.next(3)
     assert [(one.alert, one.ok, one.tries) for one in outcomes] == [(1, True, 2), (2, True, 1), (3, True, 1)]
-    assert post.titles == ["alert 1", "3 alerts: 2 down, 1 recovered"]
+    assert post.titles == ["alert 1", "alert 1 (+2 more)"]
 
 
 async def test_later_alerts_get_as_many_attempts_as_earlier_ones() -> None:

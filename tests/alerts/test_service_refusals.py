@@ -74,7 +74,7 @@ async def test_parts_of_the_url_in_a_response_are_not_reported(monkeypatch: pyte
 
 @pytest.mark.parametrize("overflow", ["upstream", "split"])
 async def test_a_large_incident_is_one_short_message(overflow: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    alerts = [alert(number, title=f"address web-{number} fails its checks", body="w" * 500) for number in range(200)]
+    alerts = [alert(number, title=f"web-{number} is down", body="w" * 500) for number in range(200)]
 
     def write(limit: TextLimit) -> Message:
         return message_of_all(alerts, limit)
@@ -85,5 +85,5 @@ async def test_a_large_incident_is_one_short_message(overflow: str, monkeypatch:
         got = [service.got.get_nowait()["text"] for _ in range(service.got.qsize())]
     (text,) = got
     assert len(text) <= (1600 if overflow == "upstream" else 160)
-    assert text.startswith("trunkline: 200 alerts: 200 down")
-    assert text.endswith("more, which the alert log has")
+    assert text.startswith("trunkline: web-0 is down (+199 more)")
+    assert "more, which the alert log has" in text

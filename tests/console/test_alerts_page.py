@@ -83,9 +83,9 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
         expect(url).to_have_value("")  # the row may be shown before the form is cleared
         assert "s3cret-path" not in page.content()
         console.tutorial.servers["unicom"].kill()
-        alert = page.get_by_role("listitem").filter(has_text="address server-unicom (127.3.3.3) fails").first
+        alert = page.get_by_role("listitem").filter(has_text="server-unicom is down").first
         expect(alert).to_contain_text("Delivered")
-        assert "server-unicom" in got.get(timeout=5)["message"]
+        assert "server-unicom" in got.get(timeout=5)["title"]
         page.get_by_role("button", name="Delete Webhook").click()
         page.get_by_label("Type Webhook to confirm").fill("Webhook")
         page.get_by_role("alertdialog").get_by_role("button", name="Delete").click()

@@ -46,7 +46,7 @@ def test_the_failover_of_a_killed_server_appears_and_can_be_filtered(open_page: 
     page.get_by_label("Until").fill("2001-02-03T04:05:06")
     expect(page.get_by_text("No events yet.")).to_be_visible()
     console.go(page, "/events?log=alerts&sought=server-unicom")
-    expect(page.get_by_role("row").filter(has_text="fails its checks").first).to_contain_text("gtm.example.com/A")
+    expect(page.get_by_role("row").filter(has_text="server-unicom is down").first).to_contain_text("gtm.example.com/A")
     with console.tutorial.node.client() as client:
         client.patch("pool", "Unicom", {"remark": "two servers soon"})
     console.go(page, "/events?log=writes")

@@ -13,7 +13,16 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event
 from trunkline.documents.settings import Settings
 from trunkline.health.availability import Health
-from trunkline.health.events import StatusRecord, alert_event, alert_message, node_message, node_recipients, recipients
+from trunkline.health.events import (
+    Impact,
+    StatusChange,
+    StatusRecord,
+    alert_event,
+    alert_message,
+    node_message,
+    node_recipients,
+    recipients,
+)
 from trunkline.reasons.reason import text
 
 OK, OK_ALERT, NO_MONITOR, BAD = Health.OK, Health.OK_ALERT, Health.OK_NO_MONITOR, Health.EXCEPTIONAL
@@ -22,6 +31,8 @@ GOOD = (OK, OK_ALERT, NO_MONITOR)
 ADDRESS_EVENTS = {
     **{(good, BAD): Event.ADDR_ALERT for good in GOOD},
     **{(BAD, good): Event.ADDR_RESUME for good in GOOD},
+    **{(good, OK_ALERT): Event.ADDR_ALERT for good in (OK, NO_MONITOR)},
+    **{(OK_ALERT, good): Event.ADDR_RESUME for good in (OK, NO_MONITOR)},
 }
 """The changes of health that cause an alert for an address; no others do."""
 
@@ -34,7 +45,7 @@ def status(
 
 @pytest.mark.parametrize(("was", "now"), list(product(Health, Health)))
 @pytest.mark.parametrize("available", [(True, True), (True, False), (False, True), (False, False)])
-def test_an_address_causes_an_alert_when_it_goes_down_or_recovers(
+def test_an_address_causes_an_alert_when_it_gets_worse_or_better(
     was: Health, now: Health, available: tuple[bool, bool]
 ) -> None:
     before, after = status(was, available=available[0]), status(now, available=available[1])
@@ -140,32 +151,41 @@ def test_by_default_nobody_gets_alerts() -> None:
 def test_a_message_has_the_event_its_reason_and_the_affected_documents() -> None:
     found = config(addresses("a"), pool("P", ["a"]), pool("Q", ["a"]), domain(pools=["P"]))
     message = alert_message(
-        Event.ADDR_ALERT, "address", "a", status(BAD, available=False, because="web: refused"), found
+        StatusChange(Event.ADDR_ALERT, ("address", "a"), status(BAD, available=False, because="web: refused")),
+        found,
+        Impact(),
     )
-    assert str(message.title) == "address a (192.0.2.1) fails its checks"
+    assert str(message.title) == "a is down"
     assert str(message.body).splitlines() == [
         "It is not available: web: refused",
+        "Endpoint: 192.0.2.1",
         "Pools that hold it: P, Q",
         "Access domains that use it: gtm.example.com/A",
     ]
 
 
 def test_a_message_mentions_that_an_address_is_set_available_by_hand() -> None:
-    message = alert_message(Event.ADDR_ALERT, "address", "a", status(BAD, because="set available by hand"), config())
+    message = alert_message(
+        StatusChange(Event.ADDR_ALERT, ("address", "a"), status(BAD, because="set available by hand")),
+        config(),
+        Impact(),
+    )
     assert str(message.body).startswith("It is available all the same: set available by hand\n")
 
 
 def test_a_message_about_a_pool_names_its_addresses_but_no_disabled_access_domain() -> None:
     found = config(addresses("a", "b"), pool("P", ["a", "b"]), domain(pools=["P"], enabled=False))
-    message = alert_message(Event.ADDR_POOL_AVAILABLE, "pool", "P", status(because="1 of 2"), found)
+    message = alert_message(
+        StatusChange(Event.ADDR_POOL_AVAILABLE, ("pool", "P"), status(because="1 of 2")), found, Impact()
+    )
     assert str(message.title) == "pool P is available again"
     assert str(message.body).splitlines()[1:] == ["Its addresses: a, b", "Access domains that use it: none"]
 
 
 def test_a_message_names_ten_documents_and_counts_the_others() -> None:
     found = config(addresses("a"), pool("P", ["a"]), [domain(f"d{n:02}.example.com", ["P"]) for n in range(12)])
-    message = alert_message(Event.ADDR_RESUME, "address", "a", status(), found)
-    assert str(message.title).endswith("passes its checks again")
+    message = alert_message(StatusChange(Event.ADDR_RESUME, ("address", "a"), status()), found, Impact())
+    assert str(message.title).endswith("is up again")
     assert str(message.body).splitlines()[-1].endswith("d09.example.com/A and 2 more")
 
 

@@ -9,11 +9,11 @@ import pytest
 from in_process_node import DOWN, TIMEOUT, UP, FragileStore, NodeHarness, SpiedEngine, healthy, two_names
 
 import given
+from trunkline.alerts import compose
 from trunkline.control.documents.apply import apply
 from trunkline.documents.document import Document
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotReady, SnapshotUnreadable
-from trunkline.node import alert_sender
 from trunkline.node import own_changes as upkeep
 from trunkline.node.problems import NOT_COMPILED
 from trunkline.runtime import supervise
@@ -48,7 +48,7 @@ def failing_once(work: Any) -> Any:
 
 async def test_internal_error_in_an_alert_loses_only_that_one(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        monkeypatch.setattr(alert_sender, "alert_message", failing_once(alert_sender.alert_message))
+        monkeypatch.setattr(compose, "alert_message", failing_once(compose.alert_message))
         harness.prober.set_result("192.0.2.1", DOWN)
         await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         harness.prober.set_result("192.0.2.2", DOWN)

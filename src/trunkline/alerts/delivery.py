@@ -13,8 +13,8 @@ from functools import partial
 
 from trunkline.alerts.attempt import TIMEOUT, Send, begin, error_within, send
 from trunkline.alerts.channels import missing_url, title_of, url_of
-from trunkline.alerts.text import BAD, Alert, message_of_all
-from trunkline.documents.contact_group import Channel, ContactGroup
+from trunkline.alerts.text import Alert, message_of_all
+from trunkline.documents.contact_group import BAD, Channel, ContactGroup
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 
@@ -49,9 +49,9 @@ class Delivery:
         self._due, self._next_to_start = asyncio.Event(), asyncio.Lock()
 
     def take(self, alert: Alert, groups: Iterable[ContactGroup]) -> None:
-        """Queues an alert for every channel of these groups, once per URL. Never waits."""
+        """Queues an alert for every channel of these groups that wants it, once per URL. Never waits."""
         for group in groups:
-            for channel in group.channels:
+            for channel in (one for one in group.channels if one.wants(alert.event, alert.severity)):
                 where = url_of(channel) or f"the variable {channel.url_env}"
                 box = self._boxes.setdefault(where, Outbox(channel))
                 box.put(alert, group.name, title_of(channel))

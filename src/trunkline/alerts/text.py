@@ -7,10 +7,17 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Self
+from urllib.parse import quote
+from zoneinfo import ZoneInfo
 
 from trunkline.alerts.limits import TextLimit
-from trunkline.documents.contact_group import Event
+from trunkline.documents.contact_group import BAD, Event, Severity
+from trunkline.documents.line_names import name_of_line
 from trunkline.health.events import AlertReasons, Message
+from trunkline.reasons.reason import ENGLISH, Language, Reason
+
+_FOR_PEOPLE = Language(ENGLISH.templates, {**ENGLISH.shown, "line": name_of_line, "lines": name_of_line})
+"""With the names of lines instead of their codes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,7 +25,8 @@ class Alert:
     """A change of status or a problem `at` that time (seconds since the epoch), to be sent to these contact groups.
 
     `number` is its number in the alert log. `kind` and `key` name what changed, such as pool Mobile.
-    `reasons` is title and body as data; None in what earlier releases logged.
+    `reasons` is title and body as data; None in what earlier releases logged. See LoggedAlert for `severity`,
+    `not_sent` and `follows`, and AlertSettings for `console_url` and `zone`.
     """
 
     number: int
@@ -30,13 +38,27 @@ class Alert:
     body: str
     groups: tuple[str, ...]
     reasons: AlertReasons | None = None
+    severity: Severity = Severity.WARNING
+    not_sent: Reason | None = None
+    follows: tuple[str, ...] = ()
+    console_url: str = ""
+    zone: ZoneInfo | None = None
 
     @classmethod
     def of(
-        cls, number: int, at: float, event: Event, kind: str, key: str, reasons: AlertReasons, groups: tuple[str, ...]
+        cls,
+        number: int,
+        at: float,
+        event: Event,
+        kind: str,
+        key: str,
+        reasons: AlertReasons,
+        groups: tuple[str, ...],
+        severity: Severity,
     ) -> Self:
         """With the sentences for these reasons."""
-        return cls(number, at, event, kind, key, str(reasons.title), str(reasons.body), groups, reasons)
+        title, body = _FOR_PEOPLE(reasons.title), _FOR_PEOPLE(reasons.body)
+        return cls(number, at, event, kind, key, title, body, groups, reasons, severity)
 
 
 MAX_TITLE = 240
@@ -44,9 +66,6 @@ MAX_TITLE = 240
 
 MIN_BODY = 24
 """Characters that a body must have room for; otherwise only the title is sent."""
-
-BAD = frozenset({Event.ADDR_ALERT, Event.ADDR_POOL_UNAVAILABLE, Event.NODE_PROBLEM})
-"""Events that may need action."""
 
 _RANK = {
     Event.ADDR_POOL_UNAVAILABLE: 0,
@@ -70,15 +89,25 @@ def message_of_all(alerts: Sequence[Alert], limit: TextLimit) -> Message:
 
     The word trunkline is always included: chat robots may require a keyword.
     """
-    bad = sum(alert.event in BAD for alert in alerts)
-    footer = "\nWhat to do: see docs/troubleshooting.md" if bad else ""
+    present = {(alert.key, alert.at) for alert in alerts if alert.kind == "address"}
+    alerts = _by_importance([one for one in alerts if not any((key, one.at) in present for key in one.follows)])
+    footer = _footer(alerts)
     if len(alerts) == 1:
         because, *more = alerts[0].body.split("\n")
         whole = f"{alerts[0].body}\n{_moment(alerts[0])}"
         lines = [because, _moment(alerts[0]), *more]
         return fitted(alerts[0].title, limit, lambda fits: _lines(whole, lines, fits), footer)
-    title = f"{len(alerts)} alerts: {_counts(bad, len(alerts) - bad)}"
-    return fitted(title, limit, lambda fits: _several(_by_importance(alerts), fits), footer)
+    title = f"{alerts[0].title} (+{len(alerts) - 1} more)"
+    return fitted(title, limit, lambda fits: _several(alerts, fits), footer)
+
+
+def _footer(alerts: Sequence[Alert]) -> str:
+    """The link to the address or pool, or else to Home. Without a console, problems point to the manual."""
+    first = alerts[0]
+    if not first.console_url:
+        return "\nWhat to do: see docs/troubleshooting.md" if any(one.event in BAD for one in alerts) else ""
+    section = {"address": "addresses", "pool": "pools"}.get(first.kind) if len(alerts) == 1 else None
+    return f"\n{first.console_url}/" + (f"{section}/{quote(first.key, safe='')}" if section else "")
 
 
 def fitted(title: str, limit: TextLimit, write: Callable[[Fits], str], footer: str = "") -> Message:
@@ -135,19 +164,15 @@ def _several(alerts: Sequence[Alert], fits: Fits) -> str:
 
 
 def _by_importance(alerts: Sequence[Alert]) -> list[Alert]:
-    """Problems first, then recoveries, and last the alerts that a later one about the same object has replaced."""
+    """Critical problems, other problems, recoveries, and last what a later alert about the same object replaces."""
     last = {(alert.kind, alert.key): alert for alert in alerts}
 
-    def rank(alert: Alert) -> int:
+    def rank(alert: Alert) -> tuple[int, int]:
         is_outdated = alert is not last[alert.kind, alert.key] and alert.event not in _NODE_EVENTS
-        return _OUTDATED if is_outdated else _RANK[alert.event]
+        is_urgent = alert.event in BAD and alert.severity is Severity.CRITICAL
+        return (1, _OUTDATED) if is_outdated else (int(not is_urgent), _RANK[alert.event])
 
     return sorted(alerts, key=rank)
-
-
-def _counts(bad: int, good: int) -> str:
-    """How many alerts report problems, and how many recoveries; a count of 0 is left out."""
-    return ", ".join(f"{number} {word}" for number, word in ((bad, "down"), (good, "recovered")) if number)
 
 
 def _short(text: str) -> bool:
@@ -177,4 +202,7 @@ def _most(limit: int, fits: Callable[[int], bool]) -> int:
 
 
 def _moment(alert: Alert) -> str:
-    return datetime.fromtimestamp(alert.at, UTC).strftime("%Y-%m-%d %H:%M:%S UTC")
+    """Severity and local time, such as `Critical, 2026-01-02 11:04:05 UTC+08:00`."""
+    local = datetime.fromtimestamp(alert.at, UTC).astimezone(alert.zone)
+    offset = local.isoformat(timespec="seconds")[19:].removeprefix("+00:00")
+    return f"{alert.severity.title() if alert.event in BAD else 'Resolved'}, {local:%Y-%m-%d %H:%M:%S} UTC{offset}"

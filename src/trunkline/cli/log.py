@@ -170,10 +170,11 @@ def log_command(
 
 
 def _alerts(entries: Iterable[LoggedAlert]) -> output.Output:
-    rows = (
-        (str(one.number), output.format_time(one.at), one.event, one.title, ", ".join(one.groups)) for one in entries
-    )
-    yield output.table("number", "time", "event", "title", "contact groups", rows=rows)
+    rows = output.table("number", "time", "event", "severity", "title", "contact groups")
+    for one in entries:
+        groups = f"not sent: {one.not_sent}" if one.not_sent else ", ".join(one.groups)
+        rows.add_row(str(one.number), output.format_time(one.at), one.event, one.severity, one.title, groups)
+    yield rows
 
 
 def _notifications(entries: Iterable[LoggedDelivery]) -> output.Output:

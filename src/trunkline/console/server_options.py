@@ -154,6 +154,7 @@ GROUPS = {
     "floods": "Rate limits",
     "dns": "DNS server",
     "": "Alerts",
+    "alerts": "Content and frequency of alerts",
 }
 
 LABELS = {
@@ -190,4 +191,7 @@ LABELS = {
     "dns.query_log": "Query log: one query in",
     "alert_groups": "Contact groups",
     "alert_events": "Alert events",
+    "alerts.console_url": "URL of the console",
+    "alerts.time_zone": "Time zone",
+    "alerts.flapping_seconds": "Flapping (seconds)",
 }

@@ -37,6 +37,8 @@ async def read_log(node: Node, entry: type[T], **wanted: Any) -> tuple[T, ...]:
     rows = []
     for one in await node.store.read_log(log, **wanted):
         reasons = {name: read_reason(one.body.get(name), one.body[sentence]) for name, sentence in sentences.items()}
+        if not_sent := one.body.get("not_sent"):
+            reasons["not_sent"] = read_reason(not_sent, not_sent["code"])
         rows.append({**one.body, **reasons, "number": one.number, "at": one.at, "kind": one.kind, "key": one.key})
     found: tuple[T, ...] = reader.validate_python(rows)
     return found

@@ -23,6 +23,17 @@ class Event(StrEnum):
     NODE_RECOVERED = "node_recovered"
 
 
+BAD = frozenset({Event.ADDR_ALERT, Event.ADDR_POOL_UNAVAILABLE, Event.NODE_PROBLEM})
+"""Events that may need action."""
+
+
+class Severity(StrEnum):
+    """Critical: access domains have no working server, or a node has an urgent problem. Warning: all other alerts."""
+
+    WARNING = "warning"
+    CRITICAL = "critical"
+
+
 DomainEvent = Literal["addr_alert", "addr_resume", "addr_pool_unavailable", "addr_pool_available"]
 """Events that belong to an access domain; problems of a node do not."""
 
@@ -51,6 +62,20 @@ class Channel(Part):
         pattern=r"^([A-Za-z_][A-Za-z0-9_]*)?$",
         description="name of an environment variable that holds the URL; at most 500 characters",
     )
+    # Earlier versions refuse unknown fields, so these are left out unless they are used.
+    severity: Severity = Field(
+        Severity.WARNING,
+        exclude_if=lambda severity: severity == Severity.WARNING,
+        description="the least severity that it receives; critical: only if access domains have no working server, or "
+        "a node has an urgent problem, and when that is over",
+    )
+    events: tuple[Event, ...] = Field(
+        (), exclude_if=lambda events: not events, description="the only events that it receives; default: all"
+    )
+
+    def wants(self, event: Event, severity: Severity) -> bool:
+        """Whether it receives such an alert of its group."""
+        return self.severity in (severity, Severity.WARNING) and (not self.events or event in self.events)
 
     @model_validator(mode="after")
     def _has_one_url(self) -> Self:
@@ -60,8 +85,10 @@ class Channel(Part):
 
 
 class ContactGroup(Document):
-    """Alerts go to all channels of the group."""
+    """Alerts go to all channels of the group that want them."""
 
     kind: ClassVar[str] = "contact_group"
 
-    channels: tuple[Channel, ...] = Field(min_length=1, description="every channel receives every alert")
+    channels: tuple[Channel, ...] = Field(
+        min_length=1, description="each receives every alert, unless it has a severity or events"
+    )

@@ -26,8 +26,17 @@ def code_of_line(text: str) -> str:
     return known.get(name) or known.get(f"{_CHINA}{name}") or (name if _CODE.fullmatch(name) else text)
 
 
+def name_of_line(code: str) -> str:
+    """The English name of a built-in line; the code of any other."""
+    return _rows()[code]["name"] if code in _rows() else code
+
+
 @cache
 def _codes() -> Mapping[str, str]:
+    return {row[name].casefold(): code for code, row in _rows().items() for name in ("name", "zh")}
+
+
+@cache
+def _rows() -> Mapping[str, Mapping[str, str]]:
     text = files(__package__).joinpath("data", "line_names.csv").read_text(encoding="utf-8")
-    rows = DictReader(text.splitlines())
-    return {row[name].casefold(): row["code"] for row in rows for name in ("name", "zh")}
+    return {row["code"]: row for row in DictReader(text.splitlines())}

@@ -84,6 +84,12 @@ class Override(Document):
     by: Annotated[str, SHORT] = Field("", description="the author, always set from the token; at most 500 characters")
     since: Seconds = Field(0, description="seconds since the epoch; set when it is written")
     expires: Seconds | None = Field(None, description="seconds since the epoch, when it ends. Default: never")
+    alert: bool = Field(
+        False,
+        exclude_if=lambda alert: not alert,  # earlier versions refuse unknown fields
+        description="send alerts about the address and its pools during a drain, as at other times; default: only if "
+        "access domains have no working server",
+    )
 
     @model_validator(mode="after")
     def _expires_after_since(self) -> Self:

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from typing import Annotated, ClassVar, Literal, Self
+from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from pydantic import AfterValidator, Field, StringConstraints, model_validator
 
 from trunkline.documents.contact_group import DOMAIN_EVENTS, Event, Groups
 from trunkline.documents.document import PRINTABLE, Document, Name, Part
 from trunkline.documents.line import normalize_prefixes
+from trunkline.reasons.reason import Reason
 
 MAX_EXEMPT = 1000
 
@@ -158,6 +161,36 @@ class Retention(Part):
     )
 
 
+def _console_url(url: str) -> str:
+    if url and not re.fullmatch(r"https?://[^\s/?#@]+(/[^\s?#]*)?", url):
+        raise ValueError(Reason("not_a_console_url"))
+    return url.rstrip("/")
+
+
+class AlertSettings(Part):
+    """What alerts contain, and how often they are sent."""
+
+    console_url: Annotated[str, StringConstraints(max_length=255), AfterValidator(_console_url)] = Field(
+        "", description="the URL of the console, for links; default: the console of the node that sends"
+    )
+    time_zone: Annotated[str, StringConstraints(max_length=64)] = Field(
+        "", description="of the times in alerts, such as Asia/Shanghai; default: that of the node that sends"
+    )
+    flapping_seconds: Annotated[int, Field(strict=True, ge=0, le=86_400)] = Field(
+        300,
+        description="what fails again within this time after its recovery is flapping: one alert says so, and the "
+        "next follows when it has been stable for as long; 0: every change is sent",
+    )
+
+    @property
+    def zone(self) -> ZoneInfo | None:
+        """None if it is not set, or unknown on this machine: that must not make the settings unreadable there."""
+        try:
+            return ZoneInfo(self.time_zone)
+        except (ValueError, OSError, ZoneInfoNotFoundError):
+            return None
+
+
 class Settings(Document):
     """A single object, named global. Fields that are not set have their defaults."""
 
@@ -182,6 +215,11 @@ class Settings(Document):
         tuple(map(Event, DOMAIN_EVENTS)),
         description="events that cause alerts; if all events of addresses and pools are listed, problems of a node "
         "cause alerts too",
+    )
+    alerts: AlertSettings = Field(
+        AlertSettings(),
+        exclude_if=lambda alerts: alerts == AlertSettings(),  # earlier versions refuse unknown fields
+        description="link and time zone in alerts, and servers that flap",
     )
 
     @model_validator(mode="after")

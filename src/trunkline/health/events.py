@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Literal
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.contact_group import DOMAIN_EVENTS, Event
+from trunkline.documents.contact_group import BAD, DOMAIN_EVENTS, Event
 from trunkline.documents.settings import Settings
-from trunkline.health.availability import Health
+from trunkline.health.availability import Availability, Health
 from trunkline.reasons.reason import Reason
 
 Subject = Literal["address", "pool"]
+
+SubjectKey = tuple[Subject, str]
+"""Kind and name of an address or a pool."""
 
 MOST_NAMED = 10
 """Maximum number of names in a list. The message says how many more there are."""
@@ -23,7 +26,7 @@ MOST_NAMED = 10
 class StatusRecord:
     """The status of an address or a pool since `at`, in seconds since the epoch. Comparisons ignore `at`.
 
-    `held`: the brake holds this address, so answers use an earlier status.
+    `held`: the brake holds this address, so answers use an earlier status. `planned`: see `in_maintenance`.
     """
 
     health: Health
@@ -32,11 +35,37 @@ class StatusRecord:
     reason: Reason
     held: bool = False
     at: float = field(default=0.0, compare=False)
+    planned: bool = False
 
     @property
     def because(self) -> str:
         """The reason as a sentence."""
         return str(self.reason)
+
+
+@dataclass(frozen=True, slots=True)
+class StatusChange:
+    """A change that can cause an alert, with the new status. `is_stable`: it is the last one of a flapping subject."""
+
+    event: Event
+    subject: SubjectKey
+    status: StatusRecord
+    before: StatusRecord | None = None
+    is_stable: bool = False
+
+    @property
+    def is_planned(self) -> bool:
+        """Whether it belongs to maintenance, as does a recovery at its end."""
+        return self.status.planned or (self.event not in BAD and self.before is not None and self.before.planned)
+
+
+@dataclass(frozen=True, slots=True)
+class Impact:
+    """`without_server` counts the access domains that have no available pool after a failure, or had none before a
+    recovery. `effect` says what clients get instead."""
+
+    without_server: int = 0
+    effect: Reason | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,16 +88,37 @@ def alert_event(kind: Subject, before: StatusRecord | None, after: StatusRecord 
     """The event of a status change that can cause an alert, or None. A status is None if it is unknown or deleted.
 
     For an address its health is compared, even if an operator has set its status by hand; for a pool its availability.
-    There is no event if it is or was disabled.
+    There is no event if it is or was disabled. What is still wrong when maintenance ends counts as a new failure.
     """
     if before is None or after is None or not (before.enabled and after.enabled):
         return None
-    was, now = _good(kind, before), _good(kind, after)
+    was, now = _rank(kind, before), _rank(kind, after)
+    if now and before.planned and not after.planned:
+        was = 0
     if was == now:
         return None
     if kind == "address":
-        return Event.ADDR_RESUME if now else Event.ADDR_ALERT
-    return Event.ADDR_POOL_AVAILABLE if now else Event.ADDR_POOL_UNAVAILABLE
+        return Event.ADDR_RESUME if now < was else Event.ADDR_ALERT
+    return Event.ADDR_POOL_AVAILABLE if now < was else Event.ADDR_POOL_UNAVAILABLE
+
+
+def is_degraded(kind: Subject, status: StatusRecord) -> bool:
+    """Whether an address is up although one of its monitors finds it down. A pool causes no alert by being degraded."""
+    return kind == "address" and status.health is Health.OK_ALERT
+
+
+def in_maintenance(kind: Subject, key: str, config: Config, availability: Availability) -> bool:
+    """Whether an address is drained without alerts, or a pool would be available but for such addresses."""
+    if kind == "address":
+        override = config.overrides.get(key)
+        return override is not None and override.state == "drain" and not override.alert
+    if not config.overrides or availability.pools[key].available:
+        return False
+    pool = config.pools[key]
+    counted = [ref.address for ref in pool.addresses if config.addresses[ref.address].enabled]
+    drained = {name for name in counted if in_maintenance("address", name, config, availability)}
+    up = sum(name in drained or availability.addresses[name].available for name in counted)
+    return bool(drained) and pool.judgement.met(up, len(counted))
 
 
 def recipients(event: Event, kind: Subject, key: str, config: Config) -> tuple[str, ...]:
@@ -77,7 +127,7 @@ def recipients(event: Event, kind: Subject, key: str, config: Config) -> tuple[s
     An access domain can have its own groups. The groups in the settings receive the alerts for all others, and for
     addresses and pools that no access domain uses.
     """
-    domains = _dependents(kind, key, config)
+    domains = dependents(kind, key, config)
     deciding: list[AccessDomain | Settings] = [domain for domain in domains if domain.alert_mode == "instance_config"]
     if len(deciding) < len(domains) or not domains:
         deciding.insert(0, config.settings)
@@ -92,20 +142,47 @@ def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
     return tuple(dict.fromkeys(config.settings.alert_groups)) if wanted else ()
 
 
-def alert_message(event: Event, kind: Subject, key: str, status: StatusRecord, config: Config) -> AlertReasons:
-    """What happened, to which endpoint, why, and which access domains are affected."""
-    address = config.addresses.get(key) if kind == "address" else None
-    title = Reason(_TITLES[event], **{kind: key}, endpoint=address.endpoint if address else None)
-    still = event is Event.ADDR_ALERT and status.available
-    now = "still_available" if still else "is_available" if status.available else "is_down"
-    lines = [Reason(now, cause=status.reason)]
-    if kind == "address":
-        lines.append(_listed("pools_holding", "in_no_pool", config.pools_of_address.get(key, ())))
-    elif pool := config.pools.get(key):
-        lines.append(_listed("addresses_held", "holds_no_address", [ref.address for ref in pool.addresses]))
-    enabled = [domain.key for domain in _dependents(kind, key, config) if domain.enabled]
-    lines.append(_listed("access_domains_using", "unused", enabled))
-    return AlertReasons(title, Reason("message", sentences=tuple(lines)))
+def alert_message(change: StatusChange, config: Config, impact: Impact, flapping: int | None = None) -> AlertReasons:
+    """The most important first, because short messages lose the end. `flapping` is the number of seconds for which no
+    alert follows."""
+    (kind, key), is_problem, count = change.subject, change.event in BAD, impact.without_server
+    title = Reason("flapping", name=key) if flapping else _title(change)
+    lines = (
+        impact.effect,
+        Reason("with_server_again", count=count) if count and not is_problem else None,
+        Reason("flapping_pause", seconds=flapping) if flapping else None,
+        Reason("stable_again") if change.is_stable else None,
+        *_state(change),
+        *_related(kind, key, config),
+    )
+    title = Reason("without_server", title=title, count=count) if count and is_problem else title
+    return AlertReasons(title, Reason("message", sentences=tuple(filter(None, lines))))
+
+
+def _title(change: StatusChange) -> Reason:
+    kind, key = change.subject
+    if is_degraded(kind, change.status) and change.event in BAD:
+        return Reason("address_degraded", address=key)
+    return Reason(_TITLES[change.event], **{kind: key})
+
+
+def _state(change: StatusChange) -> Iterator[Reason]:
+    status = change.status
+    if is_degraded(change.subject[0], status) and status.available:
+        yield from (Reason("degraded_answered"), status.reason)
+    elif status.available:
+        yield Reason("still_available" if change.event in BAD else "is_available", cause=status.reason)
+    else:
+        yield Reason("is_down", cause=status.reason)
+
+
+def _related(kind: Subject, key: str, config: Config) -> Iterator[Reason]:
+    if kind == "address" and key in config.addresses:
+        yield Reason("endpoint_is", endpoint=config.addresses[key].endpoint)
+        yield _listed("pools_holding", "in_no_pool", config.pools_of_address.get(key, ()))
+    elif kind == "pool" and key in config.pools:
+        yield _listed("addresses_held", "holds_no_address", [ref.address for ref in config.pools[key].addresses])
+    yield _listed("access_domains_using", "unused", [one.key for one in dependents(kind, key, config) if one.enabled])
 
 
 def node_message(event: Event, node: str, problem: Reason) -> AlertReasons:
@@ -123,11 +200,13 @@ _TITLES = {
 }
 
 
-def _good(kind: Subject, status: StatusRecord) -> bool:
-    return status.health is not Health.EXCEPTIONAL if kind == "address" else status.available
+def _rank(kind: Subject, status: StatusRecord) -> int:
+    """0 if all is well; the higher, the worse."""
+    is_down = status.health is Health.EXCEPTIONAL if kind == "address" else not status.available
+    return 2 if is_down else int(is_degraded(kind, status))
 
 
-def _dependents(kind: Subject, key: str, config: Config) -> list[AccessDomain]:
+def dependents(kind: Subject, key: str, config: Config) -> list[AccessDomain]:
     """The access domains that use an address or a pool, ordered by key."""
     keys = sorted(name for found, name in config.dependents([(kind, key)]) if found == AccessDomain.kind)
     return [config.access_domains[name] for name in keys]

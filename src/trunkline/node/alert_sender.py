@@ -1,21 +1,19 @@
-"""Creates alerts, and passes each one to the delivery once. After a restart, sends those that were not delivered."""
+"""Passes each alert to the delivery once. After a restart, sends those that were not delivered."""
 
 from __future__ import annotations
 
 import time
 from collections import deque
 from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
-from itertools import count
+from dataclasses import replace
 from typing import Protocol
 
 from trunkline.alerts.channels import title_of, url_of
+from trunkline.alerts.compose import NODE
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.health.events import alert_message, recipients
 from trunkline.node.event_entries import alert_of
-from trunkline.node.status_tracker import StatusChange
-from trunkline.runtime.logs import log
 from trunkline.store.contract import ALERT, DELIVERY, LogEntry, Store
 
 RESEND_WINDOW = 3600.0
@@ -29,9 +27,6 @@ HELD = 60.0
 
 MOST_HELD = 10_000
 """Maximum number of these alerts."""
-
-NODE = "node"
-"""The kind of alerts about a node itself. Each node sends its own."""
 
 ALL_NODES = "all"
 """Replaces the name of the node in alerts about a problem of several nodes. One of them sends it."""
@@ -56,7 +51,7 @@ class AlertSender:
 
     If there are several nodes, only the one where `is_sender()` is True sends alerts about addresses and pools. The
     others keep them for HELD seconds. If the sender fails, the next one sends what is missing. `last` is the time of
-    the last event that this node sent an alert for.
+    the last event that this node sent an alert for. `console_url` is that of this node's console, if it has one.
     """
 
     def __init__(self, delivery: AlertDelivery, config: Callable[[], Config]) -> None:
@@ -64,7 +59,7 @@ class AlertSender:
         self._sent: dict[AlertId, None] = {}
         self._held: deque[tuple[Alert, Sequence[ContactGroup]]] = deque(maxlen=MOST_HELD)
         self.is_sender: Callable[[], bool] = lambda: True
-        self.last = 0.0
+        self.last, self.console_url = 0.0, ""
 
     def send(self, alerts: Iterable[Alert]) -> None:
         """Sends alerts to their contact groups."""
@@ -100,34 +95,13 @@ class AlertSender:
             self._held.append((alert, groups))
         elif groups:
             self.last = max(self.last, alert.at)
-            self._delivery.take(alert, groups)
+            settings = self._config().settings.alerts
+            console = settings.console_url or self.console_url
+            self._delivery.take(replace(alert, console_url=console, zone=settings.zone), groups)
 
 
 def _id(alert: Alert) -> AlertId:
     return alert.at, alert.kind, alert.key, str(alert.event)
-
-
-_numbers = count(1)
-
-
-def new_number() -> int:
-    """A temporary number for an alert that is not in the log yet. It is negative, unlike numbers in the log."""
-    return -next(_numbers)
-
-
-def alerts_for(changes: Iterable[StatusChange], config: Config) -> list[Alert]:
-    """The alerts for these changes. If an internal error prevents one, the others are still returned."""
-    found = []
-    for change in changes:
-        try:
-            message = alert_message(change.event, *change.subject, change.status, config)
-            groups = recipients(change.event, *change.subject, config)
-        except Exception:
-            log.exception(f"internal error: no alert can be made of {change.event} of {' '.join(change.subject)}")
-            continue
-        at = change.status.at
-        found.append(Alert.of(new_number(), at, change.event, *change.subject, message, groups))
-    return found
 
 
 def _not_reached(

@@ -12,10 +12,10 @@ from typing import Any, cast
 
 from trunkline.alerts.text import Alert
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.contact_group import ContactGroup, Event
+from trunkline.documents.contact_group import ContactGroup, Event, Severity
 from trunkline.health.availability import Health
-from trunkline.health.events import StatusRecord, Subject
-from trunkline.node.status_tracker import Statuses, SubjectKey, not_logged
+from trunkline.health.events import StatusRecord, Subject, SubjectKey
+from trunkline.node.status_tracker import Statuses, not_logged
 from trunkline.reasons.reason import read_reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.logs import DeliveryResult
@@ -117,6 +117,7 @@ def _status(entry: LogEntry) -> StatusRecord:
         read_reason(body.get("reason"), body["because"]),
         body.get("held", False),
         entry.at,
+        body.get("planned", False),
     )
 
 
@@ -129,6 +130,7 @@ def status_entry(subject: SubjectKey, status: StatusRecord) -> LogEntry:
         "because": status.because,
         "reason": status.reason.as_json(),
         "held": status.held,
+        "planned": status.planned,
     }
     return LogEntry(STATUS, status.at, *subject, body)
 
@@ -152,6 +154,9 @@ def alert_entry(alert: Alert) -> LogEntry:
         "title": alert.title,
         "body": alert.body,
         "groups": list(alert.groups),
+        "severity": str(alert.severity),
+        "follows": list(alert.follows),
+        "not_sent": alert.not_sent.as_json() if alert.not_sent else None,
     }
     if alert.reasons:
         body |= {"title_reason": alert.reasons.title.as_json(), "reason": alert.reasons.body.as_json()}
@@ -162,7 +167,8 @@ def alert_of(entry: LogEntry) -> Alert:
     """The alert in a log entry, with its number in the log."""
     body = entry.body
     event, groups = Event(body["event"]), tuple(body["groups"])
-    return Alert(entry.number, entry.at, event, entry.kind, entry.key, body["title"], body["body"], groups)
+    alert = Alert(entry.number, entry.at, event, entry.kind, entry.key, body["title"], body["body"], groups)
+    return replace(alert, severity=Severity(body.get("severity", "warning")), follows=tuple(body.get("follows", ())))
 
 
 def delivery_entry(at: float, outcome: DeliveryResult, alert: int) -> LogEntry:

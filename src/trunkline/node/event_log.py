@@ -7,14 +7,18 @@ import platform
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import chain
 
+from trunkline.alerts.compose import Situation, alerts_for, node_alert
+from trunkline.alerts.gate import Gate
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event
 from trunkline.errors import StoreUnreadable
-from trunkline.health.events import node_message, node_recipients
-from trunkline.node.alert_sender import ALL_NODES, NODE, AlertDelivery, AlertSender, alerts_for, new_number
+from trunkline.health.availability import Availability
+from trunkline.health.events import StatusChange
+from trunkline.node.alert_sender import ALL_NODES, AlertDelivery, AlertSender
 from trunkline.node.event_entries import (
     MOST_ROWS,
     ROWS_AT_ONCE,
@@ -26,8 +30,9 @@ from trunkline.node.event_entries import (
 )
 from trunkline.node.problems import PRIMARY_GONE, SHARED, NodeProblem, Problems
 from trunkline.node.publisher import EngineUpdate
-from trunkline.node.status_tracker import StatusChange, Statuses, StatusTracker, log_answers
+from trunkline.node.status_tracker import Statuses, StatusTracker, log_answers
 from trunkline.reasons.reason import Reason
+from trunkline.results.answers import Incident
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import uninterrupted
@@ -45,7 +50,7 @@ class EventLog:
     """Use it only in the event loop's thread.
 
     `config` returns the newest documents. `node` is the name of this node in alerts. Errors while writing the logs are
-    reported to `problems`.
+    reported to `problems`. `incidents` finds what is wrong now; it is called in a thread.
     """
 
     def __init__(
@@ -56,13 +61,17 @@ class EventLog:
         *,
         node: str = "",
         problem_delay: float = PROBLEM_DELAY,
+        incidents: Callable[[], Iterable[Incident]] = tuple,
     ) -> None:
         self._config, self._problems, self._node = config, problems or Problems(), node or platform.node()
         self._alerts, self._statuses = AlertSender(delivery, config), StatusTracker()
         self._left_out = set[str]()
         """Problems without an alert."""
         self._node_alerts = NodeAlerts(self._alert_of_node, problem_delay)
-        self._without_alerts: deque[tuple[PendingEvents, Sequence[StatusChange]]] = deque()
+        self._without_alerts: deque[tuple[PendingEvents, Sequence[StatusChange], Situation]] = deque()
+        self._gate, self._using_gate = Gate(), asyncio.Lock()
+        self._gate_timer: asyncio.TimerHandle | None = None
+        self._situation = Situation(Config(), Availability(), incidents)
         self._creating_alerts: asyncio.Task[None] | None = None
         self._pending, self._due = PendingQueue(), asyncio.Event()
         self._delivered: deque[tuple[float, DeliveryResult]] = deque(maxlen=MOST_ROWS)
@@ -72,6 +81,7 @@ class EventLog:
     def take(self, update: EngineUpdate) -> None:
         """Called after each update of the engine: sends alerts and logs the changes."""
         statuses, changes = self._statuses.take(update)
+        self._situation = replace(self._situation, config=update.config, availability=update.current)
         log_answers(update.changes, update.left_out)
         if more := update.left_out:
             log.warning(f"{more} more lines of access domains were switched than the log keeps of one moment")
@@ -108,17 +118,30 @@ class EventLog:
             await self._due.wait()
 
     def _queue(self, events: PendingEvents, changes: Sequence[StatusChange] = ()) -> None:
-        self._without_alerts.append((events, changes))
+        self._without_alerts.append((events, changes, self._situation))
         if self._creating_alerts is None or self._creating_alerts.done():
             self._creating_alerts = asyncio.create_task(self._create_alerts())
 
     async def _create_alerts(self) -> None:
         """Creates the alerts of each publication, in order. In a thread, because many addresses may fail at once."""
         while self._without_alerts:
-            events, changes = self._without_alerts[0]
-            alerts = await asyncio.to_thread(alerts_for, changes, self._config()) if changes else ()
+            events, changes, situation = self._without_alerts[0]
+            alerts = await self._alerts_for(changes, situation, events.at)
             self._without_alerts.popleft()
             self._send(PendingEvents(events.at, events.statuses, alerts, events.switches))
+
+    async def _alerts_for(self, changes: Sequence[StatusChange], situation: Situation, now: float) -> list[Alert]:
+        """Also the alerts that have waited until now. Sets the timer for the next of these."""
+        async with self._using_gate:
+            due = self._gate.next_due
+            is_due = changes or (due is not None and due <= now)
+            alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now) if is_due else []
+            if self._gate_timer:
+                self._gate_timer.cancel()
+            if (due := self._gate.next_due) is not None:
+                later = asyncio.get_running_loop().call_later
+                self._gate_timer = later(due - time.time(), lambda: self._queue(PendingEvents(time.time())))
+            return alerts
 
     def _send(self, events: PendingEvents) -> None:
         self._alerts.send(events.alerts)
@@ -130,9 +153,8 @@ class EventLog:
         newest = next((one for one in self._problems.present if one.code == problem.code), problem)
         if self._is_left_out(event, newest):
             return
-        message, groups = node_message(event, self._node, newest.reason), node_recipients(event, config)
         key = ALL_NODES if problem.code in SHARED else self._node
-        alert = Alert.of(new_number(), now, event, NODE, key, message, groups)
+        alert = node_alert(event, self._node, key, newest.reason, config, now)
         self._send(PendingEvents(now, alerts=[alert]))
 
     def _is_left_out(self, event: Event, problem: NodeProblem) -> bool:
@@ -151,7 +173,7 @@ class EventLog:
         The alerts are logged before the statuses. Otherwise they would be lost if the process ended in between.
         """
         missed = self._statuses.missed(logged)
-        alerts = await asyncio.to_thread(alerts_for, missed, self._config()) if missed else []
+        alerts = await self._alerts_for(missed, self._situation, time.time())
         outdated = {one.subject for one in missed if self._statuses.newest.get(one.subject) is not one.status}
         alerts = [alert for alert in alerts if (alert.kind, alert.key) not in outdated]
         self._statuses.log_was_read(logged)

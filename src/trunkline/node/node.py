@@ -50,9 +50,11 @@ from trunkline.node.upkeep import Upkeep
 from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import AT_ONCE
 from trunkline.reasons.reason import Reason
+from trunkline.results.answers import Incident
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
+from trunkline.snapshot.incidents import find_incidents
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import Snapshot
 from trunkline.steering.brake import Frozen
@@ -129,7 +131,7 @@ class Node(NodeStatus):
         )
         self.status_changed = self._loop.status_changed
         self._delivery = Delivery(self._note_delivered, send=send_alert)
-        self._event_log = EventLog(self._delivery, lambda: self.config, self.problems)
+        self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, incidents=self._incidents)
         self._upkeep, self._own_changes = Upkeep(self, lacks_writes=is_restored), OwnChanges(self)
         self.documents.loops = self._event_log.keep, *self._upkeep.loops
 
@@ -175,6 +177,10 @@ class Node(NodeStatus):
     def take_reports(self, reports: Iterable[Report], *, pass_on: bool = True) -> None:
         """Adds reports of health checks at other locations. With `pass_on`, `report_listeners` receive them too."""
         self._checks.take(reports, pass_on=pass_on)
+
+    def link_alerts_to(self, console_url: str) -> None:
+        """Sets the URL of this node's console, for alerts while the settings have none."""
+        self._event_log.alerts.console_url = console_url
 
     # Called by replication
 
@@ -310,6 +316,10 @@ class Node(NodeStatus):
         self._loop.touch(update)
         self._event_log.take(update)
         self._own_changes.domains_recompiled(update.keys)
+
+    def _incidents(self) -> Sequence[Incident]:
+        published = self.publisher.published
+        return find_incidents(published.compiled, published.availability, {})
 
     async def _note_delivered(self, what: DeliveryResult) -> None:
         self._event_log.delivered(what, time.time())

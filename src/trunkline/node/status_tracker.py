@@ -6,14 +6,13 @@ Logs each change of an address, a pool or an answer as one line.
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import cast
 
 from trunkline.documents.config import Config
-from trunkline.documents.contact_group import Event
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability, Status
-from trunkline.health.events import StatusRecord, Subject, alert_event
+from trunkline.health.events import StatusChange, StatusRecord, Subject, SubjectKey, alert_event, in_maintenance
 from trunkline.health.tally import UNKNOWN
 from trunkline.node.publisher import EngineUpdate
 from trunkline.results.answers import AnswerChange
@@ -22,19 +21,7 @@ from trunkline.runtime.logs import log
 MOST_LINES = 100
 """Maximum lines of one kind in the log for each update. Further changes are only counted."""
 
-SubjectKey = tuple[Subject, str]
-"""Kind and name of an address or a pool."""
-
 Statuses = dict[SubjectKey, StatusRecord]
-
-
-@dataclass(frozen=True, slots=True)
-class StatusChange:
-    """A change that can cause an alert, with the new status."""
-
-    event: Event
-    subject: SubjectKey
-    status: StatusRecord
 
 
 class StatusTracker:
@@ -67,7 +54,7 @@ class StatusTracker:
         event = alert_event(subject[0], before, status)
         if event and self._not_compared:
             self._not_compared.discard(subject)
-        return StatusChange(event, subject, status) if event else None
+        return StatusChange(event, subject, status, before) if event else None
 
     def missed(self, logged: Statuses) -> list[StatusChange]:
         """The changes between the last entry of the log and the start of this process, if they are still true."""
@@ -75,7 +62,7 @@ class StatusTracker:
         for subject in sorted(self._not_compared or ()):
             status = self.newest.get(subject)
             if status and (event := alert_event(subject[0], logged.get(subject), status)):
-                found.append(StatusChange(event, subject, status))
+                found.append(StatusChange(event, subject, status, logged.get(subject)))
         return found
 
     def log_was_read(self, logged: Statuses) -> None:
@@ -96,12 +83,13 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
         one = now.addresses.get(name)
         if one and (_differs(before.addresses.get(name), one) or name in hold_changed):
             enabled, is_held = config.addresses[name].enabled, name in update.held
-            found["address", name] = StatusRecord(one.health, one.available, enabled, one.reason, is_held, at)
+            planned = in_maintenance("address", name, config, now)
+            found["address", name] = StatusRecord(one.health, one.available, enabled, one.reason, is_held, at, planned)
     for name in sorted(name for kind, name in update.reevaluated if kind == Pool.kind):
         one = now.pools.get(name)
         if one and _differs(before.pools.get(name), one):
-            enabled = config.pools[name].enabled
-            found["pool", name] = StatusRecord(one.health, one.available, enabled, one.reason, at=at)
+            enabled, planned = config.pools[name].enabled, in_maintenance("pool", name, config, now)
+            found["pool", name] = StatusRecord(one.health, one.available, enabled, one.reason, at=at, planned=planned)
     return found
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from trunkline.reasons.english_alerts import ALERTS
 from trunkline.reasons.english_errors import ERRORS
 from trunkline.reasons.english_file_problems import FILE_PROBLEMS
 from trunkline.reasons.english_problems import PROBLEMS
@@ -16,6 +17,7 @@ TEMPLATES: Mapping[str, str] = {
     **ERRORS,
     **TRAFFIC,
     **ZONES,
+    **ALERTS,
     # General
     "text": "{text}",
     "with_remedy": "{message} ({remedy})",
@@ -104,24 +106,6 @@ TEMPLATES: Mapping[str, str] = {
     "[ ({count} of them)]",
     "all_now_get": "all clients now get {after:, }[ and {more} more][ ({count} of them)]",
     "all_still_get": "all clients still get {after:, }[ and {more} more][ ({count} of them)]",
-    # Alerts
-    "address_fails": "address {address}[ ({endpoint})] fails its checks",
-    "address_passes": "address {address}[ ({endpoint})] passes its checks again",
-    "pool_lost": "pool {pool} is no longer available",
-    "pool_back": "pool {pool} is available again",
-    "node_problem": "node {node} has a problem",
-    "node_recovered": "a problem of node {node} is over",
-    "over": "No longer true: {cause}",
-    "message": "{sentences:\n}",
-    "is_available": "It is available: {cause}",
-    "still_available": "It is available all the same: {cause}",
-    "is_down": "It is not available: {cause}",
-    "pools_holding": "Pools that hold it: {names:, }[ and {more} more]",
-    "addresses_held": "Its addresses: {names:, }[ and {more} more]",
-    "access_domains_using": "Access domains that use it: {names:, }[ and {more} more]",
-    "in_no_pool": "Pools that hold it: none",
-    "holds_no_address": "Its addresses: none",
-    "unused": "Access domains that use it: none",
     # What checks found
     "failing_at": "{cause} (fails at {failing} of {count} locations)",
     "recovering": "answers again: {good} of {count} good checks",

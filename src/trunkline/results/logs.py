@@ -20,7 +20,11 @@ class Logged:
 
 @dataclass(frozen=True, slots=True)
 class LoggedAlert(Logged):
-    """An alert, and the contact groups that it was sent to."""
+    """An alert, and the contact groups that it was sent to.
+
+    `severity` is warning or critical; a recovery has that of its failure. `not_sent` says why it was only logged.
+    `follows` has the addresses whose alerts of the same moment stand for this one about their pool.
+    """
 
     event: str
     title: str
@@ -28,6 +32,9 @@ class LoggedAlert(Logged):
     groups: tuple[str, ...]
     title_reason: Reason
     reason: Reason
+    severity: str = "warning"
+    not_sent: Reason | None = None
+    follows: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

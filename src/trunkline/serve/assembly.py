@@ -61,6 +61,7 @@ def run(
         node = _create_node(settings, engine, takes_over=inherited is not None, answering=answering)
         node.dns, node.known_addresses = dns, known_addresses(settings.transfer_source, dns)
         url = local_url(http.getsockname())
+        node.link_alerts_to(_console_url(settings))
         _log_addresses(node, http, metrics, settings)
         old_process = await ProcessChannel.over(socket.socket(fileno=inherited.channel)) if inherited else None
         url_file = UrlFile(settings.state, url, inherited.url_lock if inherited else None)
@@ -91,6 +92,15 @@ def _create_node(settings: Settings, engine: Engine, *, takes_over: bool, answer
         is_restored=is_alone and is_backup(settings.state / STORE),
         send_alert=sender(settings.destinations),
     )
+
+
+def _console_url(settings: Settings) -> str:
+    """Where people open the console of this node; empty if it has none."""
+    if settings.console is None:
+        return ""
+    host, port = settings.console
+    host = socket.gethostname() if host in ("0.0.0.0", "::") else host
+    return f"{'https' if settings.console_tls else 'http'}://{join_host_port(host, port)}"
 
 
 def _share(settings: Settings, url: str) -> Share:

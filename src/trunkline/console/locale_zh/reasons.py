@@ -1,5 +1,6 @@
 """Every reason in Chinese, by its code: the templates of `trunkline.reasons.english`."""
 
+from trunkline.console.locale_zh.alerts import ALERT_REASONS
 from trunkline.console.locale_zh.errors import ERRORS
 from trunkline.console.locale_zh.file_problems import FILE_PROBLEMS
 from trunkline.console.locale_zh.problems import PROBLEMS
@@ -21,6 +22,7 @@ CERTIFICATE_ERRORS = {
 
 REASONS_OF_NODES = {
     "the override expired": "强制状态已到期",
+    "planned maintenance starts": "计划内维护开始",
     "failover drill": "故障切换演练",
     "the drill ended": "演练结束",
     "token created": "创建令牌",
@@ -44,6 +46,7 @@ REASONS = {
     **ERRORS,
     **TRAFFIC_REASONS,
     **ZONE_REASONS,
+    **ALERT_REASONS,
     # General
     "text": "{text}",
     "with_remedy": "{message}（{remedy}）",
@@ -127,24 +130,6 @@ REASONS = {
     "[（其中 {count} 个）]",
     "all_now_get": "所有用户现在解析到 {after:、}[ 和另外 {more} 个地址][（其中 {count} 个）]",
     "all_still_get": "所有用户仍然解析到 {after:、}[ 和另外 {more} 个地址][（其中 {count} 个）]",
-    # Alerts
-    "address_fails": "地址 {address}[（{endpoint}）]检查失败",
-    "address_passes": "地址 {address}[（{endpoint}）]恢复正常",
-    "pool_lost": "地址池 {pool} 不再可用",
-    "pool_back": "地址池 {pool} 恢复可用",
-    "node_problem": "节点 {node} 出现问题",
-    "node_recovered": "节点 {node} 的问题已消除",
-    "over": "以下情况已消除：{cause}",
-    "message": "{sentences:\n}",
-    "is_available": "可用：{cause}",
-    "still_available": "仍然可用：{cause}",
-    "is_down": "不可用：{cause}",
-    "pools_holding": "所属地址池：{names:、}[ 等，另有 {more} 个]",
-    "addresses_held": "其地址：{names:、}[ 等，另有 {more} 个]",
-    "access_domains_using": "相关接入域名：{names:、}[ 等，另有 {more} 个]",
-    "in_no_pool": "所属地址池：无",
-    "holds_no_address": "其地址：无",
-    "unused": "相关接入域名：无",
     # What checks found
     "failing_at": "{cause}（{count} 个探测点中 {failing} 个失败）",
     "recovering": "恢复响应：{count} 次正常检查中已有 {good} 次",

@@ -1,0 +1,122 @@
+"""Makes alerts of changes of status: what happened, what it means for clients, how severe it is, and who gets it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cache, cached_property
+from itertools import count
+
+from trunkline.alerts.gate import Gate
+from trunkline.alerts.text import Alert
+from trunkline.documents.access_domain import SteeringSettings
+from trunkline.documents.config import Config
+from trunkline.documents.contact_group import BAD, Event, Severity
+from trunkline.health.availability import Availability
+from trunkline.health.events import (
+    Impact,
+    StatusChange,
+    alert_message,
+    dependents,
+    is_degraded,
+    node_message,
+    node_recipients,
+    recipients,
+)
+from trunkline.reasons.reason import Reason
+from trunkline.results.answers import Incident
+from trunkline.runtime.logs import log
+
+NODE = "node"
+"""The kind of alerts about a node itself. Each node sends its own."""
+
+NOT_URGENT = frozenset({"certificate_ends", "clocks_differ"})
+"""The reasons of node problems that can wait until the morning."""
+
+_numbers = count(-1, -1)
+"""Temporary numbers for alerts that are not in the log yet. They are negative, unlike numbers in the log."""
+
+
+@dataclass(frozen=True)
+class Situation:
+    """The documents and the availability after the changes. `incidents` finds what the console's Home shows."""
+
+    config: Config
+    availability: Availability
+    incidents: Callable[[], Iterable[Incident]] = tuple
+
+    @cached_property
+    def effects(self) -> Mapping[str, Reason]:
+        """What clients get, by the address that is not available."""
+        return {one.name: one.effect_reason for one in self.incidents() if one.kind == "address"}
+
+
+def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate, now: float) -> list[Alert]:
+    """The alerts for these changes, and for earlier ones that are due. If an internal error prevents one, the others
+    are still returned."""
+    ready = gate.ready(changes, situation.config, now)
+    events = {one.subject: one.event for one in ready}
+    found = []
+    for change in ready:
+        try:
+            found.append(_alert(change, events, situation, gate))
+        except Exception:
+            log.exception(f"internal error: no alert can be made of {change.event} of {' '.join(change.subject)}")
+    return found
+
+
+def node_alert(event: Event, node: str, key: str, problem: Reason, config: Config, at: float) -> Alert:
+    """The alert about a problem of a node, or about its end."""
+    severity = Severity.WARNING if problem.code in NOT_URGENT else Severity.CRITICAL
+    groups = _wanting(node_recipients(event, config), event, severity, config)
+    return Alert.of(next(_numbers), at, event, NODE, key, node_message(event, node, problem), groups, severity)
+
+
+Events = Mapping[tuple[str, str], Event]
+"""The events of one moment, by kind and name."""
+
+
+def _alert(change: StatusChange, events: Events, situation: Situation, gate: Gate) -> Alert:
+    config, event, (kind, key) = situation.config, change.event, change.subject
+    impact, window = _impact(change, events, situation), config.settings.alerts.flapping_seconds
+    is_critical = impact.without_server or (change.status.held and event in BAD)
+    decision = gate.decide(change, Severity.CRITICAL if is_critical else Severity.WARNING, window)
+    message = alert_message(change, config, impact, window if decision.is_flapping else None)
+    groups = () if decision.not_sent else recipients(event, kind, key, config)
+    wanting = _wanting(groups, event, decision.severity, config)
+    alert = Alert.of(next(_numbers), change.status.at, event, kind, key, message, wanting, decision.severity)
+    causes = [name for name in _members(change, config) if ("address", name) in events]
+    alike = tuple(name for name in causes if (events["address", name] in BAD) == (event in BAD))
+    return replace(alert, not_sent=decision.not_sent, follows=alike)
+
+
+def _members(change: StatusChange, config: Config) -> list[str]:
+    """The addresses of a pool; none for an address."""
+    kind, key = change.subject
+    return [ref.address for ref in config.pools[key].addresses] if kind == "pool" and key in config.pools else []
+
+
+def _impact(change: StatusChange, events: Events, situation: Situation) -> Impact:
+    config, pools, (kind, key) = situation.config, situation.availability.pools, change.subject
+    is_problem = change.event in BAD
+    if is_problem and is_degraded(kind, change.status):
+        return Impact()
+
+    @cache
+    def lacks_server(settings: SteeringSettings) -> bool:
+        """After a failure, or before a recovery."""
+        up = [ref.pool for ref in settings.pools if ref.pool in pools and pools[ref.pool].available]
+        if is_problem:
+            return not up
+        return bool(up) and all(events.get(("pool", name)) is Event.ADDR_POOL_AVAILABLE for name in up)
+
+    without_server = sum(one.enabled and lacks_server(one.settings) for one in dependents(kind, key, config))
+    addresses = (_members(change, config) if kind == "pool" else [key]) if is_problem else []
+    effects = [situation.effects[name] for name in addresses if name in situation.effects]
+    return Impact(without_server, effects[0] if len(set(effects)) == 1 else None)
+
+
+def _wanting(groups: Sequence[str], event: Event, severity: Severity, config: Config) -> tuple[str, ...]:
+    """The groups that have a channel for such an alert."""
+    known = (config.contact_groups[name] for name in groups if name in config.contact_groups)
+    return tuple(group.name for group in known if any(one.wants(event, severity) for one in group.channels))

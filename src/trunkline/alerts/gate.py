@@ -1,0 +1,119 @@
+"""Decides which changes of status are sent: not those of planned work, and not each one of a flapping server.
+
+It has no clock: times are arguments, in seconds since the epoch.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+
+from trunkline.documents.config import Config
+from trunkline.documents.contact_group import BAD, Event, Severity
+from trunkline.documents.failover_time import detection_time
+from trunkline.health.availability import Health
+from trunkline.health.events import StatusChange, SubjectKey, alert_event, is_degraded
+from trunkline.reasons.reason import Reason
+
+
+@dataclass(frozen=True, slots=True)
+class Decision:
+    """`not_sent` says why an alert is only logged. `is_flapping`: it stands for those that follow."""
+
+    severity: Severity
+    not_sent: Reason | None = None
+    is_flapping: bool = False
+
+
+@dataclass(slots=True)
+class _Sent:
+    """What was last sent about a subject. `severity` is the worst since it failed, None after its recovery."""
+
+    severity: Severity | None = None
+    recovered: float = -math.inf
+    is_flapping: bool = False
+
+
+class Gate:
+    """Pass all changes through `ready`, and what it returns to `decide`. Call `ready` also at the time `next_due`."""
+
+    def __init__(self) -> None:
+        self._sent: dict[SubjectKey, _Sent] = {}
+        self._degraded: dict[SubjectKey, tuple[float, StatusChange]] = {}
+        self._flapping: dict[SubjectKey, tuple[float, StatusChange]] = {}
+        """Both have the last change of a subject, and when it is due unless another one follows."""
+
+    @property
+    def next_due(self) -> float | None:
+        """When `ready` has more to return; None if nothing waits."""
+        return min((due for due, _ in (*self._degraded.values(), *self._flapping.values())), default=None)
+
+    def ready(self, changes: Iterable[StatusChange], config: Config, now: float) -> list[StatusChange]:
+        """The changes to make alerts of now.
+
+        The monitors of a server do not notice a failure or recovery at the same time. So it counts as degraded only
+        when all have had the time for it.
+        """
+        found = []
+        for change in changes:
+            if waiting := self._degraded.pop(change.subject, None):
+                before = waiting[1].before
+                event = alert_event(change.subject[0], before, change.status)
+                if event is None:
+                    continue
+                change = replace(change, event=event, before=before)
+            degraded = is_degraded(change.subject[0], change.status)
+            if not (degraded and change.event in BAD):
+                found.append(change)
+            if degraded:
+                later = replace(change, event=Event.ADDR_ALERT, before=replace(change.status, health=Health.OK))
+                self._degraded[change.subject] = now + _detection_time(change.subject[1], config), later
+        changed = {one.subject for one in found}
+        return [*found, *(one for one in self._due(config, now) if one.subject not in changed)]
+
+    def _due(self, config: Config, now: float) -> Iterator[StatusChange]:
+        for waiting in (self._degraded, self._flapping):
+            for subject in [subject for subject, (due, _) in waiting.items() if due <= now]:
+                _, change = waiting.pop(subject)
+                if getattr(config.documents.get(subject), "enabled", False):
+                    yield replace(change, status=replace(change.status, at=now), is_stable=waiting is self._flapping)
+                else:
+                    self._sent.pop(subject, None)
+
+    def decide(self, change: StatusChange, severity: Severity, window: float) -> Decision:
+        """A recovery has the severity of its failure, so that it reaches the same channels. A subject flaps if it fails
+        within `window` seconds after a recovery, and until it has not changed for as long."""
+        sent, at = self._sent.setdefault(change.subject, _Sent()), change.status.at
+        is_problem, is_critical = change.event in BAD, severity is Severity.CRITICAL
+        if change.is_stable:
+            sent.is_flapping, sent.recovered = False, -math.inf
+        if change.is_planned and not is_critical and (is_problem or sent.severity is None):
+            self._flapping.pop(change.subject, None)
+            sent.is_flapping = False
+            return Decision(severity, Reason("unsent_in_maintenance"))
+        was_flapping = sent.is_flapping
+        is_new = is_problem and sent.severity is None and not _remains_degraded(change, sent.recovered)
+        sent.is_flapping |= is_new and at - sent.recovered < window
+        if sent.is_flapping:
+            self._flapping[change.subject] = at + window, change
+        is_worse = is_problem and is_critical and sent.severity is not Severity.CRITICAL
+        if was_flapping and not is_worse:
+            return Decision(severity, Reason("unsent_while_flapping"))
+        worst = Severity.CRITICAL if Severity.CRITICAL in (severity, sent.severity) else severity
+        if is_problem:
+            sent.severity = worst
+            return Decision(severity, is_flapping=sent.is_flapping)
+        sent.severity, sent.recovered = None, -math.inf if change.is_planned else at
+        return Decision(worst)
+
+
+def _remains_degraded(change: StatusChange, since: float) -> bool:
+    return is_degraded(change.subject[0], change.status) and change.before is not None and change.before.at == since
+
+
+def _detection_time(address: str, config: Config) -> float:
+    """Seconds in which all monitors of an address notice a failure."""
+    references = config.addresses[address].monitors if address in config.addresses else ()
+    monitors = (config.monitors[ref.monitor] for ref in references)
+    return max((detection_time(one.interval, one.timeout, one.evaluation_count) for one in monitors), default=0.0)

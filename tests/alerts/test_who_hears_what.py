@@ -1,0 +1,139 @@
+"""From changes of health and overrides to the messages that channels receive, with the time as an argument."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from zoneinfo import ZoneInfo
+
+import pytest
+
+import given
+from trunkline.alerts.compose import Situation, alerts_for
+from trunkline.alerts.gate import Gate
+from trunkline.alerts.limits import TextLimit
+from trunkline.alerts.text import Alert, message_of_all
+from trunkline.documents.contact_group import Channel, ContactGroup, Event
+from trunkline.documents.pool import Override
+from trunkline.documents.settings import AlertSettings, Settings
+from trunkline.health.availability import Availability, tasks_of
+from trunkline.health.tally import UNKNOWN
+from trunkline.node.publisher import EngineUpdate
+from trunkline.node.status_tracker import StatusTracker
+from trunkline.reasons.reason import text
+from trunkline.results.checks import TaskState
+
+MAIL = Channel(url="json://127.0.0.1/all")
+SMS = Channel(url="json://127.0.0.1/urgent", severity="critical")
+POOLS = Channel(url="json://127.0.0.1/pools", events=(Event.ADDR_POOL_UNAVAILABLE,))
+ROOMY = TextLimit(250, 32_768)
+
+
+class Site:
+    """Two names with the pools A and B of the servers a and b, which have the monitors http and tcp."""
+
+    def __init__(self, flapping_seconds: int = 300) -> None:
+        self.config = given.config(
+            [given.monitor(name, port=80, interval=10, timeout=1, evaluation_count=2) for name in ("http", "tcp")],
+            given.addresses("a", "b", monitors=["http", "tcp"]),
+            given.pool("A", ["a"]),
+            given.pool("B", ["b"]),
+            [given.domain(f"{name}.example.com", ["A", "B"], policy="sequence") for name in ("one", "two")],
+            ContactGroup(name="ops", channels=(MAIL, SMS, POOLS)),
+            Settings(alert_groups=("ops",), alerts=AlertSettings(flapping_seconds=flapping_seconds)),
+        )
+        self.tracker, self.gate, self.now = StatusTracker(), Gate(), 0.0
+        self.tracker.log_was_read({})
+        self.step("")
+
+    def step(self, state: str) -> list[Alert]:
+        """After a second, or `+seconds`: `a` is down, `a/http` fails one monitor, `~a` is drained, `!a` with alerts."""
+        words = state.split()
+        self.now += next((float(word) for word in words if word[0] == "+"), 1)
+        drains = [
+            Override(name=word[1:], state="drain", reason="disks", alert=word[0] == "!")
+            for word in words
+            if word[0] in "~!"
+        ]
+        config = self.config.changed(drains, (), 2)
+        verdicts = {
+            task: replace(UNKNOWN, state=TaskState.ALERT if fails else TaskState.OK, reason=text("seen"))
+            for address in config.addresses.values()
+            for task in tasks_of(address, config)
+            for fails in [address.name in words or f"{address.name}/{task.monitor}" in words]
+        }
+        availability = Availability.of(config, verdicts)
+        _, changes = self.tracker.take(EngineUpdate(self.now, config, availability, (), (), (), config.documents))
+        return alerts_for(changes, Situation(config, availability), self.gate, self.now)
+
+    def titles(self, states: str, channel: Channel = MAIL) -> list[str]:
+        """Of the messages for the states, which are separated by commas."""
+        steps = [self.step(state) for state in states.split(",")]
+        sent = [[one for one in step if one.groups and channel.wants(one.event, one.severity)] for step in steps]
+        return [message_of_all(one, ROOMY).title.removeprefix("trunkline: ") for one in sent if one]
+
+
+NONE = ": no working server for 2 access domains"
+
+STORIES = {
+    "a failover is one message, not one more for the pool": ("a,", ["a is down", "a is up again"]),
+    "the last server": ("a,a b", ["a is down", f"b is down{NONE}"]),
+    "two at once": ("a b", [f"a is down{NONE} (+1 more)"]),
+    "one of two monitors": ("a/http,a/http +60,", ["a is degraded", "a is up again"]),
+    "monitors notice one after the other": ("a/http,a,a/http,,+60", ["a is down", "a is up again"]),
+    "one monitor fails briefly": ("a/http,,+60", []),
+    "only one monitor recovers": (
+        "a,a/http,a/http +60",
+        ["a is down", "a is up again", "a is degraded"],
+    ),
+    "a drain with a restart": ("~a,~a a,~a,", []),
+    "a drain that ends too early": ("~a,~a a,a,", ["a is down", "a is up again"]),
+    "a drain with alerts": ("!a,!a a", ["pool A is no longer available", "a is down"]),
+    "a drain of the last server": (
+        "~a,~a ~b,~a",
+        [f"pool B is no longer available{NONE}", "pool B is available again"],
+    ),
+    "the other server fails during a drain": ("~a,~a b", [f"b is down{NONE}"]),
+    "a repair during a drain": ("a,~a a,~a", ["a is down", "a is up again"]),
+    "flapping ends up": ("a,,a,,a,,a,,+299,+1", ["a is down", "a is up again", "a is flapping", "a is up again"]),
+    "flapping ends down": (
+        "a,,a,,a,a +300,",
+        ["a is down", "a is up again", "a is flapping", "a is down", "a is up again"],
+    ),
+    "rare failures": ("a,,a +300", ["a is down", "a is up again", "a is down"]),
+    "flapping becomes critical": (
+        "a,,a,,b,a b,b,a b",
+        ["a is down", "a is up again", "a is flapping", "b is down", f"a is flapping{NONE}"],
+    ),
+}
+
+
+@pytest.mark.parametrize(("states", "titles"), STORIES.values(), ids=STORIES)
+def test_people_get_one_message_for_each_thing_that_they_must_know(states: str, titles: list[str]) -> None:
+    assert Site().titles(states) == titles
+
+
+def test_every_change_is_sent_if_flapping_is_turned_off() -> None:
+    assert Site(flapping_seconds=0).titles("a,,a,") == ["a is down", "a is up again"] * 2
+
+
+def test_a_channel_gets_only_its_severity_or_events() -> None:
+    assert Site().titles("a,a b,a,", SMS) == [f"b is down{NONE}", "b is up again"]
+    assert Site().titles("a,", POOLS) == ["pool A is no longer available"]
+
+
+def test_what_is_not_sent_is_logged_with_the_reason() -> None:
+    assert [(str(one.not_sent), one.groups) for one in Site().step("~a")] == [("planned maintenance", ())]
+
+
+def test_a_message_ends_with_severity_local_time_and_link() -> None:
+    site = Site()
+    site.step("a")
+    place = {"console_url": "https://gtm.example.com", "zone": ZoneInfo("Asia/Shanghai")}
+    body = message_of_all([replace(one, **place) for one in site.step("a b")], ROOMY).body
+    assert body.splitlines()[-2:] == ["Critical, 1970-01-01 08:00:03 UTC+08:00", "https://gtm.example.com/addresses/b"]
+
+
+def test_unused_fields_are_not_written_because_earlier_versions_refuse_them() -> None:
+    assert MAIL.model_dump().keys() == {"title", "url", "url_env"}
+    assert "alerts" not in Settings().model_dump()
+    assert "alert" not in Override(name="a", state="drain", reason="disks").model_dump()
