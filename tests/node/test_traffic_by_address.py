@@ -17,6 +17,7 @@ from in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
 import given
 from trunkline.control.diagnostics.explain import client_query
 from trunkline.control.diagnostics.simulate import Failing, simulate
+from trunkline.control.documents.plan import plan, plan_rename
 from trunkline.control.traffic import present_loads
 from trunkline.documents.document import Document
 from trunkline.errors import NotFound
@@ -160,6 +161,19 @@ async def test_a_simulation_has_the_figures_of_the_real_failure_and_warns_of_the
     assert found.pools == (Load("Global", 1, 5), Load("Telecom", 4, 0))
     warnings = [str(one.warning) for one in found.addresses if one.warning]
     assert warnings == ["c would get 2.5 queries/s, 125 % of its capacity of 2"]
+
+
+async def test_a_plan_has_the_figures_of_the_real_change(tmp_path: Path) -> None:
+    queries, drain = {MOBILE: 3, TELECOM: 2, ABROAD: 2}, given.override("c", "drain")
+    async with serving(tmp_path, *BY_CARRIER) as clients:
+        before = clients.minute(queries)
+        small = await plan(clients.node, [given.address("a", monitors=["web"], capacity=3)])
+        assert (small.traffic.addresses, small.traffic.pools) == ((Load("a", 3, 3, 3),), ())
+        assert (await plan_rename(clients.node, ("address", "a"), "z")).traffic.addresses == ()
+        found = (await plan(clients.node, [drain])).traffic
+        await clients.harness.put(drain)
+        after = clients.minute(queries)
+    assert (found.addresses, found.pools) == ((Load("d", before["d"], after["d"]), Load("c", before["c"], 0)), ())
 
 
 async def test_queries_counted_with_other_lines_are_divided_by_the_present_answers(tmp_path: Path) -> None:

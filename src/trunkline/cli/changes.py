@@ -11,6 +11,7 @@ from rich.text import Text
 from trunkline.cli.errors import print_error
 from trunkline.cli.output import MAX_ROWS, STYLES, Output, count, document_title, first_names, more, table
 from trunkline.cli.session import Session
+from trunkline.cli.traffic import render_loads
 from trunkline.client.answer_groups import AnswerGroup, R, answer_text, group_answers
 from trunkline.documents.differences import difference_lines
 from trunkline.errors import Problem
@@ -70,6 +71,7 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
     yield from _document_changes(plan.documents)
     yield from _warnings(plan.warnings, locate)
     yield from changed_answers(plan.answers, list_all=list_all)
+    yield from render_loads(plan.traffic)
     if plan.answers_when_up:
         yield ""
         yield "If the next checks of the changed servers succeed:"

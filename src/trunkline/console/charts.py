@@ -182,7 +182,14 @@ def _legend(t: Translator, axis: Axis, curves: Sequence[Curve], text: Callable[[
         now = next((one for one in curve.values[:-3:-1] if one is not None), None)  # a step may have just begun
         when = format_time(t, axis.start + index * axis.step, axis.form)
         newest = "–" if now is None else text(now)
-        facts = t("now {now}, maximum {largest} at {when}", now=newest, largest=text(largest), when=when)
+        facts = t(
+            "now {now}, maximum {largest} at {when}"
+            if axis.step < HOUR
+            else "latest {now}, maximum {largest} at {when}",
+            now=newest,
+            largest=text(largest),
+            when=when,
+        )
         rows.append(item(_color(curve), span(curve.title, "chart-title"), span(facts, "quiet")))
     return html_tag("ul", {"class": "chart-legend"}, *rows)
 

@@ -17,7 +17,7 @@ from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import shorten_list
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup
 from trunkline.console.parts.widgets import Text, named, title_row
-from trunkline.console.traffic import loads_markup
+from trunkline.console.traffic import present_markup
 from trunkline.errors import TrunklineError
 from trunkline.results.logs import LoggedStatus, LoggedSwitch
 from trunkline.results.series import DEFAULT_RANGE, RANGES, Day, Series, SeriesKind
@@ -58,7 +58,7 @@ class RangedChart:
         named(self._chart, t("Chart; the arrow keys show its values"))
         for event in ("pointermove", "pointerdown", "keydown"):
             self._chart.on(event, js_handler=SHOW_VALUES)
-        nothing = nothing or t("No queries were counted yet. The first numbers appear after a minute.")
+        nothing = nothing or t("No queries in this time range. The chart is updated every minute.")
         self._nothing = Text("p", nothing, "quiet").set_visibility(False)
         self._mark_range()
         ctx.run_every(REFRESH_INTERVAL, self.update)
@@ -106,8 +106,8 @@ def draw_queries_of(ctx: PageContext, key: str) -> None:
 
 def draw_traffic(session: DraftSession, id: DocumentId) -> None:
     """The queries that an address or a pool gets, now and over time."""
-    ctx = session.ctx
-    RangedChart(ctx, _heading(ctx.t("Traffic")), partial(queries_to, ctx.client, ctx.t, id))
+    ctx, t = session.ctx, session.ctx.t
+    RangedChart(ctx, _heading(t("Traffic")), partial(queries_to, ctx.client, t, id))
     draw_present_traffic(ctx, id)
 
 
@@ -117,7 +117,7 @@ def draw_present_traffic(ctx: PageContext, id: DocumentId) -> None:
     read = partial(ctx.client.loads, *([[], [id[1]]] if id[0] == "pool" else [[id[1]]]))
 
     async def update() -> None:
-        shown.show(loads_markup(ctx.t, await ctx.call(read)))
+        shown.show(present_markup(ctx.t, await ctx.call(read)))
 
     ctx.run_every(LOADS_INTERVAL, update)
 

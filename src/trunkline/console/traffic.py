@@ -20,7 +20,21 @@ def draw_changed_loads(t: Translator, loads: Loads) -> None:
         MarkupElement("div", loads_markup(t, loads))
 
 
-def loads_markup(t: Translator, loads: Loads) -> Markup:
+def present_markup(t: Translator, loads: Loads) -> Markup:
+    """The queries of one address, or of a pool and its addresses."""
+    if loads.pools:
+        return loads_markup(t, loads, t("Addresses include their queries from other pools"))
+    (load,) = loads.addresses
+    rate = html_tag("b", {"class": "load-rates"}, t("{rate} queries/s", rate=rate_text(load.now)))
+    return join_markup(*_warnings(t, loads), html_tag("p", {}, rate, " ", _used(t, load)), _notes(t, loads))
+
+
+def rate_markup(t: Translator, load: Load) -> Markup:
+    """For a cell of a list."""
+    return span(join_markup(span(rate_text(load.now), "load-rates"), " ", _used(t, load)), _level(load))
+
+
+def loads_markup(t: Translator, loads: Loads, *notes: str) -> Markup:
     """Warnings, a table with bars, and what the numbers cover."""
     rows = [(t("Address"), one) for one in loads.addresses[:MAX_ROWS]]
     rows += [(t("Pool"), one) for one in loads.pools[:MAX_ROWS]]
@@ -29,8 +43,16 @@ def loads_markup(t: Translator, loads: Loads) -> Markup:
     body = html_tag("tbody", {}, *(_row(t, kind, one, top) for kind, one in rows))
     table = html_tag("table", {"class": "plain loads"}, html_tag("thead", {}, html_tag("tr", {}, *titles)), body)
     rest = len(loads.addresses) + len(loads.pools) - len(rows)
-    notes = [t("… and {count} more", count=rest)] * bool(rest) + [t.reason(one) for one in loads.notes]
-    return join_markup(*_warnings(t, loads), table, html_tag("p", {"class": "quiet loads-note"}, " · ".join(notes)))
+    more = [t("… and {count} more", count=rest)] if rest else []
+    return join_markup(*_warnings(t, loads), table, _notes(t, loads, *more, *notes))
+
+
+def _notes(t: Translator, loads: Loads, *first: str) -> Markup:
+    return html_tag("p", {"class": "quiet loads-note"}, " · ".join([*first, *map(t.reason, loads.notes)]))
+
+
+def _used(t: Translator, load: Load) -> Markup:
+    return span(t("{percent} % of capacity", percent=round(100 * load.used)) if load.capacity else "", "load-used")
 
 
 def _warnings(t: Translator, loads: Loads) -> Iterator[Markup]:
@@ -43,13 +65,12 @@ def _row(t: Translator, kind: str, load: Load, top: float) -> Markup:
     rates = join_markup(
         "" if load.then is None else f"{rate_text(load.now)} → ", html_tag("b", {}, rate_text(load.rate))
     )
-    used = t("{percent} % of capacity", percent=round(100 * load.used)) if load.capacity else ""
     kept, moved = min(load.now, load.rate), abs(load.rate - load.now)
     parts = ("load-kept", kept), ("load-gained" if load.rate > load.now else "load-lost", moved)
     bars = (
         html_tag("span", {"class": name, "style": f"width: {100 * rate / top:.1f}%"}) for name, rate in parts if rate
     )
-    cell = span(rates, "load-rates"), " ", span(used, "load-used"), html_tag("div", {"class": "load-bar"}, *bars)
+    cell = span(rates, "load-rates"), " ", _used(t, load), html_tag("div", {"class": "load-bar"}, *bars)
     name = html_tag("th", {"scope": "row"}, load.name, " ", span(kind, "quiet"))
     return html_tag("tr", {"class": _level(load)}, name, html_tag("td", {}, *cell))
 

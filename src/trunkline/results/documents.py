@@ -11,6 +11,7 @@ from trunkline.documents.differences import FieldChange
 from trunkline.errors import Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
+from trunkline.results.traffic import Loads
 
 
 class ChangeKind(StrEnum):
@@ -83,7 +84,8 @@ class ZoneChange:
 class Plan:
     """What a change would do to objects and answers, and the revision that it was compared with.
 
-    `answers` are those of access domains, `zones` has the changes of all other answers.
+    `answers` are those of access domains, `zones` has the changes of all other answers. `traffic` has the
+    addresses and pools that get more or fewer queries.
 
     `answers_when_up` change later, if servers that are down are up by the checks that the change gives them.
 
@@ -96,6 +98,7 @@ class Plan:
     warnings: tuple[Problem, ...] = ()
     answers_when_up: tuple[AnswerChange, ...] = ()
     zones: tuple[ZoneChange, ...] = ()
+    traffic: Loads = field(default_factory=Loads)
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:

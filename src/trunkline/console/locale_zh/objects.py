@@ -227,7 +227,6 @@ WORDS = {
     "No access domain uses it.": "未被任何接入域名使用。",
     # Charts
     "Last 24 hours": "最近 24 小时",
-    "No queries were counted yet. The first numbers appear after a minute.": "尚无查询数据，一分钟后开始显示。",
     "No checks were counted yet.": "尚无检查数据。",
     "now {now}, maximum {largest} at {when}": "当前 {now}，最高 {largest}（{when}）",
     "{rate}/s": "{rate} 次/秒",

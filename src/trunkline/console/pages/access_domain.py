@@ -61,9 +61,9 @@ class Canvas:
         self._drawing = Drawing(t, titles, self._choose, self._dropped)
         self.forms = FormButtons(session)
         parts = (
-            self._draw_traffic,
             OperationButtons(session, self.id).draw,
             self.forms.draw,
+            self._draw_traffic,
             partial(draw_history, session),
         )
         self._panel = Panel(t, self._closed, parts)

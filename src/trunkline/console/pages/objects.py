@@ -26,8 +26,11 @@ from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join
 from trunkline.console.parts.relative_time import countdown, duration, format_time
 from trunkline.console.parts.state import DISABLED, chip, state_of
 from trunkline.console.parts.widgets import Text, search_input
+from trunkline.console.series_panels import LOADS_INTERVAL
+from trunkline.console.traffic import rate_markup
 from trunkline.console.unsaved_input import leave_page
 from trunkline.results.status import NO_REFERRERS, AddressStatus, DomainStatus, MonitorStatus, OverrideStatus
+from trunkline.results.traffic import Load
 
 EVERY = 2.0
 """Seconds between two updates of the latencies."""
@@ -175,12 +178,15 @@ class ObjectTable:
         self._found: Sequence[ObjectStatus] = ()
         self._locations: tuple[str, ...] | None = None
         self._latencies: Mapping[tuple[str, str], float] = {}
+        self._loads: Mapping[str, Load] | None = None
         self._draw_filters()
         self._table = ui.element("div")
         self._none = Text("p", "", "quiet")
         self.pages = StatusPager(ctx, STATUS_TYPES[kind], self._show, self._filters)
         if kind == "address":
             ctx.run_every(EVERY, self._measure)
+        if kind != "monitor":
+            ctx.run_every(LOADS_INTERVAL, self._count)
 
     def _draw_filters(self) -> None:
         t, query = self._t, self._ctx.query
@@ -221,6 +227,12 @@ class ObjectTable:
             self._latencies = latencies(await self._ctx.call(self._ctx.client.checks, names, last=1))
             self._draw()
 
+    async def _count(self) -> None:
+        """Reads the queries per second."""
+        found = await self._ctx.call(self._ctx.client.loads)
+        self._loads = {one.name: one for one in (found.pools if self._kind == "pool" else found.addresses)}
+        self._draw()
+
     def _draw(self) -> None:
         t = self._t
         addresses = [row for row in self._found if isinstance(row, AddressStatus)]
@@ -229,6 +241,7 @@ class ObjectTable:
             self._locations = locations
             self._table.clear()
             checked = [t("From {location}", location=one) for one in locations]
+            checked += [t("Queries/s")] * (self._kind != "monitor")
             with self._table:
                 body = draw_table((t("Name"), t("State"), *checked, t("Used by")), "objects")
                 self._rows = TableRows[str, ObjectStatus](body, self._cells)
@@ -241,8 +254,12 @@ class ObjectTable:
             Cell(with_note(link, summary(t, row)), tag="th"),
             join_markup(chip(t, state), span("" if state is DISABLED else reason_text(t, row), "quiet block why")),
             *(Cell(self._check(row, location), title=location) for location in self._locations or ()),
+            *[self._rate(row.name)] * (self._kind != "monitor"),
             Cell(join_markup(*_users(self._kind, row)), title=t("Used by")),
         )
+
+    def _rate(self, name: str) -> Markup:
+        return Markup() if self._loads is None else rate_markup(self._t, self._loads.get(name) or Load(name, 0))
 
     def _check(self, row: ObjectStatus, location: str) -> Markup:
         """The worst result of the checks at a location, the latency, and since when."""

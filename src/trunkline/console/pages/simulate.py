@@ -89,9 +89,8 @@ class _Simulate:
 
     def _show(self, found: Simulation, groups: tuple[AnswerGroup[AnswerChange], ...], names: ConsoleState) -> None:
         t, count = self._t, len(found.answers)
-        self._status.set_text(
-            t("{count} answers would change", count=count) if count else t("No answers would change.")
-        )
+        few = t("No answers would change."), t("1 answer would change")
+        self._status.set_text(few[count] if count < len(few) else t("{count} answers would change", count=count))
         self._pager.show(groups, restart=True)
         drawn = [_named(t, group, names) for group in groups[:DRAWN]]
         self._chart.options.clear()

@@ -14,6 +14,7 @@ from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import domain_list
 from trunkline.console.parts.markup import MarkupElement, icon, span
 from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
+from trunkline.console.traffic import draw_changed_loads
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import Plan
 
@@ -78,7 +79,8 @@ def draw_plan(t: Translator, plan: Plan) -> None:
 
 
 def draw_consequences(t: Translator, plan: Plan) -> None:
-    """Draws the answers of a plan that depend on new checks, if there are any, and its warnings."""
+    """Draws the traffic that a plan moves, the answers that depend on new checks, and its warnings."""
+    draw_changed_loads(t, plan.traffic)
     if later := plan.answers_when_up:
         draw_answers(t, later, t("Answers that change if the next checks of the changed servers succeed"))
     for warning in plan.warnings:
@@ -103,7 +105,7 @@ def draw_answers(t: Translator, answers: Sequence[AnswerChange], title: str = ""
         return
     groups = group_answers(answers).groups
     Text("h3", title or t("Answers that change"))
-    with draw_answer_table(t):
+    with draw_answer_table(t, title or t("Answers that change")):
         draw_answer_rows(t, groups[:MAX_ANSWERS])
     draw_rest(t, len(groups) - MAX_ANSWERS)
 

@@ -12,6 +12,7 @@ from trunkline.control.documents.commit import warnings, with_notes
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import with_renamed
 from trunkline.control.documents.rollback import config_at, rolled_back
+from trunkline.control.traffic import changed_loads
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_domains
 from trunkline.documents.document import Document
@@ -23,6 +24,7 @@ from trunkline.node.publisher import EngineState
 from trunkline.probes.assignment import expected_of
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import Plan
+from trunkline.results.traffic import Loads
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.store.contract import Revision
@@ -55,20 +57,23 @@ async def plan_deletion(node: Node, kind: str, key: str) -> Plan:
 async def plan_rename(node: Node, key: Key, new: str) -> Plan:
     """The plan of renaming one document; raises as `with_renamed` does."""
     before, published = node.config, node.published
-    return await _plan(node, before, published, await with_renamed(before, key, new))
+    found = await _plan(node, before, published, await with_renamed(before, key, new))
+    return replace(found, traffic=Loads())  # the same servers get the same queries
 
 
 async def _plan(node: Node, before: Config, published: EngineState, candidate: Config) -> Plan:
     changes = await asyncio.to_thread(document_changes, before, candidate)
-    then, answers, when_up = await asyncio.to_thread(_answers, node, published, candidate)
+    compiler, then, answers, when_up = await asyncio.to_thread(_answers, node, published, candidate)
     zones = await asyncio.to_thread(zone_changes, before.zones, changes, (published.compiled, then))
+    counted = await asyncio.to_thread(node.recorder.meter.read)
+    traffic = await asyncio.to_thread(changed_loads, counted, published, compiler, then)
     noted, _ = await asyncio.to_thread(with_notes, before, candidate, ())
-    return Plan(before.revision, changes, answers, await warnings(node, noted, changes), when_up, zones=zones)
+    return Plan(before.revision, changes, answers, await warnings(node, noted, changes), when_up, zones, traffic)
 
 
 def _answers(
     node: Node, published: EngineState, candidate: Config
-) -> tuple[Compiled, tuple[AnswerChange, ...], tuple[AnswerChange, ...]]:
+) -> tuple[Compiler, Compiled, tuple[AnswerChange, ...], tuple[AnswerChange, ...]]:
     """All answers after the change; those that change at once; and those that follow if checks find servers up that are
     down now, because the documents change their endpoint or how they are checked."""
     compiler, compiled = published.compiler, published.compiled
@@ -85,9 +90,9 @@ def _answers(
     then = compiler.recompile(compiled, candidate, available(verdicts), keys)
     at_once = answer_changes((published.compiler, compiled), (compiler, then), keys, with_ttl=True)
     if not (unconfirmed := node.health.unconfirmed(expected)):
-        return then, at_once, ()
+        return compiler, then, at_once, ()
     dependents = candidate.dependents((Address.kind, task.address) for task in unconfirmed)
     keys = {key for kind, key in dependents if kind == AccessDomain.kind}
     confirmed = {task: verdict for task, verdict in verdicts.items() if task not in unconfirmed}
     later = compiler.recompile(then, candidate, available(confirmed), keys)
-    return then, at_once, answer_changes((compiler, then), (compiler, later), keys)
+    return compiler, then, at_once, answer_changes((compiler, then), (compiler, later), keys)
