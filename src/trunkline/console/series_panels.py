@@ -26,7 +26,7 @@ from trunkline.results.traffic import rate_text
 REFRESH_INTERVAL = 60.0
 """Seconds between two updates of a chart: the node adds to its numbers once a minute."""
 
-LOADS_INTERVAL = 5.0
+LOADS_INTERVAL = 10.0
 """Seconds between two updates of the present queries of an address or a pool."""
 
 CURVES = 6
@@ -47,7 +47,8 @@ class RangedChart:
     nothing if there is no data."""
 
     def __init__(self, ctx: PageContext, head: ui.element, read: Callable[[str], Markup], nothing: str = "") -> None:
-        self._ctx, self._read, self._range, t = ctx, read, DEFAULT_RANGE, ctx.t
+        self._ctx, self._read, t = ctx, read, ctx.t
+        self._range: str = DEFAULT_RANGE
         titles = t("1 h"), t("24 h"), t("7 d"), t("30 d")
         with head, named(ui.element("div"), t("Time range")).classes("ranges").props("role=group"):
             self._buttons = {

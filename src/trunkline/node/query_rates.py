@@ -111,7 +111,7 @@ class QueryMeter:
         total = others + sum(one.times for one in named)
         left_out = total - self._total - sum(map(sum, counts.values())) if others else 0
         self._names, self._total, self._others = names, total, others
-        return Counted(seconds, counts, max(left_out, 0))
+        return Counted(seconds if named else 0.0, counts, max(left_out, 0))  # the time of a start does not count
 
 
 def _difference(before: _Counters | None, now: _Counters) -> Sequence[int]:
