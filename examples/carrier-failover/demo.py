@@ -21,7 +21,7 @@ from trunkline.demo.processes import CARRIERS, ExampleSetup, free_ports, running
 
 MOBILE, TELECOM, UNICOM = CARRIERS.values()
 PLAIN = "127.9.9.9"
-CLIENTS = {"mobile": "221.130.33.52", "telecom": "202.96.128.86", "unicom": "123.123.123.123", "anyone else": "8.8.8.8"}
+CLIENTS = {"mobile": "221.130.33.52", "telecom": "202.96.128.86", "unicom": "123.123.123.123", "default": "8.8.8.8"}
 INTERVAL, COUNT, TIMEOUT, MARGIN = 1.0, 2, 1.0, 0.2
 """Seconds, and consecutive failures, as in gtm.yaml. MARGIN is the additional time for a changed answer."""
 
@@ -81,11 +81,11 @@ def run(setup: ExampleSetup, *, short: bool = False) -> int:
     demo = Demo(setup)
     detection = INTERVAL * COUNT + TIMEOUT + MARGIN
     recovery = INTERVAL + TIMEOUT + MARGIN
-    own = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "anyone else": {MOBILE}}
+    own = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
     demo.show("All healthy: clients get the server on their own carrier.", own)
 
     print("\nScenario 1: the Mobile server hangs (SIGSTOP).")
-    after = own | {"mobile": {TELECOM}, "anyone else": {TELECOM}}
+    after = own | {"mobile": {TELECOM}, "default": {TELECOM}}
     demo.change("mobile", lambda: setup.signal_server("mobile", signal.SIGSTOP), after, detection)
     demo.show("Clients of China Mobile get the first available address of the default line.", after)
     if short:

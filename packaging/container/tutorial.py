@@ -34,9 +34,9 @@ def main() -> int:
         setup.trunkline("apply", str(HERE / "gtm.yaml"))
         _wait_until("all servers are healthy", setup.all_healthy)
         demo = Demo(setup)
-        own = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "anyone else": {MOBILE}}
+        own = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}
         demo.show("All healthy.", own)
-        after = own | {"mobile": {TELECOM}, "anyone else": {TELECOM}}
+        after = own | {"mobile": {TELECOM}, "default": {TELECOM}}
         demo.change("mobile", lambda: setup.signal_server("mobile", signal.SIGKILL), after, FAILOVER)
         demo.show("The Mobile server was killed.", after)
     finally:

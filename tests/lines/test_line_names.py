@@ -36,5 +36,14 @@ def test_lines_by_name(name: str) -> None:
     assert line.code == "telecom"
 
 
+@pytest.mark.parametrize("name", ["广东电信", "电信 广东", "广东，中国电信", "Guangdong Telecom", "telecom guangdong"])
+def test_the_words_of_a_name_may_have_any_order(name: str) -> None:
+    assert code_of_line(name) == "cn_telecom_guangdong"
+
+
+def test_the_default_line_is_found_by_its_former_name() -> None:
+    assert code_of_line("Everyone else") == code_of_line("Default") == "default"
+
+
 def test_other_text_stays_unchanged() -> None:
     assert [code_of_line(text) for text in ("office", "no line", "")] == ["office", "no line", ""]

@@ -16,14 +16,45 @@ _CODE = re.compile("[a-z][a-z0-9_-]*")
 _CHINA = "中国"
 """This prefix can be omitted: 电信 is 中国电信."""
 
+_LONGEST = 50
+"""No Chinese name has so many characters."""
+
+_FORMER_NAMES = {"everyone else": "default"}
+"""Files may still have them."""
+
 
 def code_of_line(text: str) -> str:
-    """The code for a line's name, or a code in lower case; other text is returned unchanged."""
+    """The code for a line's name, with its words in any order, or a code in lower case; other text is unchanged."""
     if text.isascii() and text.islower() and " " not in text:
         return text
     known = _codes()
     name = text.strip().casefold()
-    return known.get(name) or known.get(f"{_CHINA}{name}") or (name if _CODE.fullmatch(name) else text)
+    if found := known.get(name) or known.get(f"{_CHINA}{name}"):
+        return found
+    return name if _CODE.fullmatch(name) else _codes_by_words().get(_words(name), text)
+
+
+def names_of_line(code: str) -> tuple[str, ...]:
+    """Its code, and its English and Chinese name if it is built in."""
+    return (code, row["name"], row["zh"]) if (row := _rows().get(code)) else (code,)
+
+
+def _words(name: str) -> frozenset[str]:
+    """The same for each order of the words. Chinese has no spaces: 广东电信 is a rotation of 电信广东."""
+    words = [one for one in re.findall(r"\w+", name.replace(_CHINA, "")) if one != "china"]
+    if name.isascii():
+        return frozenset(words)
+    joined = "".join(words)
+    return frozenset(joined[at:] + joined[:at] for at in range(len(joined) if len(joined) < _LONGEST else 0))
+
+
+@cache
+def _codes_by_words() -> Mapping[frozenset[str], str]:
+    """Without those that several lines have."""
+    found: dict[frozenset[str], set[str]] = {}
+    for name, code in _codes().items():
+        found.setdefault(_words(name), set()).add(code)
+    return {words: codes.pop() for words, codes in found.items() if words and len(codes) == 1}
 
 
 def name_of_line(code: str) -> str:
@@ -33,7 +64,8 @@ def name_of_line(code: str) -> str:
 
 @cache
 def _codes() -> Mapping[str, str]:
-    return {row[name].casefold(): code for code, row in _rows().items() for name in ("name", "zh")}
+    names = {row[name].casefold(): code for code, row in _rows().items() for name in ("name", "zh")}
+    return {**_FORMER_NAMES, **names}
 
 
 @cache
