@@ -116,6 +116,12 @@ def test_a_failing_address_that_the_brake_keeps_in_answers_is_the_worst() -> Non
     assert first.effect == "3 access domains affected: clients on unicom still get 192.0.2.2"
 
 
+def test_a_failing_address_that_is_forced_up_is_degraded_and_follows_those_that_change_answers() -> None:
+    first, second = incidents(config(servers(), names(3, *ON_LINES), override("t", "up")), down="tu")
+    assert (first.name, second.name, second.state) == ("u", "t", "degraded")
+    assert second.effect == "3 access domains affected: clients on telecom still get 192.0.2.1"
+
+
 def test_an_address_that_was_replaced_as_active_member_is_compared_with_its_own_answer() -> None:
     stays = domain(pools=["T", "U"], policy="sequence", sequence_mode="non_preemptive")
     (one,) = incidents(config(servers(), stays, active_member(stays, "U")), "t")
@@ -136,6 +142,8 @@ def test_every_address_that_is_down_is_one_incident(situation: Situation) -> Non
     found = find_incidents(compiled, situation.availability, {})
     down = {name for name, one in situation.availability.addresses.items() if not one.available}
     enabled = {name for name, one in situation.config.addresses.items() if one.enabled}
-    assert sorted(one.name for one in found if one.kind == "address") == sorted(down & enabled)
+    assert sorted(one.name for one in found if one.kind == "address" and one.state != "degraded") == sorted(
+        down & enabled
+    )
     for one in found:
         assert one.unavailable <= one.access_domains <= len(compiled.choices)

@@ -8,7 +8,7 @@ from typing import Literal
 
 from trunkline.reasons.reason import Reason
 
-State = Literal["down", "forced_down", "drain", "held", "empty"]
+State = Literal["down", "forced_down", "drain", "held", "degraded", "empty"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ class Traffic:
 
 @dataclass(frozen=True, slots=True)
 class Incident:
-    """Something that is not available, and what clients get because of it.
+    """Something that fails or is not available, and what clients get because of it.
 
     `kind` is address, pool or access_domain; `endpoint` is that of an address. `state` is
 
@@ -63,6 +63,7 @@ class Incident:
     forced_down  an operator set it down
     drain        an operator drains it
     held         its health checks fail, but answers still contain it, because the brake limits how many may change
+    degraded     health checks fail, but it is available: enough others succeed, or an operator set it up
     empty        a pool or an access domain without anything to answer with
 
     `since` is in seconds since the epoch, None if unknown. `access_domains` is the number of those affected,

@@ -57,7 +57,7 @@ class _Cause:
 
 def find_incidents(compiled: Compiled, availability: Availability, held: Mapping[str, Status]) -> tuple[Incident, ...]:
     """The incidents, the worst first: those that leave access domains without an available address, then those that
-    change answers, then the others.
+    change answers, then degraded addresses that clients get, then the others.
 
     `availability` is what the answers are based on. `held` has the present status of addresses that the brake holds
     back.
@@ -66,6 +66,9 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
     addresses = dict(_address_causes(config, availability, held))
     pools = dict(_pool_causes(config))
     of_addresses, of_pools = EffectFinder(compiled, availability, addresses.keys()).effects(pools)
+    degraded = {name: cause for name, cause in _degraded(availability) if name not in addresses}
+    of_addresses |= EffectFinder(compiled, availability, degraded.keys()).effects(())[0]
+    addresses |= degraded
     found = [
         *(_incident("address", name, cause, of_addresses[name], config) for name, cause in addresses.items()),
         *(_incident("pool", name, cause, of_pools[name], config) for name, cause in pools.items()),
@@ -76,7 +79,7 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
 
 def _urgency(incident: Incident) -> tuple[int, int, int, str]:
     is_worst = incident.unavailable or (incident.state == "held" and incident.access_domains)
-    rank = 0 if is_worst else 1 if incident.access_domains else 2
+    rank = 3 if not incident.access_domains else 2 if incident.state == "degraded" else 0 if is_worst else 1
     return rank, -incident.unavailable, -incident.access_domains, incident.name
 
 
@@ -90,6 +93,13 @@ def _address_causes(
                 yield name, _Cause("held", Reason("held_failing", cause=held[name].reason))
         elif config.addresses[name].enabled:
             yield name, _address_cause(name, status, config)
+
+
+def _degraded(availability: Availability) -> Iterator[tuple[str, _Cause]]:
+    """Addresses that are available although checks of them fail."""
+    for name, status in availability.addresses.items():
+        if status.available and status.health in (Health.OK_ALERT, Health.EXCEPTIONAL):
+            yield name, _Cause("degraded", status.reason)
 
 
 def _address_cause(name: str, status: Status, config: Config) -> _Cause:
@@ -218,8 +228,7 @@ class _Group:
 
 
 class EffectFinder:
-    """Finds the effects of `down`: the addresses that are not available, or that are only because the brake keeps them
-    in answers."""
+    """Finds the effects of `down`: the addresses that are not available, or that are although checks of them fail."""
 
     def __init__(self, compiled: Compiled, availability: Availability, down: Collection[str]) -> None:
         self._compiled, self._config, self._down = compiled, compiled.config, frozenset(down)
