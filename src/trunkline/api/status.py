@@ -12,6 +12,7 @@ from fastapi import Depends, Query, Request, Response
 from trunkline.api.access import ThisNode
 from trunkline.api.bodies import encode
 from trunkline.api.filters import FILTERS, Filter, StatusFilter, matching_keys
+from trunkline.api.mentions import Mentions, Search
 from trunkline.api.pagination import Order, Page, RowCache, SelectedKeys, StatusPage, list_of, page
 from trunkline.api.router import V1Router
 from trunkline.control import status
@@ -102,6 +103,7 @@ def _add_list(model: type[Document]) -> None:
         selection: Annotated[StatusPage, Depends()],
         status_filter: Annotated[StatusFilter, Depends()],
         document_filter: Filter = selected_filter,
+        mentions: Mentions = (),
     ) -> Response:
         """A page of those that match, in order of key: health, availability, and why. The ETag covers the whole
         response."""
@@ -111,7 +113,7 @@ def _add_list(model: type[Document]) -> None:
             basis = domain_dependencies(node, key) if model is AccessDomain else None
             return rows.row(key, basis, lambda: encode(read_one(node, key), shape))
 
-        keys = await _keys(request, node, kind, document_filter, status_filter, selection.order)
+        keys = await _keys(request, node, kind, document_filter, status_filter, selection.order, tuple(mentions))
         return page(request, selection, keys, row)
 
 
@@ -120,18 +122,27 @@ for _model in (Monitor, Address, Pool, AccessDomain):
 
 
 async def _keys(
-    request: Request, node: Node, kind: str, document_filter: Filter, status_filter: StatusFilter, order: Order
+    request: Request,
+    node: Node,
+    kind: str,
+    document_filter: Filter,
+    status_filter: StatusFilter,
+    order: Order,
+    mentions: Mentions,
 ) -> Sequence[str]:
     """The keys of the rows that match."""
     compiled = node.published.compiled
     config, every = compiled.config, compiled.config.sorted_keys(kind)
-    filters = document_filter, status_filter
-    if order == "key" and filters == (type(document_filter)(), StatusFilter()):
+    filters = document_filter, status_filter, mentions
+    if order == "key" and filters == (type(document_filter)(), StatusFilter(), ()):
         return every
 
     def search() -> Sequence[str]:
         statuses, matching = status.statuses(node, kind), matching_keys(config, kind, document_filter)
         found = [key for key in matching if key in statuses and status_filter.matches(statuses[key])]
+        if mentions:
+            words = Search(compiled, mentions)
+            found = [key for key in found if words.matches(kind, key, statuses[key])]
         return status.by_severity(found, statuses) if order == "severity" else found
 
     selected: SelectedKeys = request.app.state.selected_keys
