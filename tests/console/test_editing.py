@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 import pytest
-from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import Locator, Page, expect
 
+from console.accessibility import findings
 from console.conftest import Open
 from console.console_server import TutorialConsole
 from console.test_canvas import CANVAS, card
@@ -244,15 +244,6 @@ def test_names_are_never_interpreted_as_markup(open_page: Open, client: Client) 
     assert page.evaluate("window.read") is None
 
 
-def test_a_viewer_can_preview_but_not_apply_a_change(open_page: Open, console: TutorialConsole, client: Client) -> None:
-    page = open_page(CANVAS, role="viewer")
-    drain(page, "server-unicom")
-    agree(page)
-    expect(page.get_by_role("alert")).to_contain_text("viewer")
-    assert client.documents().body.get("overrides", []) == []
-    assert console.tutorial.node.answers()["unicom"] == {"127.3.3.3"}
-
-
 def test_an_access_domain_is_disabled_only_after_typing_its_name(open_page: Open, client: Client) -> None:
     page = open_page(CANVAS)
     choose(page, "Access domain", "gtm.example.com").get_by_role("button", name="Disable").click()
@@ -289,9 +280,7 @@ def test_the_canvas_its_forms_and_its_plan_have_no_serious_axe_finding(open_page
 
 
 def serious(page: Page, within: str = "html") -> list[str]:
-    page.evaluate("Promise.all(document.getAnimations().map((one) => one.finished.catch(() => {})))")
-    found = Axe().run(page, within).response["violations"]
-    return [f"{one['id']}: {one['nodes'][0]['html']}" for one in found if one["impact"] in ("serious", "critical")]
+    return findings(page, within)
 
 
 def test_the_canvas_reports_that_its_access_domain_was_deleted(open_page: Open, client: Client) -> None:

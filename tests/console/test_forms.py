@@ -135,7 +135,7 @@ def test_an_ip_address_is_added_to_a_pool_with_four_clicks_after_its_answers_are
     page.get_by_role("link", name="Unicom", exact=True).click()
     page.get_by_role("button", name="Edit …").click()
     form = page.get_by_role("dialog", name="Edit Unicom")
-    form.get_by_label("Add address").fill("127.3.3.4")
+    form.get_by_role("combobox", name="Add address").fill("127.3.3.4")
     page.keyboard.press("Enter")
     expect(form.get_by_role("row", name="China Unicom")).to_contain_text("127.3.3.3, 127.3.3.4")
     assert serious(page) == []
@@ -158,12 +158,12 @@ def test_an_access_domain_is_created_together_with_its_pool(open_page: Open, con
     form.get_by_role("button", name="New pool …").click()
     pool = page.get_by_role("dialog", name="New pool")
     pool.get_by_label("Name", exact=True).fill("Berlin")
-    pool.get_by_label("Add address").fill("mob")
-    expect(pool.locator("datalist option")).to_have_text(["127.1.1.1"])  # found by the node
-    pool.get_by_label("Add address").fill("server-mobile")
+    pool.get_by_role("combobox", name="Add address").fill("mob")
+    expect(pool.get_by_role("option")).to_have_text(["server-mobile 127.1.1.1"])  # found by the node
+    pool.get_by_role("combobox", name="Add address").fill("server-mobile")
     page.keyboard.press("Enter")
     pool.get_by_role("button", name="Add", exact=True).click()
-    expect(form.get_by_role("group").get_by_text("Everyone else")).to_be_visible()
+    expect(form.get_by_role("group").get_by_text("Default", exact=True)).to_be_visible()
     expect(form.get_by_role("row", name="new.example.com")).to_contain_text("127.1.1.1")
     save(page)
     with console.tutorial.node.client() as client:

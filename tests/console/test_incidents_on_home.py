@@ -30,7 +30,6 @@ def test_a_dead_server_is_one_problem_and_can_be_drained(open_page: Open, consol
 
     problems.get_by_role("button", name="Drain …").click()
     page.get_by_label("Reason (visible to all users)").fill("new disks")
-    page.get_by_role("button", name="Preview").click()
-    page.get_by_role("button", name="Apply").click()
+    page.get_by_role("dialog").get_by_role("button", name="Drain").click()
     expect(problems).to_contain_text("new disks")
     expect(problems.get_by_role("button", name="Drain …")).to_be_hidden()

@@ -145,13 +145,12 @@ def test_input_that_is_too_long_is_refused_and_not_repeated(open_page: Open, con
 
 def test_times_use_the_time_zone_of_the_browser(open_page: Open) -> None:
     page = open_page("/settings", timezone_id="Asia/Tokyo")
-    page.wait_for_function("document.cookie.includes('zone=')")
-    page.reload()
     expect(page.get_by_text("Asia/Tokyo")).to_be_visible()
     tokyo, elsewhere = Translator(zone=ZoneInfo("Asia/Tokyo")), Translator(zone=zone_of("UTC"))
     assert (format_time(tokyo, 0), format_time(elsewhere, 0)) == ("1970-01-01 09:00:00", "1970-01-01 00:00:00")
     assert (parse_time(tokyo, "1970-01-01T09:00:07"), parse_time(elsewhere, "1970-01-01T00:00")) == (7.0, 0.0)
-    assert [zone_of(name) for name in ("", "../etc/passwd", "Mars/Phobos", "/")] == [None] * 4
+    assert [zone_of(name) for name in ("", "../etc/passwd", "Mars/Phobos", "/", "Mars 9999")] == [None] * 5
+    assert format_time(Translator(zone=zone_of("Mars/Phobos 330")), 0) == "1970-01-01 05:30:00"
 
 
 def test_an_unknown_path_shows_a_message_and_a_link_to_the_home_page(open_page: Open, console: TutorialConsole) -> None:

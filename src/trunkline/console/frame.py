@@ -6,6 +6,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from copy import copy
 from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from hashlib import sha256
 from itertools import groupby
@@ -21,6 +22,7 @@ from trunkline.console.console_state import ConsoleState
 from trunkline.console.content_policy import allowed
 from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.page import TIME_ZONE_COOKIE, Page, PageContext, browser_storage, save_choice
+from trunkline.console.parts.fields import ENTER_TAKES_SUGGESTION
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
 from trunkline.console.parts.relative_time import ago, duration, format_time, keep_current
 from trunkline.console.parts.widgets import Text, icon_button, named
@@ -54,13 +56,21 @@ STYLE = f'<link rel="stylesheet" href="/style.css?{sha256(SHEET.encode()).hexdig
 """The URL contains a hash of the content, so browsers can cache it for good."""
 
 CLOCK = f"""<script>
-  addEventListener("load", () => requestAnimationFrame(() => setTimeout(() => {{
-    const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
-    document.cookie = `{TIME_ZONE_COOKIE}=${{zone}}; path=/; SameSite=Strict; max-age=31536000`;
-  }}, document.cookie.includes("{TIME_ZONE_COOKIE}=") ? 5000 : 0)));
+  (() => {{
+    const minutes = -new Date().getTimezoneOffset(), before = document.cookie;
+    const store = () => {{
+      const zone = encodeURIComponent(`${{Intl.DateTimeFormat().resolvedOptions().timeZone}} ${{minutes}}`);
+      document.cookie = `{TIME_ZONE_COOKIE}=${{zone}}; path=/; SameSite=Strict; max-age=31536000`;
+      return document.cookie.split("; ").some((one) => !before.split("; ").includes(one));
+    }};
+    if (minutes !== %d && store()) location.reload();
+    const delay = before.includes("{TIME_ZONE_COOKIE}=") ? 5000 : 0;
+    addEventListener("load", () => requestAnimationFrame(() => setTimeout(store, delay)));
+  }})();
 </script>"""
-"""Stores the browser's time zone in a cookie. Finding it out takes up to 0.1 s, so the script waits until the page is
-visible, and longer if there is a cookie already."""
+"""Stores the browser's time zone in a cookie. A page that was made for another offset from UTC is loaded again at once.
+Otherwise the script waits until the page is visible, and longer if there is a cookie already, because finding out the
+name takes up to 0.1 s."""
 
 UNTIL_DRAWN = """<script type="module">
   new MutationObserver((_, app) => { app.disconnect(); document.getElementById("first-sight").remove(); })
@@ -82,7 +92,9 @@ def start_page(t: Translator, title: str) -> ui.dark_mode:
     """Title, style sheet and theme; also for pages without a login."""
     ui.page_title(f"{title} · trunkline")
     theme, _, _ = THEMES[_theme()]
-    ui.add_head_html(STYLE + allowed(CLOCK + keep_current(t) + unsaved_input.SCRIPT + unsaved_input.LOST_INPUT))
+    clock = CLOCK % ((datetime.now(UTC).astimezone(t.zone).utcoffset() or timedelta()) // timedelta(minutes=1))
+    typing = unsaved_input.SCRIPT + unsaved_input.LOST_INPUT + ENTER_TAKES_SUGGESTION
+    ui.add_head_html(STYLE + allowed(clock + keep_current(t) + typing))
     ui.add_body_html(allowed(DARK % json.dumps(theme)))
     client = context.client
     client.page = copy(client.page)  # all clients share it, and it has the language of the framework's own texts

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta, timezone, tzinfo
 from functools import cached_property
 from importlib import import_module
 from pkgutil import iter_modules
@@ -36,6 +38,16 @@ KINDS: Mapping[str, str] = {
 }
 """Kinds of documents that people edit."""
 
+JUDGEMENT: Mapping[str, str] = {
+    "any_ok": "at least one",
+    "p30_ok": "at least 30 %",
+    "p50_ok": "at least 50 %",
+    "p70_ok": "at least 70 %",
+    "all_ok": "all",
+}
+
+TIME_FORMAT = "%Y-%m-%d %H:%M:%S"
+
 ANY = "any"
 """The line of answers that are the same for all clients."""
 
@@ -63,7 +75,7 @@ class Translator:
     """
 
     language: str = "en"
-    zone: ZoneInfo | None = None
+    zone: tzinfo | None = None
     lines: Mapping[str, CatalogueLine] = field(default_factory=dict, compare=False)
 
     def __call__(self, english: str, **values: object) -> str:
@@ -78,6 +90,10 @@ class Translator:
             return self("Everyone") if code == ANY else code
         return found.zh if self.language == "zh" else found.name
 
+    def time(self, at: float, form: str = TIME_FORMAT) -> str:
+        """Date and time in the user's time zone. `at` is Unix time."""
+        return datetime.fromtimestamp(at, UTC).astimezone(self.zone).strftime(form)
+
     def change_reason(self, why: str) -> str:
         """The reason of a change. What people wrote is not translated."""
         return REASONS_OF_NODES.get(why, why) if self.language == "zh" else why
@@ -85,6 +101,7 @@ class Translator:
     @cached_property
     def _reasons(self) -> Language:
         shown = {**ENGLISH.shown, **dict.fromkeys(("line", "lines", "carrier"), self.line)}
+        shown |= {"at": self.time, "judgement": lambda code: f"“{self(JUDGEMENT.get(code, code))}”"}
         if self.language == "zh":
             shown |= dict.fromkeys(("kind", "kinds", "noun"), self._kind)
             shown |= {"state": lambda state: STATES.get(state, state), "why": self.change_reason}
@@ -122,12 +139,15 @@ class Translator:
         return f"{advice} ({self.refusal(error)})" if isinstance(error, Conflict) else self.refusal(error)
 
 
-def zone_of(name: str) -> ZoneInfo | None:
-    """The time zone with that IANA name, or None if it is unknown."""
-    try:
+def zone_of(text: str) -> tzinfo | None:
+    """The time zone for `Asia/Calcutta 330`: that of the IANA name, or if this machine does not know the name, so many
+    minutes east of UTC. None if neither is valid."""
+    name, _, minutes = text.partition(" ")
+    with suppress(ValueError, OSError, ZoneInfoNotFoundError):
         return ZoneInfo(name)
-    except (ValueError, OSError, ZoneInfoNotFoundError):
-        return None
+    with suppress(ValueError, OverflowError):
+        return timezone(timedelta(minutes=int(minutes)))
+    return None
 
 
 def preferred(accepted: str) -> str:

@@ -164,8 +164,18 @@ class PageContext:
             self.show_error_text(self.t("Internal error. Details are in the console's log: {fault}", fault=repr(error)))
 
     def show_error_text(self, text: str) -> None:
-        """Shows a message that stays until the user closes it."""
-        ui.notify(text, type="negative", multi_line=True, timeout=0, close_button=self.t("Close"), position="top")
+        """Shows a message above the buttons of the open dialog. Without one, it stays until the user closes it."""
+        elements = page_context.client.elements.values()
+        dialogs = [one for one in elements if isinstance(one, ui.dialog) and one.value]
+        if not dialogs:
+            ui.notify(text, type="negative", multi_line=True, timeout=0, close_button=self.t("Close"))
+            return
+        card = dialogs[-1].default_slot.children[0]
+        for earlier in [one for one in card if "dialog-error" in one.classes]:
+            earlier.delete()
+        with card:
+            message = ui.label(text).classes("refused dialog-error").props("role=alert")
+        message.move(target_index=len(card.default_slot.children) - 2)
 
     def on_update(self, listener: Listener) -> None:
         """Calls `listener` with the current state, and with each new one while a browser shows the page.

@@ -16,12 +16,14 @@ from nicegui import ui
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, ObjectStatus, row_key
 from trunkline.console.content_policy import allowed
 from trunkline.console.diagnostics.query_form import page_url
-from trunkline.console.i18n import Translator
+from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.page import Page
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, join_markup, span
+from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.widgets import named
 from trunkline.console.readers import NodeReader
+from trunkline.documents.words import has_words
 from trunkline.results.status import AddressStatus, ZoneStatus
 
 PATH = "/search"
@@ -111,7 +113,7 @@ def add_search_dialog(t: Translator) -> None:
         "autocomplete": "off",
         "spellcheck": "false",
         "maxlength": str(MAX_LENGTH),
-        "placeholder": t("Name or IP address"),
+        "placeholder": t("Name, IP address, line or state"),
     }
     results = {"id": "search-results", "role": "listbox", "aria-label": t("Results")}
     none = html_tag("p", {"class": "none quiet", "role": "status", "hidden": "hidden"}, t("Nothing matches."))
@@ -152,7 +154,7 @@ Match = tuple[str, ObjectStatus | ZoneStatus]
 
 def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> list[Match]:
     """Documents of the node with that text in their name, endpoint or remark, those that begin with it among them.
-    Raises TrunklineError."""
+    If there are none, those whose rows in lists show it. Raises TrunklineError."""
     text, found = text.strip(), list[Match]()
     for kind, shape in TYPES.items() if text else ():
         order = "" if kind == "zone" else "key"
@@ -162,6 +164,9 @@ def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> li
             following = reader.statuses(state.read_at, shape, limit=LIMIT, order=order, after=_before(text)).rows
             rows = [*[row for row in following if row.name.startswith(text)], *rows]
         found += {row_key(row): (kind, row) for row in rows}.values()
+    if not found and (mentions := search_filter(text))["mentions"]:
+        for kind, shown in STATUS_TYPES.items():
+            found += [(kind, row) for row in reader.statuses(state.read_at, shown, limit=LIMIT, **mentions).rows]
     return found
 
 
@@ -177,7 +182,7 @@ def find(
     """The best results, with these documents among them. Without a text, the pages of the menu."""
     text = text.strip().lower()
     offered = [one for one in pages if one.position is not None and one.is_useful(state)]
-    matching = [one for one in offered if text in f"{one.title} {t(one.title)}".lower()]
+    matching = [one for one in offered if has_words(f"{one.title} {CHINESE.get(one.title, '')}", text)]
     found_pages = [Result(t(one.title), t("Page"), "", one.path) for one in matching]
     if not text:
         return found_pages
@@ -200,7 +205,7 @@ def _document(t: Translator, kind: str, row: ObjectStatus | ZoneStatus) -> Resul
 def _lines(t: Translator, text: str) -> Iterator[Result]:
     """Lines are found by their code and their name in any language."""
     for code, line in t.lines.items():
-        if text in f"{code} {line.name} {line.zh}".lower():
+        if has_words(f"{code} {line.name} {line.zh}", text):
             yield Result(t.line(code), kind_name(t, "line"), code, page_url("/lines", {"line": code}))
 
 

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from typing import Literal
 
 from nicegui import ui
 
-from trunkline.console.console_state import STATUS_TYPES, DocumentId, row_key
+from trunkline.console.console_state import STATUS_TYPES, DocumentId, ObjectStatus, row_key
 from trunkline.console.drafts.draft import (
     REFERENCES,
     USER_KINDS,
@@ -26,17 +26,23 @@ from trunkline.console.forms.layout import NEW_LABELS, Values
 from trunkline.console.forms.related import RelatedDocuments
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
-from trunkline.console.parts.confirm import confirm_by_name, confirm_write
+from trunkline.console.parts.confirm import confirm_by_name, confirm_write, draw_answers, draw_consequences
 from trunkline.console.parts.data_table import Rows
+from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
 from trunkline.console.parts.relative_time import HOUR
-from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
+from trunkline.console.parts.widgets import Text, dialog_result, row_button, titled_dialog
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Address, Override, Pool
+from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import MonitorReference
+from trunkline.errors import DocumentError, Problem
+from trunkline.reasons.reason import text
+from trunkline.results.status import AddressStatus
 
 Action = Callable[[], object]
+Forced = Literal["up", "down", "drain"]
 
 
 MAX_USERS = 20
@@ -65,7 +71,7 @@ class OperationButtons:
 
     def _available_actions(self, id: DocumentId) -> dict[str, Action]:
         t, document = self._t, self._session.document(id)
-        if document is None:
+        if document is None or not self._session.ctx.has_role("operator"):
             return {}
         found: dict[str, Action] = {}
         if isinstance(document, AccessDomain | Pool | Address):
@@ -101,10 +107,10 @@ class OperationButtons:
             self._session.change_document(document.model_copy(update={"enabled": on}))
             await self._session.review()
 
-    async def _override(self, name: str, state: Literal["up", "down", "drain"]) -> None:
+    async def _override(self, name: str, state: Forced) -> None:
         session, id = self._session, ("override", name)
         before = session.draft.original(session.state, id)
-        if override := await ask_override(self._t, name, state):
+        if override := await ask_override(session.ctx, name, state):
             session.add_change(Change(before, override))
             if not session.draft.conflicts(session.state):
                 await session.review(override.reason)
@@ -158,7 +164,7 @@ class FormButtons:
 
     def draw(self, id: DocumentId) -> Update:
         """Draws the buttons."""
-        if self._session.document(id) is not None:
+        if self._session.document(id) is not None and self._session.ctx.has_role("operator"):
             with ui.element("div").classes("row row-actions"):
                 ui.button(self._t("Edit …"), icon="edit", on_click=lambda: self.open(id)).props("outline dense")
                 if id[0] in REFERENCES:
@@ -204,9 +210,14 @@ class FormButtons:
             self._session.add_change(change)
 
 
-async def ask_override(t: Translator, name: str, state: Literal["up", "down", "drain"]) -> Override | None:
+async def ask_override(ctx: PageContext, name: str, state: Forced) -> Override | None:
     """Opens the dialog for an override of the address; None if the user cancelled."""
-    title, meaning = {
+    title, meaning = _override_texts(ctx.t, name, state)
+    return await fill_in(ctx, title, ctx.t("Preview"), partial(_draw_override, ctx.t, name, state, meaning))
+
+
+def _override_texts(t: Translator, name: str, state: Forced) -> tuple[str, str]:
+    return {
         "drain": (
             t("Drain {name}", name=name),
             t("DNS stops answering with it. Clients that know it already can use it until the TTL expires."),
@@ -214,22 +225,64 @@ async def ask_override(t: Translator, name: str, state: Literal["up", "down", "d
         "down": (t("Force {name} down", name=name), t("It is treated as down, whatever its health checks report.")),
         "up": (t("Force {name} up", name=name), t("It is treated as up, whatever its health checks report.")),
     }[state]
-    with titled_dialog(title) as dialog:
-        Text("p", meaning)
-        reason = ui.input(t("Reason (visible to all users)")).props("autofocus autocomplete=off").classes("wide")
-        lengths = {hours: t("{hours} h", hours=hours) if hours else t("until it is removed") for hours in HOURS}
-        until = ui.select(lengths, value=0, label=t("Duration")).classes("wide")
-        _, go = dialog_buttons(dialog, t("Cancel"), t("Preview"), lambda: dialog.submit(True))
-        go.bind_enabled_from(reason, "value", backward=lambda text: bool(text.strip()))
-    if not await dialog_result(dialog):
-        return None
-    end = round(time.time()) + until.value * HOUR if until.value else None
-    return Override(name=name, state=state, reason=reason.value, expires=end)
+
+
+def _draw_override(
+    t: Translator, name: str, state: Forced, meaning: str, fields: Fields
+) -> Callable[[], Awaitable[Override]]:
+    """Returns the function that reads the inputs, and raises DocumentError."""
+    Text("p", meaning)
+    reason = fields.text("reason", t("Reason (visible to all users)")).props("autofocus")
+    lengths = {hours: t("{hours} h", hours=hours) if hours else t("until it is removed") for hours in HOURS}
+    until = ui.select(lengths, value=0, label=t("Duration")).classes("wide")
+
+    async def read() -> Override:
+        if not reason.value.strip():
+            raise DocumentError([Problem("", "reason", text(t("Say why, so that others know when it may end.")))])
+        end = round(time.time()) + until.value * HOUR if until.value else None
+        body = {"name": name, "state": state, "reason": reason.value, "expires": end}
+        return read_document(Override, body, lambda path: "")
+
+    return read
 
 
 async def drain_address(ctx: PageContext, name: str) -> None:
-    """Asks for the reason and the duration, shows what changes, and drains the address if the user agrees."""
-    client = ctx.client
-    if override := await ask_override(ctx.t, name, "drain"):
-        plan = await ctx.call(client.plan, [override])
-        await confirm_write(ctx, plan, client.put, override, reason=override.reason)
+    """Drains the address after one dialog, which asks for the reason and shows what changes."""
+    t, client = ctx.t, ctx.client
+    title, meaning = _override_texts(t, name, "drain")
+    plan = await ctx.call(client.plan, [Override(name=name, state="drain", reason=title)])
+
+    def draw(fields: Fields) -> Callable[[], Awaitable[object]]:
+        read = _draw_override(t, name, "drain", meaning, fields)
+        draw_answers(t, plan.answers)
+        draw_consequences(t, plan)
+
+        async def write() -> object:
+            override = await read()
+            return await ctx.write(client.put, override, why=override.reason, expected=0)
+
+        return write
+
+    await fill_in(ctx, title, t("Drain"), draw, "plan")
+
+
+async def put_back(ctx: PageContext, name: str) -> None:
+    """Removes the override of the address after a preview."""
+    found = await ctx.get(Override, name)
+    plan = await ctx.call(ctx.client.plan_deletion, Override.kind, name)
+    await confirm_write(ctx, plan, ctx.client.delete, Override.kind, name, expected=found.revision)
+
+
+def draw_out_and_back(ctx: PageContext, name: str) -> Callable[[ObjectStatus], None]:
+    """The cell of an address in a list, with the button that drains it or puts it back. Returns its update."""
+    t = ctx.t
+    with ui.element("td"):
+        out = row_button(t("Drain {name}", name=name), partial(drain_address, ctx, name), t("Drain …"))
+        back = row_button(t("Put {name} back", name=name), partial(put_back, ctx, name), t("Put back …"))
+
+    def show(row: ObjectStatus) -> None:
+        override = row.override if isinstance(row, AddressStatus) else None
+        out.props("no-wrap").set_visibility(override is None)
+        back.props("no-wrap").set_visibility(override is not None and override.state != "up")
+
+    return show

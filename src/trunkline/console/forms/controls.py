@@ -15,7 +15,7 @@ from trunkline.console.parts.fields import Fields, Schema, input_text
 from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.kinds import KINDS
-from trunkline.errors import DocumentError, TrunklineError
+from trunkline.errors import TrunklineError
 
 
 class Controls:
@@ -30,9 +30,12 @@ class Controls:
     def show_error(self, error: TrunklineError) -> None:
         """Shows an error beside its fields."""
         self.fields.show_error(error)
-        fields = {one.field for one in error.problems} if isinstance(error, DocumentError) else set()
-        if fields & {one.name for one in LAYOUTS[self._kind].others}:
+        if self.fields.has_error(*(one.name for one in LAYOUTS[self._kind].others)):
             self._more.props("open")
+
+    async def finish(self) -> bool:
+        """Takes text that is typed but not entered yet. Returns False if the user has to decide what it means."""
+        return self._members is None or await self._members.finish()
 
     def draw(self) -> None:
         """Draws everything again: for other content, and because another protocol has other fields."""

@@ -106,7 +106,7 @@ class FormDialog:
         t = self._t
         with ui.element("div").classes("actions"):
             if self._can_apply:
-                self._why = ui.input(t("Reason (saved in the history)")).props("dense autocomplete=off").classes("why")
+                self._why = ui.input(t("Reason (saved in the history)")).props("autocomplete=off").classes("why")
             ui.button(self._t("Cancel"), on_click=lambda: self._close()).props("flat")
             if self._to_draft:
                 ui.button(self._to_draft, on_click=self._return_changes).props("flat" if self._can_apply else "")
@@ -172,7 +172,7 @@ class FormDialog:
 
     async def _return_changes(self) -> None:
         self._shows_errors = True
-        if await self._plan() is not None:
+        if await self._controls.finish() and await self._plan() is not None:
             self._close(self._changes())
 
     async def _save(self) -> None:
@@ -184,7 +184,7 @@ class FormDialog:
     async def _apply(self) -> None:
         """Writes the change. If the user has not seen yet which answers it changes, they are shown first."""
         self._shows_errors = True
-        if not await self._preview.is_shown():
+        if not (await self._controls.finish() and await self._preview.is_shown()):
             return
         saved = self._changes()
         if not saved.changes.changes:

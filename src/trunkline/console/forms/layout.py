@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from trunkline.client import Json
+from trunkline.console.i18n import JUDGEMENT
 from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.policies import all_policies
 
@@ -54,13 +55,6 @@ POLICY = {
     "sequence": "Sequence: the first one that is up",
     "round_robin": "Round robin: all that are up, in turn",
     "weight": "Weighted: one that is up, by its weight",
-}
-JUDGEMENT = {
-    "any_ok": "at least one",
-    "p30_ok": "at least 30 %",
-    "p50_ok": "at least 50 %",
-    "p70_ok": "at least 70 %",
-    "all_ok": "all",
 }
 EVENTS = {
     "addr_alert": "Address down",
@@ -153,14 +147,16 @@ ADDRESS = Layout(
         Field("name", "Name", "empty: the same as the address", only_new=True),
     ),
     "monitors",
-    (),
     (
         Field(
             "judgement",
             "Monitors that must find it up",
+            "while fewer do, users do not get this address",
             choices=JUDGEMENT,
             applies=lambda values: len(values.get("monitors", ())) > 1,
         ),
+    ),
+    (
         Field("mode", "Status", choices={"auto": "From health checks", "manual": "Set by hand"}),
         Field(
             "manual_status",

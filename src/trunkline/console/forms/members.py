@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping, Sequence
-from functools import cached_property
+from collections.abc import Sequence
+from functools import partial
 
 from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.drafts.draft import REFERENCES, move_by, move_onto
 from trunkline.console.forms.layout import NEW_LABELS, uses_lines, uses_weights
-from trunkline.console.forms.related import FormContent, detail_of
+from trunkline.console.forms.picker import Option, Picker
+from trunkline.console.forms.related import MAX_SUGGESTIONS, FormContent, detail_of
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.data_table import Pager
-from trunkline.console.parts.fields import follow_typing
-from trunkline.console.parts.markup import MarkupElement, html_tag
-from trunkline.console.parts.widgets import Text, icon_button
+from trunkline.console.parts.widgets import Text, focus, icon_button
 from trunkline.documents.line_names import code_of_line
+from trunkline.documents.words import has_words
 
 ROWS = 10
 """Rows per page. Each row has several inputs and buttons, and the form should open at once."""
@@ -43,21 +43,20 @@ class MemberTable:
         with ui.element("fieldset").classes("members"):
             Text("legend", title)
             self._line_names = LineNames(self._t)
-            self._box = ui.element("div")
             self._list = ui.element("ol")
             self._pager = Pager(self._t, self._draw, ROWS)
             self._message = Text("p", "", "refused").props("role=alert")
             with ui.element("div").classes("row"):
-                self._found = Suggestions({})
-                follow_typing(self._found.input(add, self._add), "input", self._suggest, SEARCH).request()
+                self._picker = Picker(self._t, add, self._suggest, self._add)
                 ui.button(new, icon="add", on_click=self._add_new).props("flat dense")
         self._draw()
 
-    @cached_property
-    def _lines(self) -> Suggestions:
-        """There are hundreds, so they are sent only if the policy uses lines."""
-        with self._box:
-            return Suggestions(self._line_names.suggestions)
+    async def finish(self) -> bool:
+        """Adds what is typed but not entered yet. Returns False if some text is not clear."""
+        for picker in (*self._line_pickers.values(), self._picker):
+            if not await picker.finish():
+                return False
+        return True
 
     @property
     def error(self) -> str | None:
@@ -84,6 +83,7 @@ class MemberTable:
 
     def _draw(self, focus: int | None = None) -> None:
         """Draws the current page again. `focus` is the position of the row that was moved by keyboard."""
+        self._line_pickers: dict[str, Picker] = {}
         with self._list.clear():
             for index, share in enumerate(self._pager.current_rows(self._shares), start=self._pager.first):
                 self._draw_share(index, share, has_focus=index == focus)
@@ -118,7 +118,8 @@ class MemberTable:
                     chip.props["remove-aria-label"] = self._t("Remove {name}", name=self._line_names.label(code))
                     chip.on_value_change(lambda code=code: self._remove_line(share, code))
                 label = self._t("Line for {name}", name=name)
-                self._lines.input(label, lambda text: self._add_line(share, text), self._t("Add line"))
+                add = partial(self._add_line, share)
+                self._line_pickers[name] = Picker(self._t, label, self._suggest_lines, add, self._t("Add line"))
         if has_weights:
             self._number(share, "weight", self._t("Weight"), 1)
         if self._kind == "monitor":
@@ -130,19 +131,23 @@ class MemberTable:
             self._form.changed()
 
         number = ui.number(label, value=share.get(name, default), min=1, precision=0)
-        number.on_value_change(lambda event: update(event.value)).classes("member-number").props("dense")
+        number.on_value_change(lambda event: update(event.value)).classes("member-number")
 
-    def _add_line(self, share: dict[str, Json], entered: str) -> None:
-        code = self._line_names.code(entered)
+    async def _suggest_lines(self, typed: str) -> Sequence[Option]:
+        return self._line_names.options(typed)
+
+    async def _add_line(self, share: dict[str, Json], code: str) -> None:
         share["lines"] = [*dict.fromkeys([*share.get("lines", ()), code])]
         self._redraw()
+        if picker := self._line_pickers.get(share[self._kind]):
+            focus(picker.input)
 
     def _remove_line(self, share: dict[str, Json], code: str) -> None:
         share["lines"] = [one for one in share["lines"] if one != code]
         self._redraw()
 
-    async def _suggest(self, typed: str) -> None:
-        self._found.show(await self._form.related.suggestions(self._form.ctx, self._kind, typed))
+    async def _suggest(self, typed: str) -> Sequence[Option]:
+        return await self._form.related.options(self._form.ctx, self._kind, typed, self._form.values)
 
     async def _add(self, entered: str) -> None:
         related = self._form.related
@@ -197,11 +202,17 @@ class LineNames:
         self._t = t
         self._codes = {name.casefold(): code for code, one in t.lines.items() for name in (one.name, one.zh, one.code)}
 
-    @property
-    def suggestions(self) -> Mapping[str, str]:
-        """Name → code and the name in the other language."""
-        t = self._t
-        return {t.line(code): f"{one.name if t.language == 'zh' else one.zh} · {code}" for code, one in t.lines.items()}
+    def options(self, typed: str) -> list[Option]:
+        """The lines with these words in their names or code: the one that is named, then the wider ones."""
+        t, exact = self._t, self.code(typed)
+        found = [
+            Option(code, t.line(code), f"{one.name if t.language == 'zh' else one.zh} · {code}", code == exact)
+            for code, one in t.lines.items()
+            if code == exact or has_words(f"{one.name} {one.zh} {code}", typed)
+        ]
+        if typed:
+            found.sort(key=lambda one: (not one.is_exact, len(one.value)))
+        return found[:MAX_SUGGESTIONS]
 
     def label(self, code: str) -> str:
         """The name, with a note if no client is on the line, or if it is not known of all clients whether they are."""
@@ -213,36 +224,5 @@ class LineNames:
         return name
 
     def code(self, entered: str) -> str:
-        """The code for a name; unknown text is returned unchanged, and the node reports it."""
+        """The code for a name; unknown text is returned unchanged."""
         return self._codes.get(entered.casefold()) or code_of_line(entered)
-
-
-ADD = "({target}) => { const text = target.value.trim(); target.value = ''; if (text) emit(text); }"
-"""The browser reports a change after Enter, and when the focus moves on."""
-
-ADD_SUGGESTION = (
-    "(event) => { if (!event.inputType || event.inputType === 'insertReplacementText')"
-    " event.target.dispatchEvent(new Event('change')); }"
-)
-"""Adds a selected suggestion at once, without Enter."""
-
-SEARCH = "({target}) => emit(target.value)"
-
-
-class Suggestions:
-    """A list of names that several inputs share. `names` maps each to another text by which it is found."""
-
-    def __init__(self, names: Mapping[str, str]) -> None:
-        self._list = MarkupElement("datalist")
-        self.show(names)
-
-    def input(self, label: str, add: Callable[[str], Awaitable[None] | None], placeholder: str = "") -> ui.element:
-        """An input that calls `add` with each entered text."""
-        field = ui.element("input").classes("search-input").props("autocomplete=off")
-        field.props.update({"list": self._list.html_id, "aria-label": label, "placeholder": placeholder or label})
-        field.on("change", lambda event: add(event.args), js_handler=ADD)
-        return field.on("input", js_handler=ADD_SUGGESTION)
-
-    def show(self, names: Mapping[str, str]) -> None:
-        """Replaces the names."""
-        self._list.show(*(html_tag("option", {"value": name}, text) for name, text in names.items()))

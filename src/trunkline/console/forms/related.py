@@ -3,22 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from trunkline.client import Json
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus
 from trunkline.console.drafts.draft import REFERENCES, Change, Draft, members, parse_document
 from trunkline.console.forms.layout import Values
+from trunkline.console.forms.picker import Option
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
-from trunkline.documents.endpoint import normalize_endpoint
+from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.documents.failover_time import address_detection_time, domain_failover, monitor_failover
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
+from trunkline.documents.words import has_words, plain_punctuation, words_of
 from trunkline.errors import DocumentError, NotFound
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import AddressStatus, MonitorStatus
@@ -34,11 +35,27 @@ class RelatedDocuments:
     def __init__(self, state: ConsoleState, draft: Draft) -> None:
         self._state, self.draft = state, draft
 
-    async def suggestions(self, ctx: PageContext, kind: str, text: str) -> Mapping[str, str]:
-        """Name → detail of some documents with that text, also of those that are not written yet."""
-        found = await ctx.statuses(STATUS_TYPES[kind], MAX_SUGGESTIONS, order="key", contains=text.strip())
-        created = {key: detail_of(change.after) for (one, key), change in self.draft.changes.items() if one == kind}
-        return {**created, **{row.name: detail_of(row) for row in found.rows}}
+    async def options(self, ctx: PageContext, kind: str, typed: str, owner: Values) -> list[Option]:
+        """Some documents with the typed words, also of those that are not written yet, the best first. An endpoint that
+        no address has is offered as a new one in `owner`."""
+        if typed:
+            await self.read_entered(ctx, kind, typed)
+        longest = max(words_of(typed), key=len, default="")
+        page = await ctx.statuses(STATUS_TYPES[kind], MAX_SUGGESTIONS, order="key", contains=longest)
+        known = {**{row.name: detail_of(row) for row in page.rows}, **self.names(kind)}
+        endpoint = _endpoint(typed) if kind == "address" and typed not in known else None
+        exact = [name for name, detail in known.items() if typed == name or endpoint == detail]
+        similar = [name for name in known if name not in exact and has_words(f"{name} {known[name]}", typed)]
+        similar.sort(key=lambda name: (not name.casefold().startswith(typed.casefold()), name.casefold()))
+        found = [Option(name, name, known[name], name in exact) for name in (*exact, *similar)][:MAX_SUGGESTIONS]
+        if endpoint is None or exact:
+            return found
+        new = Option(endpoint, endpoint, ctx.t("new address"), is_exact=True)
+        if endpoint_type(endpoint) != "domain":
+            return [new, *found]
+        if owner.get("type") != "domain":
+            return found
+        return [*found, new._replace(is_exact=not found)]  # half of a domain name is a domain name too
 
     async def read_missing(self, ctx: PageContext, ids: Iterable[DocumentId]) -> None:
         """Reads those of these documents that are not known yet, with everything that they use. Raises
@@ -48,12 +65,16 @@ class RelatedDocuments:
             self._state = replace(self._state, documents={**self._state.documents, **found.documents})
 
     async def read_entered(self, ctx: PageContext, kind: str, entered: str) -> None:
-        """Reads the document that the user means: an address can also be entered by its endpoint."""
-        key = entered
-        if kind == "address" and self.document((kind, entered)) is None:
-            with suppress(NotFound):
-                key = (await ctx.get(Address, entered)).body.name
-        await self.read_missing(ctx, [(kind, key)])
+        """Reads the documents that the user may mean: addresses can also be entered by their endpoint."""
+        keys = [entered]
+        if kind == "address" and self.document((kind, entered)) is None and (endpoint := _endpoint(entered)):
+            try:
+                keys.append((await ctx.get(Address, endpoint)).body.name)
+            except NotFound:
+                pass
+            except DocumentError as several:
+                keys += dict(several.problems[0].reason.parameters).get("names", ())
+        await self.read_missing(ctx, [(kind, key) for key in keys])
 
     def document(self, id: DocumentId) -> Document | None:
         """The document, or None."""
@@ -76,11 +97,8 @@ class RelatedDocuments:
     def name_of(self, kind: str, entered: str, owner: Values) -> str:
         """The name of the document that the user means. An unknown IP address becomes a new address in `owner`."""
         names = self.names(kind)
-        if kind != "address" or entered in names:
-            return entered
-        try:
-            endpoint = normalize_endpoint(entered)
-        except ValueError:
+        endpoint = _endpoint(entered)
+        if kind != "address" or entered in names or endpoint is None:
             return entered
         if found := next((name for name, one in names.items() if one == endpoint), None):
             return found
@@ -95,6 +113,13 @@ class RelatedDocuments:
             if (change := self.draft.changes.get(id)) and id not in before.changes:
                 created = created.with_change(change) | self.created_for(members(change.after), before)
         return created
+
+
+def _endpoint(text: str) -> str | None:
+    try:
+        return normalize_endpoint(plain_punctuation(text))
+    except ValueError:
+        return None
 
 
 def references(kind: str, values: Values) -> list[DocumentId]:

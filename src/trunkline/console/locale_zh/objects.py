@@ -38,7 +38,6 @@ WORDS = {
     "Open its page": "打开详情页",
     "Lines of {address}": "{address} 所属线路",
     "Search everything": "全局搜索",
-    "Name or IP address": "名称或 IP 地址",
     "Results": "搜索结果",
     "all": "全部",
     "yes": "是",

@@ -12,15 +12,16 @@ from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.data_table import Cell, Rows, draw_row, draw_table
-from trunkline.console.parts.fields import Schema
+from trunkline.console.parts.fields import Fields, Schema
 from trunkline.console.parts.formatting import display_name, field_label, kind_name, object_path
-from trunkline.console.parts.markup import MarkupElement, html_tag, span
+from trunkline.console.parts.markup import MarkupElement, span
 from trunkline.console.parts.refresh import DocumentUpdates
 from trunkline.console.parts.state import UNKNOWN, chip, state_of
 from trunkline.console.parts.widgets import Text
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.pool import Address
-from trunkline.errors import DocumentError, TrunklineError
+from trunkline.documents.words import plain_punctuation
+from trunkline.errors import TrunklineError
 from trunkline.results.documents import Preset
 from trunkline.results.status import AddressStatus
 
@@ -75,14 +76,15 @@ class _Steps:
         more = [name for name in properties if name not in {*FIRST, *CHECKS, *servers, *LATER}]
         self._rest.clear()
         with self._rest, _step(t("2. {preset}: domain name and servers", preset=t(TITLES.get(self.preset, "")))):
+            self._inputs = Fields(t)
             with ui.element("div").classes("form"):
                 for name in (*FIRST, *servers, *CHECKS):
                     if name in properties:
-                        self.fields[name] = _field(t, name, properties[name])
-            with ui.expansion(t("More options")).classes("wide"), ui.element("div").classes("form"):
+                        self.fields[name] = _field(t, self._inputs, name, properties[name])
+            self._more, self._more_fields = ui.expansion(t("More options")).classes("wide"), more
+            with self._more, ui.element("div").classes("form"):
                 for name in more:
-                    self.fields[name] = _field(t, name, properties[name])
-            self._refused = MarkupElement("div", classes="refused").props("role=alert")
+                    self.fields[name] = _field(t, self._inputs, name, properties[name])
             with ui.element("div").classes("actions"):
                 ui.button(t("Preview"), on_click=self._show_preview).props("unelevated")
             self._preview = ui.element("div")
@@ -92,12 +94,14 @@ class _Steps:
 
     async def _show_preview(self) -> None:
         t, client = self.ctx.t, self.ctx.client
-        self._refused.show()
+        self._inputs.clear_errors()
         self._preview.clear()
         try:
             found = await self.ctx.call(client.set_up, self.preset, self._parameters(), dry_run=True)
         except TrunklineError as error:
-            self._refused.show(*(html_tag("p", {}, line) for line in self._problems(error)))
+            self._inputs.show_error(error)
+            if self._inputs.has_error(*self._more_fields):
+                self._more.open()
             return
         created = ConsoleState(documents=stored_documents(found.documents))
         (domain,) = created.of_kind(AccessDomain).values()
@@ -110,17 +114,6 @@ class _Steps:
                         Text("span", one.endpoint if isinstance(one, Address) else "", "mono")
             with ui.element("div").classes("actions"):
                 ui.button(t("Create"), on_click=lambda: self._create(domain)).props("unelevated")
-
-    def _problems(self, error: TrunklineError) -> list[str]:
-        """The message; for each problem with a parameter, after the title of its field."""
-        t = self.ctx.t
-        if not isinstance(error, DocumentError):
-            return [t.refusal(error)]
-        at_fields = [(problem, problem.field.partition(".")[0]) for problem in error.problems]
-        return [
-            f"{_title(t, name)}{t(': ')}{t.problem(problem)}" if name in self.fields else t.located_problem(problem)
-            for problem, name in at_fields
-        ]
 
     async def _create(self, domain: AccessDomain) -> None:
         parameters = self._parameters()
@@ -195,7 +188,7 @@ def _title(t: Translator, name: str) -> str:
     return t(FIELDS[name]) if name in FIELDS else field_label(t, name)
 
 
-def _field(t: Translator, name: str, schema: Schema) -> Callable[[], Json]:
+def _field(t: Translator, inputs: Fields, name: str, schema: Schema) -> Callable[[], Json]:
     """Draws the input for a parameter and returns a function that reads it. Empty means the default."""
     title, default = _title(t, name), schema.default
     drawn: ui.select | ui.input
@@ -207,7 +200,7 @@ def _field(t: Translator, name: str, schema: Schema) -> Callable[[], Json]:
     else:
         shown = "" if name == "name" or default is None else str(default)
         drawn = ui.input(title, value=shown, placeholder=str(default or ""))
-    drawn.props("outlined dense stack-label hide-bottom-space").props["hint"] = t(schema.description)
+    inputs.add(name, drawn.props("stack-label"), t(schema.description))
     return lambda: drawn.value if schema.enum else _read(schema, drawn.value or "")
 
 
@@ -215,6 +208,7 @@ def _read(schema: Schema, text: str) -> Json:
     """Splits `a, b` into a list, and `a, b; c` into a list of lists. None if there is no text."""
     if schema.items is None:
         return schema.read(text) or None
+    text = plain_punctuation(text)
     parts = text.split(";") if schema.items.items else text.replace(",", " ").split()
     return [_read(schema.items, part) for part in parts if part.strip()]
 

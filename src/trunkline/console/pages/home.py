@@ -12,7 +12,7 @@ from nicegui import ui
 
 from trunkline.client import Client, Json, StatusPage
 from trunkline.client.answer_groups import AnswerGroup
-from trunkline.console.canvas.operations import drain_address
+from trunkline.console.canvas.operations import drain_address, put_back
 from trunkline.console.console_state import CACHED_STATES, DocumentId, row_key
 from trunkline.console.drafts.kept import draft_paths
 from trunkline.console.forms.dialog import open_form
@@ -24,7 +24,18 @@ from trunkline.console.parts.data_table import Rows, StatusPager, draw_table
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, icon, item, span
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago, duration
-from trunkline.console.parts.state import DOWN, DRAINING, FORCED_DOWN, NORMAL, State, chip, line_state, state_of
+from trunkline.console.parts.search_words import search_filter
+from trunkline.console.parts.state import (
+    DEGRADED,
+    DOWN,
+    DRAINING,
+    FORCED_DOWN,
+    NORMAL,
+    State,
+    chip,
+    line_state,
+    state_of,
+)
 from trunkline.console.parts.widgets import Text, on_page, panel, search_input, title_row
 from trunkline.console.readers import MAX_ENTRIES, Rates, RecentActivity
 from trunkline.console.series_panels import draw_queries_by_line
@@ -51,6 +62,7 @@ INCIDENT_STATES = {
     "forced_down": FORCED_DOWN,
     "drain": DRAINING,
     "held": State("down", "cancel", "Down, but still in answers"),
+    "degraded": DEGRADED,
     "empty": State("down", "cancel", "Nothing to answer with"),
 }
 
@@ -168,7 +180,7 @@ class _Domains:
             self.pages = StatusPager(ctx, DomainStatus, self._show, self._filters, ROWS)
 
     def _filters(self) -> Mapping[str, Json]:
-        return {"contains": (self._search.value or "").strip()}
+        return search_filter(self._search.value)
 
     def _show(self, page: StatusPage[DomainStatus]) -> None:
         self._rows.show({row_key(row): row for row in page.rows})
@@ -304,6 +316,8 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
         with ui.element("div").classes("row incident-actions"):
             canvas = ui.button(t("Canvas")).props("outline dense")
             drain = ui.button(t("Drain …"), on_click=on_page(partial(drain_address, ctx, name))).props("outline dense")
+            back = ui.button(t("Put back …"), on_click=on_page(partial(put_back, ctx, name))).props("outline dense")
+            edit = ui.button(t("Edit …"), on_click=on_page(partial(open_form, ctx, *id))).props("outline dense")
             events = ui.button(t("Events")).props("outline dense")
             events.props["href"] = f"/events?log=standings&sought={quote(name, safe='')}"
 
@@ -313,7 +327,10 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
         why = html_tag("span", {}, *since, t.reason(row.reason))
         cause.show(link, span(endpoint, "quiet"), chip(t, INCIDENT_STATES.get(row.state, DOWN)), why)
         effect.show(span(t.reason(row.effect_reason)), _details(t, row))
-        drain.set_visibility(kind == "address" and row.state in ("down", "held") and ctx.has_role("operator"))
+        may, is_overridden = ctx.has_role("operator"), not row.reason.codes.isdisjoint(("set_by_hand", "forced"))
+        drain.set_visibility(may and row.state in ("down", "held", "degraded") and not is_overridden)
+        back.set_visibility(may and row.state in ("drain", "forced_down") and is_overridden)
+        edit.set_visibility(may and row.state == "degraded" and not is_overridden)
         canvas.set_visibility(bool(row.examples))
         if row.examples:
             canvas.props(f'href="{formatting.object_path("access_domain", row.examples[0])}"')

@@ -20,6 +20,8 @@ from trunkline.console.parts.markup import MarkupElement, html_tag, item, join_m
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, panel, row_button, search_input, title_row
 from trunkline.documents.line import CustomLine
+from trunkline.documents.line_names import names_of_line
+from trunkline.documents.words import has_words, items_of
 from trunkline.errors import DocumentError, TrunklineError
 from trunkline.results.line_table import ClientLines, LineCoverage, TableCoverage, TableStatus
 
@@ -144,8 +146,8 @@ class Coverage:
             self._search.run_method("$el.scrollIntoView")
 
     def _seek(self) -> None:
-        search_text = (self._search.value or "").strip().lower()
-        rows = [row for row in self._found.lines if search_text in line_title(self._t, row.line).lower()]
+        typed = self._search.value or ""
+        rows = [row for row in self._found.lines if has_words(" ".join(names_of_line(row.line)), typed)]
         self._none.set_visibility(not rows)
         self._pager.show(rows, restart=True)
 
@@ -211,12 +213,12 @@ async def _edit_line(ctx: PageContext, code: str = "") -> None:
 
 def document_of(typed: Mapping[str, str]) -> dict[str, Any]:
     """The document for the inputs: one network or AS number per line, or several separated by commas."""
-    networks, asns = (typed[field].replace(",", "\n").split("\n") for field in ("networks", "asns"))
+    networks, asns = (items_of(typed[field]) for field in ("networks", "asns"))
     return {
         "name": typed["name"].strip(),
         "title": typed["title"].strip(),
-        "networks": [one.strip() for one in networks if one.strip()],
-        "asns": [int(one) if one.isascii() and one.isdigit() else one for one in map(str.strip, asns) if one],
+        "networks": networks,
+        "asns": [int(one) if one.isascii() and one.isdigit() else one for one in asns],
     }
 
 

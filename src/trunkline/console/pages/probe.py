@@ -19,6 +19,8 @@ from trunkline.console.parts.data_table import Cell, ListPager, TableRows, draw_
 from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
 from trunkline.console.parts.relative_time import format_time
 from trunkline.console.parts.widgets import Text
+from trunkline.documents.line_names import names_of_line
+from trunkline.documents.words import has_words
 from trunkline.results.diagnostics import ProbeRow
 
 EVERY = 3.0
@@ -127,15 +129,21 @@ class LineTable:
         self._draw(restart=True)
 
     def _draw(self, *, restart: bool = False) -> None:
-        found = [row for row in self._now.rows.values() if self._search_text in self._row_text(row)]
+        found = [row for row in self._now.rows.values() if has_words(self._row_text(row), self._search_text)]
         before = {row.line: self._before.previous_answer(row, self._now.revision) for row in found}
-        # The line of everyone else says more about a group than any other, so it is the first.
+        # The default line says more about a group than any other, so it is the first.
         groups = [sorted(group, key=lambda row: row.line != "default") for group in same_answers(found, before)]
         self._pager.show([(group, before[group[0].line]) for group in groups], restart=restart)
         self._none.set_visibility(bool(self._now.rows) and not found)
 
     def _row_text(self, row: ProbeRow) -> str:
-        words = row.line, self._t.line(row.line), row.asker, answer_text(row), self._t.reason(row.reason)
+        words = (
+            *names_of_line(row.line),
+            self._t.line(row.line),
+            row.asker,
+            answer_text(row),
+            self._t.reason(row.reason),
+        )
         return " ".join(words).casefold()
 
     def _show_page(self, groups: Sequence[SameAnswer]) -> None:

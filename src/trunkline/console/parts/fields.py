@@ -21,6 +21,7 @@ from trunkline.console.parts.widgets import dialog_buttons, dialog_result, title
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.reading.read import read_data
+from trunkline.documents.words import items_of
 from trunkline.errors import DocumentError, TrunklineError
 
 OFFERED = 50
@@ -87,6 +88,10 @@ class Fields:
                 drawn.error = f"{drawn.error}; {text}" if drawn.error else text
         self._other_errors.show(*(html_tag("p", {}, sentence) for sentence in other_errors))
 
+    def has_error(self, *fields: str) -> bool:
+        """Whether one of these inputs shows an error."""
+        return any(self._fields[field].error for field in fields if field in self._fields)
+
     def clear_errors(self) -> None:
         """Removes all errors."""
         for drawn in self._fields.values():
@@ -140,7 +145,7 @@ class Schema(BaseModel, frozen=True):
     def read(self, text: str) -> Json:
         """The value for the text of an input: the opposite of `input_text`."""
         if self.type == "array":
-            return read_lines(text)
+            return items_of(text)
         if self.type == "object":
             pairs = (line.partition(":") for line in read_lines(text))
             return {name.strip(): value.strip() for name, _, value in pairs}
@@ -214,6 +219,26 @@ async def delete_document(ctx: PageContext, kind: str, name: str, consequence: s
     t, found = ctx.t, await ctx.call(ctx.client.get, kind, name)
     if await confirm_by_name(t, t("Delete {name}", name=name), consequence, name, t("Delete")):
         await ctx.try_call(ctx.client.delete, kind, name, expected=found.revision)
+
+
+ENTER_TAKES_SUGGESTION = """<script>
+  addEventListener("keydown", (event) => {
+    const input = event.target, typed = input.value?.trim().toLowerCase();
+    if (event.key !== "Enter" || event.isComposing || !typed || !input.matches(".q-select .q-field__input")) return;
+    if (input.hasAttribute("aria-activedescendant")) return;
+    const list = document.getElementById(input.getAttribute("aria-controls"));
+    const text = (option) => option.textContent.toLowerCase();
+    const options = [...list?.querySelectorAll("[role=option]") ?? []];
+    const best = options.find((one) => text(one) === typed) ?? options.find((one) => text(one).startsWith(typed))
+      ?? options.find((one) => !typed.includes(".") && text(one).includes(typed));
+    if (!best) return;
+    event.preventDefault();
+    event.stopPropagation();
+    best.click();
+  }, true);
+</script>"""
+"""For the framework's lists of choices that can be searched. The end of a domain name is a name of its own, so Enter
+does not replace example.com by www.example.com."""
 
 
 def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:

@@ -7,7 +7,7 @@ import math
 import time
 from datetime import UTC, datetime
 
-from trunkline.console.i18n import Translator
+from trunkline.console.i18n import TIME_FORMAT, Translator
 from trunkline.console.parts.markup import Markup, html_tag
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
@@ -75,9 +75,9 @@ def keep_current(t: Translator) -> str:
     return KEEP_CURRENT % (json.dumps(forms), time.time(), CLOCK_ERROR)
 
 
-def format_time(t: Translator, at: float, form: str = "%Y-%m-%d %H:%M:%S") -> str:
+def format_time(t: Translator, at: float, form: str = TIME_FORMAT) -> str:
     """Date and time in the user's time zone. `at` is Unix time."""
-    return datetime.fromtimestamp(at, UTC).astimezone(t.zone).strftime(form)
+    return t.time(at, form)
 
 
 def parse_time(t: Translator, typed: str) -> float:

@@ -45,6 +45,9 @@ ALL_DOWN_RULES = ("all_of_default_line", "all_of_first_pool", "last_good", "give
 _BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
 _BY_RESULT = {"ok": UP, "alert": DOWN}
 _BY_OVERRIDE = {"up": FORCED_UP, "down": FORCED_DOWN, "drain": DRAINING}
+BY_CODE = {**_BY_HEALTH, **_BY_OVERRIDE, "disabled": DISABLED}
+"""By the codes with which the API searches."""
+
 _WORST_FIRST = {"down": 0, "partly": 1, "forced": 2, "drained": 3}
 
 

@@ -1,0 +1,166 @@
+"""An input that adds one of the suggestions for its text to a list (the ARIA pattern for comboboxes)."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+from collections.abc import Awaitable, Callable, Sequence
+from typing import NamedTuple
+
+from nicegui import ui
+
+from trunkline.console.i18n import Translator
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, span
+from trunkline.console.parts.refresh import RefreshTask
+from trunkline.console.parts.widgets import Text, named
+from trunkline.documents.words import items_of
+from trunkline.errors import TrunklineError
+
+KEYS = """(event) => {
+  if (event.isComposing) return;
+  const input = event.target, options = [...input.parentElement.querySelectorAll("[role=option]")];
+  const at = options.findIndex((one) => one.ariaSelected === "true"), step = {ArrowDown: 1, ArrowUp: -1}[event.key];
+  if (event.key === "Enter") {
+    const isMoved = at >= 0 && input.getAttribute("aria-activedescendant") === options[at].id;
+    if (isMoved || input.value.trim()) emit("enter", input.value, isMoved ? options[at].dataset.value : "");
+    input.value = "";
+    input.removeAttribute("aria-activedescendant");
+  } else if (step && options.length) {
+    const next = options.at((Math.max(at, step < 0 ? 0 : -1) + step) % options.length);
+    options.forEach((one) => one.ariaSelected = one === next);
+    input.setAttribute("aria-activedescendant", next.id);
+    next.scrollIntoView({block: "nearest"});
+  } else if (step) emit("open", input.value, "");
+  else if (event.key === "Escape" && options.length) { emit("close", input.value, ""); event.stopPropagation(); }
+  else return;
+  event.preventDefault();
+}"""
+"""Enter sends the text, not the first suggestion, which may still be that of an earlier text. While an input method
+composes characters, the keys belong to it."""
+
+TYPE = '({target}) => { target.removeAttribute("aria-activedescendant"); emit("open", target.value, ""); }'
+
+CLICK = """(event) => {
+  event.preventDefault();
+  const option = event.target.closest("[role=option]"), input = event.currentTarget.parentElement.firstElementChild;
+  if (option) { emit("enter", input.value, option.dataset.value); input.value = ""; }
+}"""
+"""The input keeps the keyboard focus."""
+
+
+class Option(NamedTuple):
+    """`value` is what is added. `is_exact`: the text names it completely."""
+
+    value: str
+    label: str
+    detail: str = ""
+    is_exact: bool = False
+
+
+class Picker:
+    """`suggest` returns the options for a text, the best first. Enter adds that one, or one for each item of a list
+    with commas. If there is none, or several fit exactly, the text stays and the reason is shown below it."""
+
+    def __init__(
+        self,
+        t: Translator,
+        label: str,
+        suggest: Callable[[str], Awaitable[Sequence[Option]]],
+        add: Callable[[str], Awaitable[None]],
+        placeholder: str = "",
+    ) -> None:
+        self._t, self._suggest, self._add = t, suggest, add
+        self._text, self._is_open = "", False
+        self._adding, self._refresh = asyncio.Lock(), RefreshTask(self._show_suggestions)
+        with ui.element("div").classes("picker"):
+            self.input = named(ui.element("input"), label).classes("input")
+            self._error = Text("p", "", "refused").props("role=alert")
+            self._list = named(MarkupElement("ul"), t("Results")).props("role=listbox tabindex=-1")
+        self.input.props("role=combobox autocomplete=off spellcheck=false aria-autocomplete=list aria-expanded=false")
+        self.input.props["placeholder"] = placeholder or label
+        self.input.props.update({"aria-controls": self._list.html_id, "aria-describedby": self._error.html_id})
+        for element, event, script in (
+            (self.input, "keydown", KEYS),
+            (self.input, "input", TYPE),
+            (self.input, "click", TYPE),
+            (self._list, "mousedown", CLICK),
+        ):
+            element.on(event, lambda sent: self._receive(*sent.args), js_handler=script)
+
+    async def finish(self) -> bool:
+        """Before a form is saved: adds what is typed, if it is complete. Returns False if text is left."""
+        async with self._adding:
+            return not self._text.strip() or await self._enter(self._text, must_be_exact=True)
+
+    async def _receive(self, action: str, text: str, chosen: str) -> None:
+        self._text, self._is_open = "" if action == "enter" else text, action == "open"
+        if action == "enter":
+            async with self._adding:
+                await self._enter(text, chosen)
+        elif self._is_open:
+            self._refresh.request()
+        else:
+            self._show(())
+
+    async def _show_suggestions(self) -> None:
+        text = self._text
+        options = await self._suggest(text.strip())
+        if self._is_open and text == self._text:
+            self._show(options, is_first_selected=bool(text.strip()) and len(_exact(options)) < 2)
+
+    async def _enter(self, text: str, chosen: str = "", *, must_be_exact: bool = False) -> bool:
+        self._is_open = False
+        try:
+            values = [chosen] if chosen else await self._values(text.strip(), must_be_exact)
+            for value in values:
+                await self._add(value)
+        except TrunklineError as error:
+            values = []
+            self._show((), self._t.refusal(error))
+        if values:
+            self._show(())
+        self._replace_text(*((text, "") if values else ("", text)))
+        return bool(values)
+
+    async def _values(self, text: str, must_be_exact: bool) -> list[str]:
+        """What the text means. If that is not clear, the user is asked, and the result is empty."""
+        found = {text: await self._suggest(text)}
+        if not found[text] and (items := items_of(text)):
+            found = {one: await self._suggest(one) for one in items}
+        for one, options in found.items():
+            if not options:
+                self._show((), self._t("Nothing matches “{text}”. Check the spelling, or type less.", text=one))
+            elif len(exact := _exact(options)) > 1:
+                self._show(exact, self._t("“{text}” can mean several. Choose one:", text=one))
+            elif must_be_exact and not exact:
+                self._show(options, self._t("“{text}” is not added yet. Choose one, or delete the text:", text=one))
+            else:
+                continue
+            return []
+        return [options[0].value for options in found.values()]
+
+    def _replace_text(self, old: str, new: str) -> None:
+        """Unless the user has typed something else meanwhile."""
+        if self._text == old and not self.input.is_deleted:
+            self._text = new
+            script = "if (input.value === %s) input.value = %s;" + "input.focus();" * bool(new)
+            found = f"const input = getHtmlElement({self.input.id});"
+            self.input.client.run_javascript(f"{{ {found} {script % (json.dumps(old), json.dumps(new))} }}")
+
+    def _show(self, options: Sequence[Option], error: str = "", *, is_first_selected: bool = False) -> None:
+        if self.input.is_deleted:
+            return
+        self._error.set_text(error)
+        self._list.show(*(self._option(at, one, is_first_selected and not at) for at, one in enumerate(options)))
+        self.input.props(f"aria-expanded={json.dumps(bool(options))} aria-invalid={json.dumps(bool(error))}")
+        if options:
+            self._list.client.run_javascript(f"getHtmlElement({self._list.id})?.scrollIntoView({{block: 'nearest'}})")
+
+    def _option(self, at: int, option: Option, is_selected: bool) -> Markup:
+        attributes = {"id": f"{self._list.html_id}-{at}", "role": "option", "data-value": option.value}
+        attributes["aria-selected"] = json.dumps(is_selected)
+        return html_tag("li", attributes, span(option.label), " ", span(option.detail, "quiet"))
+
+
+def _exact(options: Sequence[Option]) -> list[Option]:
+    return [one for one in options if one.is_exact]
