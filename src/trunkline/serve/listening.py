@@ -9,13 +9,13 @@ import socket
 from collections.abc import Iterator, MutableMapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from ipaddress import ip_address
 from pathlib import Path
 from typing import Self
 
 from trunkline.documents.ip_text import join_host_port
 from trunkline.engine import Engine, Sockets
 from trunkline.errors import AddressInUse
+from trunkline.runtime.addresses import machine_addresses
 from trunkline.serve.options import AUTO, read_dns
 from trunkline.serve.privileges import Identity
 
@@ -46,11 +46,7 @@ def _bind_free(engine: Engine, port: int, threads: int) -> list[tuple[str, int]]
     try:
         return engine.bind(read_dns([f"*:{port}"]), threads=threads)
     except AddressInUse:
-        import ifaddr  # slow to import
-
-        listed = (one.ip for adapter in ifaddr.get_adapters() for one in adapter.ips)
-        found = (ip_address(one if isinstance(one, str) else one[0]) for one in listed)
-        own = [one for one in dict.fromkeys(found) if not one.is_link_local]
+        own = machine_addresses()
         bound = []
         for address in own:
             with suppress(AddressInUse, OSError):  # a new IPv6 address cannot be used at once
