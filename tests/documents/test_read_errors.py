@@ -34,7 +34,7 @@ CASES = [
     ("pools:\n - name: a\n   addresses: b\n", "gtm.yaml:3", "addresses", "should be a list, not 'b'", "[one, two]"),
     ("pools:\n - name: a\n   remark: 1\n", "gtm.yaml:3", "remark", "should be text, not 1", "quotes"),
     ("pools:\n - name: a/b\n", "gtm.yaml:2", "name", "'a/b' is not a valid name: no slash", ""),
-    ("pools:\n - name: a\n   policy: rr\n", "gtm.yaml:3", "policy", "not a policy: the policies are round_robin", ""),
+    ("pools:\n - name: a\n   policy: rr\n", "gtm.yaml:3", "policy", "not a policy: the policies are fastest", ""),
     ("pools:\n - name: a\n   policy: wieght\n", "gtm.yaml:3", "policy", "did you mean weight?", ""),
     ("pools:\n - name: a\n   addresses:\n    - {address: b}\n    - {address: c, weight: 0}\n", "gtm.yaml:5",
      "addresses.1.weight", "should be 1 or more, not 0", ""),

@@ -18,6 +18,7 @@ from trunkline.policies import all_policies, find_policy
 ROOT = Path(__file__).parents[2]
 
 TRAITS = {
+    "fastest": (False, False, False),
     "round_robin": (False, True, False),
     "sequence": (False, False, True),
     "source_nearest": (True, False, False),
@@ -49,13 +50,13 @@ def with_last(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]
     sys.modules.pop("trunkline.policies.last", None)
 
 
-def test_four_policies_of_the_model_exist_with_their_properties() -> None:
+def test_the_policies_exist_with_their_properties() -> None:
     assert {name: (one.by_line, one.several, one.keeps_active) for name, one in all_policies().items()} == TRAITS
 
 
 def test_unknown_policy_is_reported_with_the_existing_ones() -> None:
     with pytest.raises(
-        ValueError, match=r"'wieght' is not a policy: the policies are round_robin, .* did you mean weight\?"
+        ValueError, match=r"'wieght' is not a policy: the policies are fastest, round_robin, .* did you mean weight\?"
     ):
         find_policy("wieght")
 

@@ -131,7 +131,7 @@ def reasons(situation: Situation) -> Iterator[Reason]:
                 yield choice.reason
                 chosen = tuple(pool.name for pool in choice.pools)
                 for ref in domain.pools:
-                    yield why_not(ref, found.pools[ref.pool], choice.served, chosen, first=key > "x")
+                    yield why_not(ref, found.pools[ref.pool], domain.policy, choice.served, chosen, first=key > "x")
 
 
 NAMES = re.compile(

@@ -98,14 +98,14 @@ def _members(change: StatusChange, config: Config) -> list[str]:
 
 def _impact(change: StatusChange, events: Events, situation: Situation) -> Impact:
     config, pools, (kind, key) = situation.config, situation.availability.pools, change.subject
-    is_problem = change.event in BAD
-    if is_problem and is_degraded(kind, change.status):
+    is_problem, was_split = change.event in BAD, change.before is not None and bool(change.before.lines)
+    if is_degraded(kind, change.status) if is_problem else was_split:
         return Impact()
 
     @cache
     def lacks_server(settings: SteeringSettings) -> bool:
         """After a failure, or before a recovery."""
-        up = [ref.pool for ref in settings.pools if ref.pool in pools and pools[ref.pool].available]
+        up = [ref.pool for ref in settings.pools if ref.pool in pools and pools[ref.pool].anywhere.available]
         if is_problem:
             return not up
         return bool(up) and all(events.get(("pool", name)) is Event.ADDR_POOL_AVAILABLE for name in up)

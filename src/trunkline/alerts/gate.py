@@ -53,7 +53,7 @@ class Gate:
         """The changes to make alerts of now.
 
         The monitors of a server do not notice a failure or recovery at the same time. So it counts as degraded only
-        when all have had the time for it.
+        when all have had the time for it. Nor do locations, so the same applies to one that is down for some lines.
         """
         found = []
         for change in changes:
@@ -63,12 +63,15 @@ class Gate:
                 if event is None:
                     continue
                 change = replace(change, event=event, before=before)
+            if change.status.lines:
+                self._degraded[change.subject] = now + _detection_time(change.subject, config), change
+                continue
             degraded = is_degraded(change.subject[0], change.status)
             if not (degraded and change.event in BAD):
                 found.append(change)
             if degraded:
                 later = replace(change, event=Event.ADDR_ALERT, before=replace(change.status, health=Health.OK))
-                self._degraded[change.subject] = now + _detection_time(change.subject[1], config), later
+                self._degraded[change.subject] = now + _detection_time(change.subject, config), later
         changed = {one.subject for one in found}
         return [*found, *(one for one in self._due(config, now) if one.subject not in changed)]
 
@@ -112,8 +115,10 @@ def _remains_degraded(change: StatusChange, since: float) -> bool:
     return is_degraded(change.subject[0], change.status) and change.before is not None and change.before.at == since
 
 
-def _detection_time(address: str, config: Config) -> float:
-    """Seconds in which all monitors of an address notice a failure."""
-    references = config.addresses[address].monitors if address in config.addresses else ()
-    monitors = (config.monitors[ref.monitor] for ref in references)
+def _detection_time(subject: SubjectKey, config: Config) -> float:
+    """Seconds in which all monitors of an address, or of those in a pool, notice a failure."""
+    kind, key = subject
+    names = [ref.address for ref in config.pools[key].addresses] if kind == "pool" and key in config.pools else [key]
+    addresses = (config.addresses[name] for name in names if name in config.addresses)
+    monitors = (config.monitors[ref.monitor] for address in addresses for ref in address.monitors)
     return max((detection_time(one.interval, one.timeout, one.evaluation_count) for one in monitors), default=0.0)

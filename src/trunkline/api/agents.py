@@ -11,6 +11,7 @@ from fastapi import Depends, Query, Request, Response
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.activity import Wait, until_shutdown
 from trunkline.api.bodies import UNCHANGED, encode, json_response, matches_etag, not_modified, read_json
+from trunkline.api.errors import client_address
 from trunkline.api.pagination import Page, list_of, page
 from trunkline.api.router import JSON, Schemas, V1Router
 from trunkline.control.agents import accept_reports, assignments_for, location_statuses, note_contact, with_reports
@@ -68,7 +69,9 @@ async def take_reports(request: Request, node: ThisNode, caller: Caller) -> Acce
     except DocumentError as error:
         raise DocumentError(error.problems[:10]) from None
     require_place(caller, reports.place)
-    return accept_reports(node, reports)
+    accepted = accept_reports(node, reports)
+    node.location_lines.note(reports.place, client_address(request))
+    return accepted
 
 
 @router.add("GET /status/places", VIEWERS, "The status of every location", **list_of(LocationStatus))

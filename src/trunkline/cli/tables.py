@@ -67,11 +67,12 @@ def _state(row: AddressStatus | PoolStatus | DomainStatus, *, otherwise: str = "
 
 
 def _locations(rows: Iterable[LocationStatus]) -> RenderableType:
-    result = output.table("location", "city", "carrier", "state", "tasks", "last report", "remark")
+    result = output.table("location", "city", "carrier", "lines", "state", "tasks", "last report", "remark")
     for row in rows:
         state = output.state_text("silent" if row.silent else "reporting" if row.tasks else "idle")
+        lines = ", ".join(row.lines)
         result.add_row(
-            row.name, row.city, row.carrier, state, f"{row.tasks:,}", output.format_time(row.heard), row.remark
+            row.name, row.city, row.carrier, lines, state, f"{row.tasks:,}", output.format_time(row.heard), row.remark
         )
     return result
 

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.health.availability import tasks_of
+from trunkline.health.by_line import lines_of_location
 from trunkline.health.observation import Report
 from trunkline.node.node import Node
 from trunkline.probes.agent_protocol import Assignments, CheckReport, Reports, encode_assignments
@@ -77,6 +78,7 @@ def location_statuses(node: Node) -> dict[str, LocationStatus]:
             heard=node.health.last_contact.get(name),
             silent=runs[name] > 0 and name not in speaking,
             node=name == node.place or name in config.nodes,
+            lines=lines_of_location(name, config),
         )
         for name, one in known.items()
     }

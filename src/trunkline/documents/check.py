@@ -25,7 +25,7 @@ from trunkline.documents.field_problem import (
 from trunkline.documents.index import in_order
 from trunkline.documents.ip_text import is_address
 from trunkline.documents.line import CustomLine
-from trunkline.documents.monitors.monitor import Monitor
+from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import MonitorReference, Share
 from trunkline.documents.settings import Settings
@@ -116,6 +116,8 @@ def _problems_of(
         case Pool():
             yield from _of_pool(document, config)
             yield from _of_lines("addresses", document.addresses, config, known_lines)
+        case Location():
+            yield from _unknown_lines("lines", document.lines, config, known_lines)
         case CustomLine() if document.name in known_lines:
             yield FieldProblem("name", Reason("system_line", name=document.name))
         case Override() if document.name not in config.addresses:
@@ -212,9 +214,13 @@ def _of_mixed_types(domain: SteeringSettings, config: Config) -> FieldProblems:
 
 def _of_lines(field: str, shares: Iterable[Share], config: Config, known_lines: Container[str]) -> FieldProblems:
     for index, share in enumerate(shares):
-        for number, code in enumerate(share.lines):
-            if code not in known_lines and code not in config.lines:
-                yield FieldProblem(f"{field}.{index}.lines.{number}", Reason("line_missing", name=code))
+        yield from _unknown_lines(f"{field}.{index}.lines", share.lines, config, known_lines)
+
+
+def _unknown_lines(field: str, codes: Iterable[str], config: Config, known_lines: Container[str]) -> FieldProblems:
+    for number, code in enumerate(codes):
+        if code not in known_lines and code not in config.lines:
+            yield FieldProblem(f"{field}.{number}", Reason("line_missing", name=code))
 
 
 def _missing(field: str, kind: str, names: Sequence[str], known: Collection[str]) -> FieldProblems:

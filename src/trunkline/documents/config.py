@@ -42,6 +42,7 @@ _NOTHING: Mapping[str, Document] = MappingProxyType({})
 _WITH_DEPENDENTS = (
     Override.kind,
     node_documents.ActiveMember.kind,
+    node_documents.Ranking.kind,
     node_documents.LastGood.kind,
     Location.kind,
     Monitor.kind,
@@ -162,6 +163,10 @@ class Config:
     active_members = _of_kind(node_documents.ActiveMember)
     """The members that answer now, of lists whose policy does not return to an earlier member when it recovers. By the
     owner of the list: `access_domain gtm.example.com/A`, or `pool Global`."""
+    rankings = _of_kind(node_documents.Ranking)
+    """The order of the members of lists with the policy `fastest`, by the owner of the list."""
+    found_lines = _of_kind(node_documents.FoundLines)
+    """The lines of the addresses of locations, by location."""
     last_good = _of_kind(node_documents.LastGood)
     """The addresses that were available last, by the access domain's key."""
     zone_keys = _of_kind(ZoneKeys)
@@ -225,14 +230,14 @@ class Config:
         return found if isinstance(found, Settings) else DEFAULT_SETTINGS
 
     def referrers(self, kind: str, key: str) -> tuple[Key, ...]:
-        """The documents that refer to this one, and those that an override, active member or last good record is
-        for."""
+        """The documents that refer to this one, and those that an override, active member, ranking or last good
+        record is for."""
         if kind in REFERRER:
             return tuple([(REFERRER[kind], name) for name in self._index.referrers[kind].get(key, ())])
         match kind:
             case "override":
                 return (("address", key),) if key in self.addresses else ()
-            case "incumbent":
+            case "incumbent" | "ranking":
                 owner, _, name = key.partition(" ")
                 return ((owner, name),) if (owner, name) in self.documents else ()
             case "last_good":

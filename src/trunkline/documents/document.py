@@ -6,8 +6,9 @@ from collections.abc import Collection, Mapping
 from functools import cache, lru_cache
 from typing import Annotated, Any, ClassVar, Self, TypeVar
 
-from pydantic import BaseModel, ConfigDict, Field, StringConstraints
+from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
 
+from trunkline.documents.line_names import code_of_line
 from trunkline.documents.reading.text_length import REMARK
 from trunkline.reasons.reason import Reason
 
@@ -31,6 +32,9 @@ Name = Annotated[str, StringConstraints(min_length=1, max_length=128, pattern=NA
 
 LineCode = Annotated[str, StringConstraints(pattern=CODE, max_length=64)]
 """A line's code, such as cn_telecom_guangdong."""
+
+LineReference = Annotated[LineCode, BeforeValidator(lambda one: code_of_line(one) if isinstance(one, str) else one)]
+"""A line, by its code or its name."""
 
 Serial = Annotated[int, Field(strict=True, ge=1, le=1_000_000)]
 """Order in a list: the smallest number is first."""

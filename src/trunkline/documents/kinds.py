@@ -34,6 +34,8 @@ _MODELS: tuple[type[Document], ...] = (
     *SECTIONS.values(),
     Token,
     node_documents.ActiveMember,
+    node_documents.Ranking,
+    node_documents.FoundLines,
     node_documents.LastGood,
     node_documents.BrakeRelease,
     node_documents.CookieSecret,

@@ -7,7 +7,7 @@ from typing import Annotated, ClassVar, Literal
 from pydantic import Field, StringConstraints
 
 from trunkline.documents.dns_name import DomainName
-from trunkline.documents.document import Document, Name
+from trunkline.documents.document import Document, Name, Part
 
 
 class ActiveMember(Document):
@@ -22,6 +22,31 @@ class ActiveMember(Document):
 def list_name(kind: str, key: str) -> str:
     """The name of the document for the list of this access domain or pool."""
     return f"{kind} {key}"
+
+
+class LineOrder(Part):
+    """The members of a list as the locations on one line measure them."""
+
+    line: str = Field(description="the code of the line")
+    members: tuple[str, ...] = Field(description="names of those with a measured time, the fastest first")
+    active: str = Field(description="the one in use; a faster one replaces it only for a clear and lasting gain")
+
+
+class Ranking(Document):
+    """The order of the members of a list with the policy fastest."""
+
+    kind: ClassVar[str] = "ranking"
+
+    name: str = Field(description="the owner of the list: `access_domain gtm.example.com/A`, or `pool Global`")
+    orders: tuple[LineOrder, ...] = Field((), description="for each line that differs from the next wider one")
+
+
+class FoundLines(Document):
+    """The lines of the address from which a location reports. It has the name of the location."""
+
+    kind: ClassVar[str] = "found_lines"
+
+    lines: tuple[str, ...] = Field(description="their codes, the most specific first, without default")
 
 
 class LastGood(Document):

@@ -6,20 +6,11 @@ from collections.abc import Callable
 from enum import StrEnum
 from typing import Annotated, Any, ClassVar, Literal, TypeVar
 
-from pydantic import AfterValidator, BeforeValidator, Field, WrapValidator, model_validator
+from pydantic import AfterValidator, Field, WrapValidator, model_validator
 
-from trunkline.documents.document import LineCode, Name, Part, Serial, Weight
-from trunkline.documents.line_names import code_of_line
+from trunkline.documents.document import LineReference, Name, Part, Serial, Weight
 from trunkline.documents.monitors.monitor import Port
 from trunkline.policies import all_policies, find_policy
-
-
-def _code_of(value: Any) -> Any:
-    return code_of_line(value) if isinstance(value, str) else value
-
-
-LineReference = Annotated[LineCode, BeforeValidator(_code_of)]
-"""A line, by its code or its name."""
 
 
 class Reference(Part):

@@ -12,7 +12,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location, Monitor
-from trunkline.documents.node_documents import ActiveMember, LastGood, list_name
+from trunkline.documents.node_documents import ActiveMember, FoundLines, LastGood, Ranking, list_name
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.settings import Settings
@@ -22,8 +22,8 @@ _REFERRERS: Mapping[str, Mapping[str, str]] = {
     Address.kind: {Pool.kind: "addresses.address", LastGood.kind: "addresses", Override.kind: "name"},
     Pool.kind: {AccessDomain.kind: "pools.pool"},
     Monitor.kind: {Address.kind: "monitors.monitor"},
-    Location.kind: {Monitor.kind: "places", Token.kind: "place"},
-    CustomLine.kind: {Pool.kind: "addresses.lines", AccessDomain.kind: "pools.lines"},
+    Location.kind: {Monitor.kind: "places", Token.kind: "place", FoundLines.kind: "name"},
+    CustomLine.kind: {Pool.kind: "addresses.lines", AccessDomain.kind: "pools.lines", Location.kind: "lines"},
     ContactGroup.kind: {AccessDomain.kind: "alert_groups", Settings.kind: "alert_groups"},
 }
 """Renamed kind → kinds that refer to it, with the path of the field that has its name."""
@@ -49,8 +49,8 @@ def _updated_referrers(config: Config, kind: str, old: str, new: str) -> Iterato
         updated = document
         if document.kind in paths:
             updated = _replaced(document, paths[document.kind], old, new)
-        elif isinstance(document, ActiveMember):
-            updated = _active_member(document, kind, old, new)
+        elif isinstance(document, ActiveMember | Ranking):
+            updated = _state_of_list(document, kind, old, new)
         if updated is not document:
             yield key, updated
 
@@ -67,11 +67,12 @@ def _replaced(value: Any, path: str, old: str, new: str) -> Any:
     return value if after == before else value.model_copy(update={field: after})
 
 
-def _active_member(active: ActiveMember, kind: str, old: str, new: str) -> ActiveMember:
-    """The active member of a list, if the member or the owner of the list is renamed."""
+def _state_of_list(state: Document, kind: str, old: str, new: str) -> Document:
+    """The active member or the ranking of a list, if a member or the owner of the list is renamed."""
     member_of = {Address.kind: f"{Pool.kind} ", Pool.kind: f"{AccessDomain.kind} "}.get(kind)
-    if member_of and active.name.startswith(member_of) and active.member == old:
-        return active.model_copy(update={"member": new})
-    if kind == Pool.kind and active.name == list_name(kind, old):
-        return active.model_copy(update={"name": list_name(kind, new)})
-    return active
+    if member_of and state.name.startswith(member_of):
+        for path in ("orders.members", "orders.active") if isinstance(state, Ranking) else ("member",):
+            state = _replaced(state, path, old, new)
+    elif kind == Pool.kind and state.name == list_name(kind, old):
+        return state.model_copy(update={"name": list_name(kind, new)})
+    return state

@@ -205,6 +205,11 @@ class Settings(Document):
         "it keeps its last status; default: keep where several nodes run, so that one broken uplink takes out no "
         "server, else down",
     )
+    by_line: bool = Field(
+        False,
+        description="true: the locations on a client's line decide which servers are up for that client; false: all "
+        "locations decide for all clients",
+    )
     rollout: Rollout = Field(Rollout(), description="nodes that apply a new revision first")
     retention: Retention = Field(Retention(), description="how long the history and logs are kept")
     rate_limit: RateLimit = Field(RateLimit(), exclude=True, description="limits per client network")

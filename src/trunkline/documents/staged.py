@@ -9,7 +9,7 @@ from collections.abc import Collection
 
 from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.kinds import SECTION_OF
-from trunkline.documents.node_documents import ActiveMember, KeptSerial, LastGood, ZoneDeletion
+from trunkline.documents.node_documents import ActiveMember, KeptSerial, LastGood, Ranking, ZoneDeletion
 from trunkline.documents.pool import Override
 
 
@@ -59,6 +59,6 @@ def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]
         if kind in (ZoneDeletion.kind, KeptSerial.kind):
             return bool(staged)
         owners = {*answered.referrers(kind, name), *newest.referrers(kind, name)}
-        return kind in (ActiveMember.kind, LastGood.kind) and not differing.isdisjoint(owners)
+        return kind in (ActiveMember.kind, Ranking.kind, LastGood.kind) and not differing.isdisjoint(owners)
 
     return {key for key in keys if waits(*key)}

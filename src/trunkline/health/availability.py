@@ -1,22 +1,25 @@
 """Determines whether each address, pool and access domain is available, from the verdicts of the health checks.
 
 An address or a pool has a judgement, such as `any_ok` or `p50_ok`: how many of its monitors or addresses must be up.
+With `by_line` in the settings, it can be up for the clients on some lines and down for others.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
-from functools import cache
+from functools import cache, cached_property
 
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.pool import Address, Override, Pool
+from trunkline.health.by_line import ByLine, category_of, for_client, without_repeats
 from trunkline.health.observation import Task
 from trunkline.health.tally import UNKNOWN, Verdict
+from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.policies.policy import down_reason
 from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.checks import TaskState
@@ -38,11 +41,43 @@ class Health(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """Whether one address, pool or access domain is available, and why."""
+    """Whether one address, pool or access domain is available, and why.
+
+    If it is up for some lines and down for others, `lines` has the status for each, with `default` last. `available` is
+    then that for `default`.
+    """
 
     health: Health
     available: bool
     reason: Reason
+    lines: ByLine[Status] = ()
+
+    def on(self, lines: Sequence[str]) -> Status:
+        """The status for a client on these lines, the most specific first."""
+        return for_client(self.lines, lines, self) if self.lines else self
+
+    @property
+    def anywhere(self) -> Status:
+        """The status for a line on which it is available, if there is one."""
+        return next((one for _, one in self.lines if one.available), self)
+
+    @property
+    def is_split(self) -> bool:
+        """Whether it is available for some lines and not for others."""
+        return any(one.available != self.available for _, one in self.lines)
+
+    @property
+    def down_lines(self) -> tuple[str, ...]:
+        """The lines for which it is down, if it is up for others."""
+        return tuple(line for line, one in self.lines if one.health is Health.EXCEPTIONAL)
+
+    def steers_as(self, other: Status) -> bool:
+        """Whether both are available for the same clients."""
+        if not (self.is_split or other.is_split):
+            return self.available == other.available
+        return [(line, one.available) for line, one in self.lines] == [
+            (line, one.available) for line, one in other.lines
+        ]
 
     @property
     def because(self) -> str:
@@ -55,7 +90,7 @@ class Status:
         return self.reason == DISABLED
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Availability:
     """The status of every address and every pool, by name."""
 
@@ -67,6 +102,18 @@ class Availability:
         """The status of all addresses and pools."""
         addresses = {name: address_status(one, config, verdicts) for name, one in config.addresses.items()}
         return cls(addresses, {name: pool_status(pool, config, addresses) for name, pool in config.pools.items()})
+
+    def seen_from(self, lines: Sequence[str]) -> Availability:
+        """The availability for a client on these lines, the most specific first."""
+        return self._seen(lambda status: status.on(lines))
+
+    @cached_property
+    def anywhere(self) -> Availability:
+        """Everything counts as available that is so for any line."""
+        return self._seen(lambda status: status.anywhere)
+
+    def _seen(self, see: Callable[[Status], Status]) -> Availability:
+        return Availability(_Seen(self.addresses, see), _Seen(self.pools, see))
 
     def with_new_verdicts(self, config: Config, verdicts: Verdicts, names: Iterable[str]) -> Availability:
         """Updates these addresses, and the pools that contain them, after their verdicts changed."""
@@ -95,6 +142,22 @@ class Availability:
         return Availability(addresses, with_changes(self.pools, pools))
 
 
+class _Seen(Mapping[str, Status]):
+    """Statuses after a function, which is applied when someone asks."""
+
+    def __init__(self, statuses: Mapping[str, Status], see: Callable[[Status], Status]) -> None:
+        self._statuses, self._see = statuses, see
+
+    def __getitem__(self, name: str) -> Status:
+        return self._see(self._statuses[name])
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._statuses)
+
+    def __len__(self) -> int:
+        return len(self._statuses)
+
+
 def tasks_of(address: Address, config: Config) -> tuple[Task, ...]:
     """The health tasks of an address: one for each of its monitors and ports."""
     name, monitors = address.name, config.monitors
@@ -102,11 +165,50 @@ def tasks_of(address: Address, config: Config) -> tuple[Task, ...]:
 
 
 def address_status(address: Address, config: Config, verdicts: Verdicts) -> Status:
-    """The status of an address. Whether it is enabled comes first, then an override, then its mode and health."""
-    health, reason = _health(address, config, verdicts)
+    """The status of an address, with that for each line if they differ."""
+    found = [(task, verdicts.get(task, UNKNOWN)) for task in tasks_of(address, config)]
+    status = _address_status(address, config, *_health(address, found))
+    lines = {line for _, verdict in found for line, _ in verdict.lines}
+    if not lines:
+        return status
+    healths = {line: _health(address, [(task, one.on(line)) for task, one in found]) for line in (*lines, DEFAULT)}
+    split = _split(
+        {line: Status(health, health is not Health.EXCEPTIONAL, why) for line, (health, why) in healths.items()}
+    )
+    if not split.lines:
+        return status
+    by_line = tuple((line, _address_status(address, config, one.health, one.reason)) for line, one in split.lines)
+    status = _address_status(address, config, split.health, split.reason, is_failing=True)
+    return replace(status, lines=by_line)
+
+
+def _split(by_line: Mapping[str, Status]) -> Status:
+    """One status from those for each line: that for `default`, with the others if they differ from it."""
+    status, lines = by_line[DEFAULT], without_repeats(by_line, lambda one: one.available)
+    if all(one.available == status.available for _, one in lines):
+        return status
+    down: dict[Reason, list[str]] = {}
+    for line, one in lines:
+        if not one.available:
+            down.setdefault(one.reason, []).append(line)
+    working = [line for line, one in lines if one.available]
+    up = Reason("up_for", lines=tuple(line for line in working if category_of(line) is category_of(working[0])))
+    reason = several([up, *(Reason("down_for", lines=tuple(some), cause=cause) for cause, some in down.items())])
+    health = Health.OK_ALERT if status.available else Health.EXCEPTIONAL
+    return Status(health, status.available, reason, tuple((line, _for_line(line, one)) for line, one in lines))
+
+
+def _for_line(line: str, status: Status) -> Status:
+    return status if status.available else replace(status, reason=Reason("for_line", line=line, cause=status.reason))
+
+
+def _address_status(
+    address: Address, config: Config, health: Health, reason: Reason, *, is_failing: bool = False
+) -> Status:
+    """Whether it is enabled comes first, then an override, then its mode and health."""
     if not address.enabled:
         return Status(health, False, DISABLED)
-    failing = reason if health is Health.EXCEPTIONAL else None
+    failing = reason if is_failing or health is Health.EXCEPTIONAL else None
     if override := config.overrides.get(address.name):
         return Status(health, override.state == "up", _forced(override, failing))
     if address.mode == "manual":
@@ -122,11 +224,9 @@ def _forced(override: Override, failing: Reason | None) -> Reason:
     return Reason("draining", at=override.since or None, by=by, why=why, cause=failing)
 
 
-def _health(address: Address, config: Config, verdicts: Verdicts) -> tuple[Health, Reason]:
-    tasks = tasks_of(address, config)
-    if not tasks:
+def _health(address: Address, found: Sequence[tuple[Task, Verdict]]) -> tuple[Health, Reason]:
+    if not found:
         return Health.OK_NO_MONITOR, Reason("not_monitored")
-    found = [(task, verdicts.get(task, UNKNOWN)) for task in tasks]
     failing = [(task, verdict) for task, verdict in found if verdict.state is TaskState.ALERT]
     if not failing:
         return Health.OK, found[0][1].reason
@@ -140,7 +240,38 @@ def _health(address: Address, config: Config, verdicts: Verdicts) -> tuple[Healt
 
 
 def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
-    """The status of a pool. Disabled addresses do not count; a pool without enabled addresses is never available."""
+    """The status of a pool, with that for each line if they differ."""
+    statuses = {ref.address: addresses[ref.address] for ref in pool.addresses}
+    status = _pool_status(pool, config, statuses)
+    lines = {line for one in statuses.values() if one.is_split for line, _ in one.lines}
+    if not (lines and pool.enabled):
+        return status
+    by_line = {line: _pool_status(pool, config, _on_line(line, statuses)) for line in lines}
+    if (split := _split(by_line)).lines:
+        return split
+    return (
+        replace(status, health=Health.OK_ALERT, reason=_some_lines_down(statuses))
+        if status.health is Health.OK
+        else status
+    )
+
+
+def _on_line(line: str, addresses: Mapping[str, Status]) -> Mapping[str, Status]:
+    """The statuses for a line, with reasons that do not name it."""
+    found = {name: one.on(chain(line)) for name, one in addresses.items()}
+    return {
+        name: replace(one, reason=dict(one.reason.parameters)["cause"]) if one.reason.code == "for_line" else one
+        for name, one in found.items()
+    }
+
+
+def _some_lines_down(addresses: Mapping[str, Status]) -> Reason:
+    split = ((name, one.down_lines) for name, one in addresses.items() if one.is_split)
+    return several([Reason("address_down_for", address=name, lines=lines) for name, lines in split])
+
+
+def _pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
+    """Disabled addresses do not count; a pool without enabled addresses is never available."""
     counted = [ref.address for ref in pool.addresses if config.addresses[ref.address].enabled]
     up = {name for name in counted if addresses[name].available}
     health, reason = _judge_pool(pool, counted, up, addresses)
@@ -167,8 +298,10 @@ def _judge_pool(pool: Pool, counted: list[str], up: set[str], addresses: Mapping
 
 def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, Status]) -> Status:
     """The status of an access domain. If no pool is available, the fallback answers."""
-    up = {ref.pool for ref in domain.pools if pools[ref.pool].available}
-    health = Health.EXCEPTIONAL if not up else Health.OK if len(up) == len(domain.pools) else Health.OK_ALERT
+    up = {ref.pool for ref in domain.pools if pools[ref.pool].anywhere.available}
+    split = [ref.pool for ref in domain.pools if pools[ref.pool].lines]
+    is_whole = len(up) == len(domain.pools) and not split
+    health = Health.EXCEPTIONAL if not up else Health.OK if is_whole else Health.OK_ALERT
     if not domain.enabled:
         return Status(health, False, DISABLED)
     if not domain.pools:
@@ -178,7 +311,9 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
     if not up:
         return Status(health, False, Reason("fallback_active"))
     down = tuple(ref.pool for ref in domain.pools if ref.pool not in up)
-    return Status(health, True, Reason("some_pools_down", pools=down) if down else Reason("all_pools_available"))
+    reasons = [Reason("some_pools_down", pools=down)] if down else []
+    reasons += (Reason("pool_down_for", pool=name, lines=pools[name].down_lines) for name in split)
+    return Status(health, True, several(reasons) if reasons else Reason("all_pools_available"))
 
 
 class DomainStatuses(Mapping[str, Status]):

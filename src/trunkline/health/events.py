@@ -10,7 +10,9 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, DOMAIN_EVENTS, Event
 from trunkline.documents.settings import Settings
-from trunkline.health.availability import Availability, Health
+from trunkline.health.availability import Availability, Health, Status
+from trunkline.health.by_line import ByLine, category_of
+from trunkline.lines.catalogue import chain
 from trunkline.reasons.reason import Reason
 
 Subject = Literal["address", "pool"]
@@ -27,6 +29,7 @@ class StatusRecord:
     """The status of an address or a pool since `at`, in seconds since the epoch. Comparisons ignore `at`.
 
     `held`: the brake holds this address, so answers use an earlier status. `planned`: see `in_maintenance`.
+    `lines`: see `Status`; comparisons ignore them too.
     """
 
     health: Health
@@ -36,6 +39,17 @@ class StatusRecord:
     held: bool = False
     at: float = field(default=0.0, compare=False)
     planned: bool = False
+    lines: ByLine[Status] = field(default=(), compare=False)
+
+    @property
+    def status(self) -> Status:
+        """Without what only the log has."""
+        return Status(self.health, self.available, self.reason, self.lines)
+
+    @property
+    def down_lines(self) -> tuple[str, ...]:
+        """The lines for which it is down, if it is up for others."""
+        return self.status.down_lines
 
     @property
     def because(self) -> str:
@@ -95,6 +109,9 @@ def alert_event(kind: Subject, before: StatusRecord | None, after: StatusRecord 
     was, now = _rank(kind, before), _rank(kind, after)
     if now and before.planned and not after.planned:
         was = 0
+    if was == now == _SOME_LINES:
+        was, now = _newly_down(after, before), _newly_down(before, after)
+        was = was and not now
     if was == now:
         return None
     if kind == "address":
@@ -102,9 +119,15 @@ def alert_event(kind: Subject, before: StatusRecord | None, after: StatusRecord 
     return Event.ADDR_POOL_AVAILABLE if now < was else Event.ADDR_POOL_UNAVAILABLE
 
 
+def _newly_down(before: StatusRecord, after: StatusRecord) -> bool:
+    """Whether it is down for a line for which it was up."""
+    lines = (chain(line) for line, _ in (*before.lines, *after.lines))
+    return any(after.status.on(one).health is Health.EXCEPTIONAL is not before.status.on(one).health for one in lines)
+
+
 def is_degraded(kind: Subject, status: StatusRecord) -> bool:
     """Whether an address is up although one of its monitors finds it down. A pool causes no alert by being degraded."""
-    return kind == "address" and status.health is Health.OK_ALERT
+    return kind == "address" and status.health is Health.OK_ALERT and not status.lines
 
 
 def in_maintenance(kind: Subject, key: str, config: Config, availability: Availability) -> bool:
@@ -161,14 +184,23 @@ def alert_message(change: StatusChange, config: Config, impact: Impact, flapping
 
 def _title(change: StatusChange) -> Reason:
     kind, key = change.subject
+    if lines := change.status.down_lines:
+        return Reason("fails_for" if change.event in BAD else "still_fails_for", name=key, lines=_named(lines))
     if is_degraded(kind, change.status) and change.event in BAD:
         return Reason("address_degraded", address=key)
     return Reason(_TITLES[change.event], **{kind: key})
 
 
+def _named(lines: Sequence[str]) -> tuple[str, ...]:
+    """The lines for a title: only carriers, if there are carriers and regions."""
+    return tuple(line for line in lines if category_of(line) is category_of(lines[0]))
+
+
 def _state(change: StatusChange) -> Iterator[Reason]:
     status = change.status
-    if is_degraded(change.subject[0], status) and status.available:
+    if status.lines:
+        yield Reason("it_is", cause=status.reason)
+    elif is_degraded(change.subject[0], status) and status.available:
         yield from (Reason("degraded_answered"), status.reason)
     elif status.available:
         yield Reason("still_available" if change.event in BAD else "is_available", cause=status.reason)
@@ -200,10 +232,13 @@ _TITLES = {
 }
 
 
+_SOME_LINES, _DOWN = 2, 3
+
+
 def _rank(kind: Subject, status: StatusRecord) -> int:
     """0 if all is well; the higher, the worse."""
     is_down = status.health is Health.EXCEPTIONAL if kind == "address" else not status.available
-    return 2 if is_down else int(is_degraded(kind, status))
+    return _SOME_LINES if status.lines else _DOWN if is_down else int(is_degraded(kind, status))
 
 
 def dependents(kind: Subject, key: str, config: Config) -> list[AccessDomain]:

@@ -6,12 +6,14 @@ verdict combines them.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from math import inf
 
+from trunkline.health.by_line import ByLine
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
-from trunkline.health.tally import UNKNOWN, Verdict, counts, judge
+from trunkline.health.tally import UNKNOWN, Verdict, counts, judge, judge_lines
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -28,6 +30,7 @@ class ExpectedTask:
     here          whether this location is one of them
     request       the request and its endpoint; tasks with equal ones have the same results
     keeps_tie     whether the verdict stays as it was if the rate is 50 and exactly half of the locations find it down
+    lines         the locations on each line, if health is judged by line
     """
 
     failure_rate: int
@@ -35,6 +38,19 @@ class ExpectedTask:
     here: bool = True
     request: object = None
     keeps_tie: bool = False
+    lines: ByLine[frozenset[str]] = ()
+
+    def verdict(self, reports: Sequence[Report], before: Verdict, now: float) -> Verdict:
+        """The verdict that follows from these reports."""
+        tied = before if self.keeps_tie else _DOWN
+        verdict = judge(reports, self.failure_rate, now, self.places, tied.state)
+        if not self.lines:
+            return verdict
+        counted = [one for one in reports if counts(one, now, self.places)]
+        return judge_lines(verdict, counted, self.failure_rate, self.lines, tied)
+
+
+_DOWN = Verdict(TaskState.ALERT)
 
 
 class HealthState:
@@ -102,9 +118,12 @@ class HealthState:
             for place, one in places.items():
                 places[place] = replace(one, expires=one.expires + step, checked=one.checked and one.checked + step)
 
-    def predict(self, expected: Mapping[Task, ExpectedTask]) -> Mapping[Task, Verdict]:
+    def predict(self, expected: Mapping[Task, ExpectedTask], now: float) -> Mapping[Task, Verdict]:
         """The verdicts on these tasks if they replaced the current ones; may be called from another thread."""
         known = dict(self.verdicts)
+        for task, one in expected.items():
+            if task in known and one != self._expected.get(task):
+                known[task] = one.verdict(tuple(self.reports.get(task, {}).values()), known[task], now)
         return known | {task: known[was] for task, was in self._predecessors(expected).items() if was in known}
 
     def unconfirmed(self, expected: Mapping[Task, ExpectedTask]) -> frozenset[Task]:
@@ -136,14 +155,19 @@ class HealthState:
         reports, expected = self.reports.get(task), self._expected.get(task)
         if not (reports and expected):
             return UNKNOWN
-        tied = self.verdicts.get(task, UNKNOWN).state if expected.keeps_tie else TaskState.ALERT
-        return judge(tuple(reports.values()), expected.failure_rate, now, expected.places, tied)
+        return expected.verdict(tuple(reports.values()), self.verdicts.get(task, UNKNOWN), now)
+
+    def times(self, task: Task, now: float) -> Mapping[str, float]:
+        """The seconds that checks take at each location whose report counts: infinite if they fail or get no response.
+        May be called from another thread."""
+        reports = (one for one, counted in self.reports_on(task, now) if counted)
+        return {one.place: self.recent.time(task, one.place) if one.state is TaskState.OK else inf for one in reports}
 
     def reports_on(self, task: Task, now: float) -> tuple[tuple[Report, bool], ...]:
         """The latest report of each location on that task, ordered by location, and whether it still counts."""
         expected, reports = self._expected.get(task), self.reports.get(task, {})
         places = expected.places if expected else frozenset[str]()
-        return tuple((one, counts(one, now, places)) for _, one in sorted(reports.items()))
+        return tuple((one, counts(one, now, places)) for _, one in sorted(reports.copy().items()))
 
     def reporting_locations(self, now: float) -> set[str]:
         """The locations that have reported recently on a task that they run, even if only that they cannot check."""
@@ -181,9 +205,13 @@ class HealthState:
     def _judge(self, task: Task, now: float) -> bool:
         before = self.verdicts.get(task, UNKNOWN)
         self.verdicts[task] = after = self.verdict_at(task, now)
-        if after.state is not before.state:
-            return True
-        return after.state is TaskState.ALERT and _kind_of(after.reason) != _kind_of(before.reason)
+        return _outline(after) != _outline(before)
+
+
+def _outline(verdict: Verdict) -> tuple[object, ...]:
+    """What must be published if it changes: the state, the kind of a failure, and the same for each line."""
+    kind = _kind_of(verdict.reason) if verdict.state is TaskState.ALERT else None
+    return verdict.state, kind, *((line, _outline(one)) for line, one in verdict.lines)
 
 
 def _kind_of(reason: Reason) -> tuple[object, ...]:

@@ -1,11 +1,12 @@
-"""The results of the last checks of each task, in memory. They are only for display."""
+"""The results of the last checks of each task, in memory: for display, and for the policy `fastest`."""
 
 from __future__ import annotations
 
 from array import array
 from collections.abc import Iterable, Iterator
-from math import isnan, nan
+from math import inf, isnan, nan
 from operator import add
+from statistics import median
 from typing import NamedTuple
 
 from trunkline.health.observation import Report, Task
@@ -16,6 +17,9 @@ KEPT = 120
 
 SAME = 0.05
 """Two reports on one task whose times differ by no more than these seconds are about the same check, sent twice."""
+
+MEDIAN_OF = 9
+"""Number of the last checks whose times make the time of a task."""
 
 _STATES = tuple(TaskState)
 
@@ -55,6 +59,12 @@ class Recent:
     def of(self, task: Task, last: int) -> dict[str, tuple[Check, ...]]:
         """The last checks of a task at each location, oldest first; at most `last` of each."""
         return {place: tuple(checks)[-last:] for place, checks in sorted(self._checks.get(task, {}).items())}
+
+    def time(self, task: Task, place: str) -> float:
+        """The median seconds of the last checks with a response; infinite without any. May be called in any thread."""
+        checks = self._checks.get(task, {}).get(place)
+        found = [one for one in checks.latencies[-MEDIAN_OF:] if not isnan(one)] if checks else []
+        return median(found) if found else inf
 
     def counts(self) -> dict[str, CheckCounts]:
         """The sums over all checks of each address. May be called in any thread."""

@@ -13,10 +13,9 @@ from typing import Any, cast
 from trunkline.alerts.text import Alert
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup, Event, Severity
-from trunkline.health.availability import Health
 from trunkline.health.events import StatusRecord, Subject, SubjectKey
+from trunkline.node.saved_state import read_status, status_json
 from trunkline.node.status_tracker import Statuses, not_logged
-from trunkline.reasons.reason import read_reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry
@@ -109,26 +108,25 @@ def statuses_of(entries: Sequence[LogEntry]) -> Statuses:
 
 
 def _status(entry: LogEntry) -> StatusRecord:
-    body = entry.body
+    body, status = entry.body, read_status(entry.body)
     return StatusRecord(
-        Health(body["health"]),
-        body["available"],
+        status.health,
+        status.available,
         body["enabled"],
-        read_reason(body.get("reason"), body["because"]),
+        status.reason,
         body.get("held", False),
         entry.at,
         body.get("planned", False),
+        status.lines,
     )
 
 
 def status_entry(subject: SubjectKey, status: StatusRecord) -> LogEntry:
     """The entry for a new status of an address or a pool."""
     body = {
-        "health": str(status.health),
-        "available": status.available,
+        **status_json(status.status),
         "enabled": status.enabled,
         "because": status.because,
-        "reason": status.reason.as_json(),
         "held": status.held,
         "planned": status.planned,
     }

@@ -30,6 +30,7 @@ from trunkline.errors import NotFound, StoreUnreadable
 from trunkline.health.observation import Report
 from trunkline.line_tables.tables import LineTables
 from trunkline.lines.table import LineTable
+from trunkline.node.by_line import LocationLines, Rankings
 from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.check_problems import CheckProblems
 from trunkline.node.documents_file import DOCUMENTS, DocumentsFile
@@ -133,6 +134,8 @@ class Node(NodeStatus):
         self._delivery = Delivery(self._note_delivered, send=send_alert)
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, incidents=self._incidents)
         self._upkeep, self._own_changes = Upkeep(self, lacks_writes=is_restored), OwnChanges(self)
+        self.location_lines = LocationLines(self, self._own_changes.store)
+        self.rankings = Rankings(self, self.health, self._own_changes.store)
         self.documents.loops = self._event_log.keep, *self._upkeep.loops
 
     async def run(self) -> None:
@@ -341,6 +344,8 @@ class Node(NodeStatus):
             self.recorder.run_meter,
             own.store_active_members,
             own.end_overrides,
+            self.location_lines.run,
+            self.rankings.run,
         )
 
     async def _log_queries(self) -> None:

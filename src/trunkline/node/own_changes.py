@@ -57,10 +57,7 @@ class OwnChanges:
             tidy = config is not tidied
             try:
                 put, deleted = await in_background(documents_to_store, config, published.availability, keys, tidy=tidy)
-                delayed = self._node.staged.delayed([*((one.kind, one.key) for one in put), *deleted])
-                put = [one for one in put if (one.kind, one.key) not in delayed]
-                deleted = [key for key in deleted if key not in delayed]
-                if not await self._change(config, put, deleted, "new active members or last available addresses"):
+                if not await self.store(config, put, deleted, "new active members or last available addresses"):
                     self._recompiled.update(keys)  # tried again when the newer documents are published
             except BaseException:
                 self.domains_recompiled(keys)  # for the next attempt
@@ -77,6 +74,13 @@ class OwnChanges:
             await self._change(config, (), expired, "the override expired")
             if not expired:
                 await is_set_within(self._changed, min([*remaining.values(), CLOCK_INTERVAL]) if remaining else None)
+
+    async def store(self, config: Config, put: Sequence[Document], deleted: Sequence[Key], why: str) -> bool:
+        """Stores what answers depend on, except what has to wait for a staged rollout. Returns False if others have
+        changed it since that config."""
+        delayed = self._node.staged.delayed([*((one.kind, one.key) for one in put), *deleted])
+        put = [one for one in put if (one.kind, one.key) not in delayed]
+        return await self._change(config, put, [key for key in deleted if key not in delayed], why)
 
     async def _change(self, config: Config, put: Sequence[Document], deleted: Sequence[Key], why: str) -> bool:
         """As `write_unless_changed`, but the change takes effect also if the store fails."""

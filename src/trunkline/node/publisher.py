@@ -164,7 +164,7 @@ class Publisher:
         found: FirstChanges | None = None
         if brake.per_cent is not None:
             found = await self._answer_changes(after, keys)
-            if reason := self.brake_refusal(found.total):
+            if reason := self.brake_refusal(found.total, after.compiled):
                 await self._hold_back(reason, current, names)
                 return
             self._recent_changes = self._recent_changes.with_changes(found.total, brake.window, time.monotonic())
@@ -177,13 +177,15 @@ class Publisher:
         """The availability that answers would use with these documents, if the brake keeps holding what it holds."""
         return current.with_statuses(config, frozen_statuses(config, current, self._statuses_still_held(config)))
 
-    def brake_refusal(self, changing: int) -> Reason | None:
+    def brake_refusal(self, changing: int, after: Compiled | None = None) -> Reason | None:
         """Why the brake does not allow this many changes now, or None if it does.
 
-        A change is counted for each line of each access domain that gets another answer.
+        A change is counted for each line of each access domain that gets another answer. With health by line, the
+        answers `after` the change may have more lines.
         """
         brake = self.compiled.config.settings.brake
-        return self._recent_changes.refusal(brake, changing, self.compiled.count, time.monotonic())
+        total = max(self.compiled.count, after.count if after else 0)
+        return self._recent_changes.refusal(brake, changing, total, time.monotonic())
 
     async def _hold_back(self, reason: Reason, current: Availability, names: Collection[str]) -> None:
         """Keeps the published status of these addresses."""
@@ -299,7 +301,7 @@ Published = tuple[EngineState, Collection[str], Collection[Key]]
 def _is_decisive(before: Status | None, after: Status | None) -> bool:
     """Whether answers or their reasons can depend on this change of an address: not if it was available and still
     is, as after its first check."""
-    return not (before and after and before.available and after.available)
+    return not (before and after and before.available and after.available and not (before.lines or after.lines))
 
 
 def _count_domains(addresses: Collection[str], config: Config) -> int:

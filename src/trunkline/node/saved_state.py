@@ -114,19 +114,25 @@ def _known(model: type[Tally] | type[Report], row: Mapping[str, Any]) -> dict[st
 
 
 def _held(held: Frozen) -> dict[str, Any]:
-    statuses = {
-        name: {"health": str(one.health), "available": one.available, "reason": one.reason.as_json()}
-        for name, one in held.statuses.items()
-    }
+    statuses = {name: status_json(one) for name, one in held.statuses.items()}
     return {"since": held.since, "reason": held.reason.as_json(), "revision": held.revision, "statuses": statuses}
 
 
 def _read_held(found: Mapping[str, Any]) -> Frozen:
-    statuses = {
-        name: Status(Health(row["health"]), bool(row["available"]), _reason(row))
-        for name, row in found["statuses"].items()
-    }
+    statuses = {name: read_status(row) for name, row in found["statuses"].items()}
     return Frozen(found["since"], _reason(found), found["revision"], statuses)
+
+
+def status_json(status: Status) -> dict[str, Any]:
+    """A status as it is saved and logged."""
+    found = {"health": str(status.health), "available": status.available, "reason": status.reason.as_json()}
+    return found | ({"lines": {line: status_json(one) for line, one in status.lines}} if status.lines else {})
+
+
+def read_status(row: Mapping[str, Any]) -> Status:
+    """The status that was saved or logged."""
+    lines = tuple((line, read_status(one)) for line, one in row.get("lines", {}).items())
+    return Status(Health(row["health"]), bool(row["available"]), _reason(row), lines)
 
 
 def _reason(row: Mapping[str, Any]) -> Reason:

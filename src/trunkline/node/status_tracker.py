@@ -84,12 +84,16 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
         if one and (_differs(before.addresses.get(name), one) or name in hold_changed):
             enabled, is_held = config.addresses[name].enabled, name in update.held
             planned = in_maintenance("address", name, config, now)
-            found["address", name] = StatusRecord(one.health, one.available, enabled, one.reason, is_held, at, planned)
+            found["address", name] = StatusRecord(
+                one.health, one.available, enabled, one.reason, is_held, at, planned, one.lines
+            )
     for name in sorted(name for kind, name in update.reevaluated if kind == Pool.kind):
         one = now.pools.get(name)
         if one and _differs(before.pools.get(name), one):
             enabled, planned = config.pools[name].enabled, in_maintenance("pool", name, config, now)
-            found["pool", name] = StatusRecord(one.health, one.available, enabled, one.reason, at=at, planned=planned)
+            found["pool", name] = StatusRecord(
+                one.health, one.available, enabled, one.reason, at=at, planned=planned, lines=one.lines
+            )
     return found
 
 
@@ -100,7 +104,7 @@ def _differs(before: Status | None, now: Status) -> bool:
 def worth_logging(before: StatusRecord | None, now: StatusRecord) -> bool:
     """Whether to log a status. Reasons alone change too often, except that "not checked yet" must not stay the last
     entry."""
-    if before is None or replace(before, reason=now.reason) != now:
+    if before is None or replace(before, reason=now.reason) != now or before.down_lines != now.down_lines:
         return True
     return before.because == UNKNOWN.detail != now.because
 
@@ -116,16 +120,22 @@ def _log_statuses(changed: Statuses, before: Mapping[SubjectKey, StatusRecord], 
         found = [
             (name, was, now)
             for (subject, name), now in changed.items()
-            if subject == kind and now.available != ((was := before.get((subject, name))) is None or was.available)
+            if subject == kind and _reach(now) != _reach(was := before.get((subject, name)))
         ]
         for name, was, now in found[:MOST_LINES]:
             where = f" ({config.addresses[name].endpoint})" if kind == "address" else ""
             was_known = was is not None and was.because != UNKNOWN.detail
             state = "is available again" if now.available else f"is {'no longer' if was_known else 'not'} available"
-            (log.info if now.available else log.warning)(f"{kind} {name}{where} {state}: {now.because}")
+            text = f"is {now.because}" if now.status.is_split else f"{state}: {now.because}"
+            (log.info if _reach(now) == _reach(None) else log.warning)(f"{kind} {name}{where} {text}")
         if rest := found[MOST_LINES:]:
             out = sum(not now.available for _, _, now in rest)
             log.warning(f"and of {len(rest)} more {plural} {out} are not available, the others are again")
+
+
+def _reach(status: StatusRecord | None) -> tuple[bool, tuple[str, ...]]:
+    """Whether it is available, and the lines for which it is not. What is unknown is available."""
+    return (status.available, status.down_lines if status.status.is_split else ()) if status else (True, ())
 
 
 def log_answers(changes: Sequence[AnswerChange], others: int) -> None:

@@ -53,11 +53,13 @@ class PolicyInput:
     line    the client's most specific line that a member is on; None if there is none or the policy ignores lines
     active  the stored active member, if the list does not preempt
     wider   the lines that contain `line` and may be used instead of it, the most specific first
+    order   the names of the members with a measured time from `line`, the fastest first
     """
 
     line: str | None = None
     active: str | None = None
     wider: Sequence[str] = ()
+    order: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,6 +84,7 @@ class Policy:
 
     by_line       it depends on the client's line
     by_weight     it depends on the weights of the members
+    by_time       it depends on the times that locations measure
     several       an answer can have several members, so addresses and domain names cannot be mixed
     keeps_active  with sequence_mode non_preemptive, the active member stays active as long as it is available
     """
@@ -91,6 +94,7 @@ class Policy:
     pick: Callable[[Members, PolicyInput], Picked]
     by_line: bool = False
     by_weight: bool = False
+    by_time: bool = False
     several: bool = False
     keeps_active: bool = False
 

@@ -9,6 +9,7 @@ from trunkline.documents.config import Config, differences
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.health.availability import tasks_of
+from trunkline.health.by_line import ByLine, locations_by_line
 from trunkline.health.health_state import ExpectedTask
 from trunkline.health.observation import Task
 
@@ -54,6 +55,7 @@ def expected_of(config: Config, here: str, names: Iterable[str] | None = None) -
     With `names`, only those of these addresses.
     """
     everywhere, keeps_tie = config.locations | {here}, config.keeps_tie
+    lines = _lines(config, everywhere)
     monitors = {
         name: (one.failure_rate, frozenset(one.places) or everywhere, runs_at(one, here), one.check_key)
         for name, one in config.monitors.items()
@@ -63,22 +65,29 @@ def expected_of(config: Config, here: str, names: Iterable[str] | None = None) -
         for task in tasks_of(address, config):
             failure_rate, places, runs_here, question = monitors[task.monitor]
             request = address.endpoint, task.port, question
-            found[task] = ExpectedTask(failure_rate, places, runs_here, request, keeps_tie)
+            found[task] = ExpectedTask(failure_rate, places, runs_here, request, keeps_tie, lines)
     return found
 
 
 def changed_checks(before: Config, after: Config) -> Collection[str]:
-    """The names of the addresses whose tasks may differ between two configs, including deleted addresses.
-
-    These are all addresses if a location was added or removed, because many monitors run at all locations.
-    """
-    if before.locations != after.locations or before.keeps_tie != after.keeps_tie:
+    """The names of the addresses whose tasks may differ between two configs, including deleted addresses."""
+    if is_judged_otherwise(before, after):
         return before.addresses.keys() | after.addresses.keys()
     changed = differences(before, after, (Address.kind, Monitor.kind))
     found = {name for kind, name in changed if kind == Address.kind}
     for name in (name for kind, name in changed if kind == Monitor.kind):
         found.update(before.addresses_of_monitor.get(name, ()), after.addresses_of_monitor.get(name, ()))
     return found
+
+
+def is_judged_otherwise(before: Config, after: Config) -> bool:
+    """Whether any verdict may differ: by the settings, or because a location is new, gone or on other lines."""
+    lines, new_lines = (_lines(one, {*one.locations, *one.found_lines}) for one in (before, after))
+    return before.locations != after.locations or before.keeps_tie != after.keeps_tie or lines != new_lines
+
+
+def _lines(config: Config, places: Iterable[str]) -> ByLine[frozenset[str]]:
+    return locations_by_line(places, config) if config.settings.by_line else ()
 
 
 def _addresses(config: Config, names: Iterable[str] | None) -> Iterable[Address]:

@@ -78,6 +78,9 @@ ERRORS: Mapping[str, str] = {
     "in_the_past": "is in the past | give a time in seconds since the epoch",
     "override_expired": "is in the past | leave out the override, or give it a time in the future, in seconds since "
     "the epoch",
+    "not_a_cut": "{given} is not an address and a line | write them with a colon, such as server-telecom:mobile",
+    "no_location_on_line": "no location on {line} checks {address}, so nothing would notice | run an agent on it, or "
+    "set `lines` of a location",
     "nothing_to_simulate": "nothing to simulate | name an address, a pool or a line",
     "not_found": "there is no {kind} {name}",
     "listed_by": "`trunkline {command}` lists them",

@@ -68,7 +68,8 @@ class Incident:
 
     `since` is in seconds since the epoch, None if unknown. `access_domains` is the number of those affected,
     `unavailable` of those among them without any available address; `examples` are the first of them, by name.
-    `effect` says the same as a sentence, with the most frequent of the `changes`.
+    `effect` says the same as a sentence, with the most frequent of the `changes`. `lines` are those for which an
+    address is down, if it is up for others.
     """
 
     kind: str
@@ -84,6 +85,7 @@ class Incident:
     unavailable: int
     examples: tuple[str, ...]
     changes: tuple[AnswerEffect, ...]
+    lines: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -41,7 +41,7 @@ class LocationStatus:
     since the epoch).
 
     `here` says that this node itself checks from this location, `node` that some node does, and `silent` that it has
-    checks but no current report.
+    checks but no current report. `lines` are those that it is on, without `default`.
     """
 
     name: str
@@ -53,6 +53,7 @@ class LocationStatus:
     heard: float | None
     silent: bool
     node: bool = False
+    lines: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from trunkline.reasons.reason import Reason
@@ -111,6 +112,9 @@ class Simulation:
     `addresses_out` would be removed from answers; `kept_by_hand` stay although they fail (manual mode, an override);
     `unnoticed` have no monitor. `brake` is not empty if the brake would hold the changes until they are released, and
     says why. `traffic` has the addresses and pools that would get more or fewer queries.
+
+    Of the addresses that are cut from a line, `down_for` has those that would be down only for some lines, with these
+    lines. `ignored_cuts` would stay in all answers, because too few of the locations that decide would find them down.
     """
 
     revision: int
@@ -124,6 +128,8 @@ class Simulation:
     brake: str
     brake_reason: Reason | None = None
     traffic: Loads = field(default_factory=Loads)
+    down_for: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    ignored_cuts: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

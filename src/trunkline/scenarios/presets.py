@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Any, ClassVar
 
@@ -191,8 +191,9 @@ def read_scenario(code: str, data: Any) -> Scenario:
     return read_document(model, data, lambda path: f"scenario {model.command()}")
 
 
-def next_steps(scenario: Scenario, *, new_zone: bool) -> tuple[str, ...]:
-    """One sentence per step. `new_zone`: the scenario has created its zone."""
+def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = ()) -> tuple[str, ...]:
+    """One sentence per step. `new_zone`: the scenario has created its zone. `lines` have locations, whose results are
+    not yet used by line."""
     key, steps = scenario.key, []
     if isinstance(scenario, Custom):
         steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
@@ -206,6 +207,12 @@ def next_steps(scenario: Scenario, *, new_zone: bool) -> tuple[str, ...]:
             steps.append(
                 f"add A records for {names} to the zone {scenario.zone}: resolvers answer SERVFAIL without them"
             )
+    carriers = [one for one in CARRIERS if one in lines]
+    if len(carriers) > 1 and isinstance(scenario, MultiIsp | ActiveStandbyMultiIsp | ActiveActiveMultiIsp):
+        steps.append(
+            f"there are locations on {' and '.join(carriers)}: with `by_line: true` in the settings, each carrier's "
+            "users get only servers that their carrier reaches (this applies to all names)"
+        )
     target = scenario.name.replace("*", "any", 1)
     steps.append(
         f"to use it for a name that is hosted elsewhere, add a record to its zone: www.shop.example. CNAME {target}. "

@@ -103,6 +103,7 @@ class _Sides:
     after: tuple[Compiler, Compiled]
     with_ttl: bool = False
     _known: dict[object, Differing] = field(default_factory=dict)
+    _pairs: dict[object, Iterable[tuple[View, View]]] = field(default_factory=dict)
 
     def differing(self, key: str, *, every_line: bool) -> Differing:
         """The lines whose choices give other addresses, or every line."""
@@ -152,14 +153,19 @@ class _Sides:
 
         A line that only one table has is in no view of the other one: its clients match their remaining lines there.
         """
-        configs = (compiled.config for _, compiled in (self.before, self.after))
-        old, new = (configured_lines(config.access_domains[key], config) for config in configs)
+        old, new = (
+            configured_lines(one.config.access_domains[key], one.config).union(*one.choices[key])
+            for _, one in (self.before, self.after)
+        )
         if old == new:  # for example, only the line table changed: the views are known
             known = (compiler.views(old).distinct for compiler, _ in (self.before, self.after))
             return [(view, view) for view in dict.fromkeys(chain.from_iterable(known))]
-        return dict.fromkeys(
-            (tuple(filter(old.__contains__, lines)), tuple(filter(new.__contains__, lines))) for lines in self._classes
-        )
+        if (old, new) not in self._pairs:
+            pairs = (
+                (tuple(filter(old.__contains__, one)), tuple(filter(new.__contains__, one))) for one in self._classes
+            )
+            self._pairs[old, new] = dict.fromkeys(pairs)
+        return self._pairs[old, new]
 
     @cached_property
     def _classes(self) -> Iterable[Labels]:

@@ -7,9 +7,9 @@ left of these lines if only those count that an access domain uses. A plan has t
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
-from functools import cached_property, lru_cache
+from functools import cached_property, lru_cache, partial
 from ipaddress import ip_address
 from typing import NamedTuple
 
@@ -22,6 +22,7 @@ from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.field_problem import internal_error
 from trunkline.documents.large_sort import sorted_in_steps
+from trunkline.documents.node_documents import LineOrder
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.serial import copied_revisions, have_same_zones, published_serial
 from trunkline.documents.zones.zone import Zone
@@ -34,7 +35,9 @@ from trunkline.snapshot.snapshot import Answer, Group, Plan, Snapshot, Steered, 
 from trunkline.snapshot.views import View, Views
 from trunkline.snapshot.zone import compile_zone, with_serial
 from trunkline.steering.choice import Choice, ChosenPool, Draw
-from trunkline.steering.choose import active_member, choose_for_each, configured_lines
+from trunkline.steering.choose import active_member, choose_for_each, configured_lines, deciding_lines, ranking_of
+
+MOST_PASSING_VIEWS = 256
 
 Choices = Mapping[View, Choice]
 """The choices of an access domain, by view of the client's lines."""
@@ -63,7 +66,7 @@ class Compiled:
 CompiledZone = tuple[Zone, ZoneKeys | None, int, ZoneRecords]
 """The records of a zone, after what they were made from: its document, its keys and the serial."""
 
-AnswerKey = tuple[SharedSettings, str | None, tuple[str, ...] | None]
+AnswerKey = tuple[SharedSettings, str | None, tuple[str, ...] | None, tuple[LineOrder, ...]]
 """Settings of access domains with the stored state that their answers depend on; see `answer_key`."""
 
 
@@ -147,7 +150,8 @@ class Compiler:
                 settings = answer_key(domain, config)
                 found = served.get(settings)
                 if found is None:
-                    found = served[settings] = self._serve(domain, config, availability)
+                    earlier = before.choices.get(key) if before.config is config else None
+                    found = served[settings] = self._serve(domain, config, availability, earlier)
             except Exception as error:
                 failures[domain.kind, key] = internal_error(error)
                 if known and not has_new_table:
@@ -176,6 +180,11 @@ class Compiler:
         return self._views[configured]
 
     @cached_property
+    def _passing_views(self) -> Callable[[frozenset[str]], Views]:
+        """The views for lines that matter because of health or measured times. These change, so few are kept."""
+        return lru_cache(MOST_PASSING_VIEWS)(partial(Views.of, self.table))
+
+    @cached_property
     def representatives(self) -> Mapping[str, str]:
         """For each line that is the best match of some client: the address of such a client."""
         return self.table.representatives()
@@ -185,13 +194,17 @@ class Compiler:
         """How much address space each line covers."""
         return coverage(self.table)
 
-    def _serve(self, domain: AccessDomain, config: Config, availability: Availability) -> Served:
+    def _serve(
+        self, domain: AccessDomain, config: Config, availability: Availability, earlier: Choices | None
+    ) -> Served:
         """The answers of an enabled access domain.
 
         If it has no enabled address, the zone's own records of that type are returned, or NODATA if there are none.
         """
-        views = self.views(configured_lines(domain, config))
-        choices = choose_for_each(domain, views.distinct, config, availability)
+        lines = deciding_lines(domain, config, availability)
+        is_lasting = not config.rankings and lines == configured_lines(domain, config)
+        views = self.views(lines) if is_lasting else self._passing_views(lines)
+        choices = choose_for_each(domain, views.distinct, config, availability, earlier)
         return _served(views, choices, domain) if choices else _same_for_all(views, Draw.ALL)
 
     def _compile_zones(
@@ -234,7 +247,12 @@ def steered_key(key: str) -> SteeredKey:
 def answer_key(domain: AccessDomain, config: Config) -> AnswerKey:
     """All that the answers of an access domain depend on, except pools and health: equal keys mean equal answers."""
     remembered = config.last_good.get(domain.key) if domain.all_down == "last_good" else None
-    return domain.settings, active_member(domain, config), remembered.addresses if remembered else None
+    return (
+        domain.settings,
+        active_member(domain, config),
+        remembered.addresses if remembered else None,
+        ranking_of(domain, config),
+    )
 
 
 def _same_for_all(views: Views, draw: Draw) -> Served:

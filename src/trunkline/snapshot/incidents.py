@@ -16,7 +16,7 @@ from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.node_documents import ActiveMember
+from trunkline.documents.node_documents import ActiveMember, Ranking
 from trunkline.health.availability import (
     DISABLED,
     NO_ENABLED_ADDRESS,
@@ -53,6 +53,7 @@ UP = Status(Health.OK, True, Reason("all_addresses_available"))
 class _Cause:
     state: State
     reason: Reason
+    lines: tuple[str, ...] = ()
 
 
 def find_incidents(compiled: Compiled, availability: Availability, held: Mapping[str, Status]) -> tuple[Incident, ...]:
@@ -86,11 +87,14 @@ def _urgency(incident: Incident) -> tuple[int, int, int, str]:
 def _address_causes(
     config: Config, availability: Availability, held: Mapping[str, Status]
 ) -> Iterator[tuple[str, _Cause]]:
-    """Addresses that are enabled and not available, and those that the brake keeps in answers."""
+    """Addresses that are enabled and not available for all or some lines, and those that the brake keeps in answers."""
     for name, status in availability.addresses.items():
-        if status.available:
-            if name in held and held[name].health is Health.EXCEPTIONAL and not held[name].available:
-                yield name, _Cause("held", Reason("held_failing", cause=held[name].reason))
+        if status.is_split:
+            yield name, _Cause("down", status.reason, status.down_lines)
+        elif status.available:
+            now = held.get(name)
+            if now and (now.is_split or (now.health is Health.EXCEPTIONAL and not now.available)):
+                yield name, _Cause("held", Reason("held_failing", cause=now.reason), now.down_lines)
         elif config.addresses[name].enabled:
             yield name, _address_cause(name, status, config)
 
@@ -152,6 +156,7 @@ def _incident(kind: str, name: str, cause: _Cause, effect: Effect, config: Confi
         unavailable=effect.unavailable,
         examples=tuple(effect.examples),
         changes=effect.changes,
+        lines=cause.lines,
     )
 
 
@@ -241,7 +246,7 @@ class EffectFinder:
         pools = {name: Effect() for name in empty}
         concerned = {pool for name in self._down for pool in config.pools_of_address.get(name, ())}
         for number, group in enumerate(self._groups(concerned | empty)):
-            is_available = any(self._availability.pools[ref.pool].available for ref in group.domain.pools)
+            is_available = any(self._availability.pools[ref.pool].anywhere.available for ref in group.domain.pools)
             examined = number < MOST_GROUPS
             for name, changes in self._changes(group, is_available, is_detailed=examined).items():
                 addresses[name].add(group, changes, available=is_available, examined=examined)
@@ -297,7 +302,8 @@ class EffectFinder:
     @cached_property
     def _held(self) -> frozenset[str]:
         """Addresses that are answered although they are down."""
-        return frozenset(name for name in self._down if self._availability.addresses[name].available)
+        statuses = self._availability.addresses
+        return frozenset(name for name in self._down if statuses[name].available and not statuses[name].is_split)
 
     @cached_property
     def _usual_availability(self) -> Availability:
@@ -307,7 +313,13 @@ class EffectFinder:
     def _usual_config(self) -> Config:
         """Without stored active members: the standby of a failed address may have replaced it there."""
         stored = [(ActiveMember.kind, name) for name in self._config.active_members]
-        return self._config.changed((), stored, self._config.revision) if stored else self._config
+        rankings = [*map(_with_fastest_active, self._config.rankings.values())]
+        return self._config.changed(rankings, stored, self._config.revision) if stored or rankings else self._config
+
+
+def _with_fastest_active(ranking: Ranking) -> Ranking:
+    orders = tuple(one.model_copy(update={"active": next(iter(one.members), "")}) for one in ranking.orders)
+    return ranking.model_copy(update={"orders": orders})
 
 
 def _names(choice: Choice) -> set[str]:

@@ -17,7 +17,7 @@ from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.endpoint import endpoint_type
-from trunkline.documents.node_documents import ActiveMember, LastGood
+from trunkline.documents.node_documents import ActiveMember, LastGood, Ranking
 from trunkline.documents.pool import Override
 from trunkline.documents.zones.zone import Zone
 from trunkline.health.availability import Availability, address_status, pool_status
@@ -34,7 +34,7 @@ QUESTION_AT = 12
 MADE_BY_SIGNING = frozenset({RdataType.DNSKEY, RdataType.CDS, RdataType.CDNSKEY})
 """Types that make no sense at the top of an unsigned zone."""
 
-_NOT_COPIED = (Override.kind, ActiveMember.kind, LastGood.kind)
+_NOT_COPIED = (Override.kind, ActiveMember.kind, Ranking.kind, LastGood.kind)
 """Documents that describe the current state."""
 
 

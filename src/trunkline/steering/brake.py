@@ -63,7 +63,7 @@ def frozen_statuses(config: Config, current: Availability, former: Mapping[str, 
     return {
         name: status
         for name, status in former.items()
-        if _follows_checks(name, config) and status.available != current.addresses[name].available
+        if _follows_checks(name, config) and not status.steers_as(current.addresses[name])
     }
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from trunkline.policies.policy import Draw as Draw
 from trunkline.reasons.reason import Reason, several, steps
@@ -19,6 +19,9 @@ RULE_NAMES: Mapping[str, str] = {
 
 FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))
 """The rules for clients whose own line has nothing available, while others have."""
+
+Down = tuple[tuple[str, Reason], ...]
+"""The addresses of an access domain that are not available for some clients, each with the reason."""
 
 ZONE_RECORDS = "zone_records"
 """The rule for names without an access domain that answers (Q9)."""
@@ -65,6 +68,8 @@ class Choice:
     `rule` is what decided: the policy, a fallback rule (F1, F2, F3, Q2, Q3; see docs/steering.md) among the pools or
     among the addresses of the only pool, or the setting of the access domain for the case that nothing is available
     (last_good, given_records, servfail).
+
+    `down` is all that the choice depends on besides the documents and the client's lines; None if that is not recorded.
     """
 
     draw: Draw
@@ -73,6 +78,7 @@ class Choice:
     rule: str
     steps: tuple[Reason, ...]
     served: str | None = None
+    down: Down | None = field(default=None, compare=False, repr=False)
 
     @property
     def rule_name(self) -> str:

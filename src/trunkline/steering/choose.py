@@ -8,6 +8,8 @@ to the default line (everybody). `CandidateList.best` finds the line that decide
 
 The policy `sequence` answers with the first available member. With `sequence_mode: non_preemptive` the one that answers
 now, the active member, is stored, and stays active when an earlier one recovers.
+
+With health by line, clients on different lines choose from different available members.
 """
 
 from __future__ import annotations
@@ -19,15 +21,15 @@ from typing import Literal, Self
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.node_documents import list_name
+from trunkline.documents.node_documents import LineOrder, list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
 from trunkline.health.availability import Availability, Health, Status, can_serve, pool_status
-from trunkline.lines.catalogue import ancestors, canonical
+from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked, PolicyInput, selected
 from trunkline.reasons.reason import Reason
-from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool, Draw
+from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool, Down, Draw
 
 Lines = Sequence[str]
 """The lines of a client, the most specific first."""
@@ -42,10 +44,12 @@ Owner = AccessDomain | Pool
 WAS_UP = Status(Health.OK, True, Reason("available_last"))
 WAS_DOWN = Status(Health.EXCEPTIONAL, False, Reason("down_last"))
 NOTHING_AVAILABLE = Reason("nothing_available")
+CUT_OFF = Reason("nothing_for_line")
 
 
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
-    """The lines that make a difference to this access domain: those of its pools and, in turn, of their addresses."""
+    """The lines that the documents of this access domain have: those of its pools and, in turn, of their addresses, and
+    those with a ranking."""
     shares: list[Share] = []
     if find_policy(domain.policy).by_line:
         shares += domain.pools
@@ -53,11 +57,19 @@ def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
         pool = config.pools[ref.pool]
         if find_policy(pool.policy).by_line:
             shares += pool.addresses
-    return frozenset(canonical(line) for share in shares for line in share.lines)
+    owners: Iterable[Owner] = (domain, *(config.pools[ref.pool] for ref in domain.pools)) if config.rankings else ()
+    ranked = {order.line for owner in owners for order in ranking_of(owner, config)} - {DEFAULT}
+    return frozenset(canonical(line) for share in shares for line in share.lines) | ranked
+
+
+def deciding_lines(domain: AccessDomain, config: Config, availability: Availability) -> frozenset[str]:
+    """The lines that make a difference to this access domain now: also those for which its addresses differ."""
+    split = (one for one in _statuses(domain, config, availability).values() if one.is_split)
+    return configured_lines(domain, config) | {line for one in split for line, _ in one.lines}
 
 
 def choose(domain: AccessDomain, lines: Lines, config: Config, availability: Availability) -> Choice | None:
-    """The choice for clients on `lines`: canonical codes, the most specific first, only lines that are configured here.
+    """The choice for clients on `lines`: canonical codes, the most specific first, only `deciding_lines`.
 
     None if no enabled pool has an enabled address. The records of the zone then answer, as if the access domain were
     disabled.
@@ -66,16 +78,32 @@ def choose(domain: AccessDomain, lines: Lines, config: Config, availability: Ava
 
 
 def choose_for_each(
-    domain: AccessDomain, views: Iterable[Lines], config: Config, availability: Availability
+    domain: AccessDomain,
+    views: Iterable[Lines],
+    config: Config,
+    availability: Availability,
+    earlier: Mapping[tuple[str, ...], Choice] | None = None,
 ) -> Choices:
-    """The same for several classes of clients: `views` has the lines of each. Empty if there is nothing to answer
-    with."""
+    """The same for several classes of clients: `views` has the lines of each. Empty if there is nothing to answer with.
+
+    `earlier` are choices for the same documents. With health by line, they are kept where health has not changed.
+    """
     members = pool_members(domain, config, availability.pools)
     if not members:
         return {}
-    if any(member.available for member in members):
+    if not any(availability.pools[member.name].anywhere.available for member in members):
+        return _choose_fallback(domain, members, views, config)
+    if not config.settings.by_line and not any(one.lines for one in _statuses(domain, config, availability).values()):
         return _choose_available(domain, members, views, config, availability)
-    return _choose_fallback(domain, members, views, config)
+    return _choose_by_line(domain, [*map(tuple, views)], config, availability, earlier or {})
+
+
+def seen_by(lines: Lines, domain: AccessDomain, config: Config, availability: Availability) -> Availability:
+    """The availability of the addresses and pools of an access domain for a client on these lines.
+
+    If no pool is available for the client, those of other lines count: the locations may be what is cut off.
+    """
+    return _seen_on_own_lines(lines, domain, config, availability) or availability.anywhere
 
 
 def pool_members(domain: AccessDomain, config: Config, statuses: Mapping[str, Status]) -> list[Member]:
@@ -90,26 +118,35 @@ def address_members(pool: Pool, config: Config, statuses: Mapping[str, Status]) 
 
 @dataclass(frozen=True, slots=True)
 class CandidateList:
-    """A list to choose from. `lines` are the lines of all members; empty if the policy of the list ignores lines."""
+    """A list to choose from. `lines` are the lines of all members; empty if the policy of the list ignores lines.
+    With a ranking they are the lines in it."""
 
     owner: Owner
     members: Members
     lines: frozenset[str]
+    active: str | None
+    orders: Mapping[str, LineOrder]
 
     @classmethod
-    def of(cls, owner: Owner, members: Members) -> Self:
+    def of(cls, owner: Owner, members: Members, config: Config) -> Self:
         """The list of an access domain or a pool."""
-        by_line = find_policy(owner.policy).by_line
-        return cls(owner, members, frozenset(line for one in members for line in one.lines) if by_line else frozenset())
+        orders = {one.line: one for one in ranking_of(owner, config)}
+        served = (line for one in members for line in one.lines) if find_policy(owner.policy).by_line else ()
+        return cls(
+            owner, members, frozenset(served).union(orders.keys() - {DEFAULT}), active_member(owner, config), orders
+        )
 
     def best(self, lines: Sequence[str]) -> str | None:
         """The most specific of the client's lines that a member is on. Only this one counts."""
         return next(filter(self.lines.__contains__, lines), None)
 
-    def pick(self, line: str | None, config: Config, *, parent_lines: bool) -> Picked:
+    def pick(self, line: str | None, *, parent_lines: bool) -> Picked:
         """Chooses members for clients whose best line is `line`. `parent_lines`: wider lines may be used instead."""
         wider = ancestors(line) if line and parent_lines else ()
-        given = PolicyInput(line, active_member(self.owner, config), wider)
+        order = self.orders.get(line or DEFAULT)
+        given = (
+            PolicyInput(line, order.active, wider, order.members) if order else PolicyInput(line, self.active, wider)
+        )
         return find_policy(self.owner.policy).pick(self.members, given)
 
 
@@ -121,13 +158,19 @@ def active_member(owner: Owner, config: Config) -> str | None:
     return active.member if active else None
 
 
+def ranking_of(owner: Owner, config: Config) -> tuple[LineOrder, ...]:
+    """The stored order of a list for each line; empty if it has none or its policy needs none."""
+    ranking = config.rankings.get(list_name(owner.kind, owner.key)) if config.rankings else None
+    return ranking.orders if ranking and find_policy(owner.policy).by_time else ()
+
+
 def is_non_preemptive(owner: Owner) -> bool:
     """Whether the active member stays active when an earlier one in the list recovers."""
     return owner.sequence_mode == "non_preemptive" and find_policy(owner.policy).keeps_active
 
 
 def why_not(
-    share: Share, status: Status, served: str | None, chosen: tuple[str, ...], *, first: bool = False
+    share: Share, status: Status, policy: str, served: str | None, chosen: tuple[str, ...], *, first: bool = False
 ) -> Reason:
     """Why a pool or an address was not chosen.
 
@@ -136,6 +179,8 @@ def why_not(
     """
     if not status.available:
         return status.reason
+    if find_policy(policy).by_time:
+        return Reason("not_faster", names=chosen)
     if served and served not in map(canonical, share.lines):
         if not share.lines:
             return Reason("no_lines", line=served)
@@ -145,19 +190,71 @@ def why_not(
     return Reason("comes_after", names=chosen, serial=share.serial)
 
 
+def _statuses(domain: AccessDomain, config: Config, availability: Availability) -> dict[str, Status]:
+    """The status of each address in the pools of an access domain."""
+    names = (one.address for ref in domain.pools for one in config.pools[ref.pool].addresses)
+    return {name: availability.addresses[name] for name in names}
+
+
+def _seen_on_own_lines(
+    lines: Lines, domain: AccessDomain, config: Config, availability: Availability
+) -> Availability | None:
+    """None if no pool is available for these lines."""
+    addresses = _statuses(domain, config, availability.seen_from(lines))
+    pools = {ref.pool: pool_status(config.pools[ref.pool], config, addresses) for ref in domain.pools}
+    return Availability(addresses, pools) if any(one.available for one in pools.values()) else None
+
+
+def _choose_by_line(
+    domain: AccessDomain,
+    views: Sequence[tuple[str, ...]],
+    config: Config,
+    availability: Availability,
+    earlier: Mapping[tuple[str, ...], Choice],
+) -> Choices:
+    """Chooses once for all clients for which the same addresses are down, unless `earlier` has the choice."""
+    configured = configured_lines(domain, config)
+    known = {(tuple(filter(configured.__contains__, view)), one.down): one for view, one in earlier.items()}
+    troubled = [
+        (name, one) for name, one in _statuses(domain, config, availability).items() if one.lines or not one.available
+    ]
+    found, missing = Choices(), dict[Down, list[tuple[str, ...]]]()
+    for view in views:
+        down = tuple([(name, there.reason) for name, one in troubled if not (there := one.on(view)).available])
+        if choice := known.get((tuple(filter(configured.__contains__, view)), down)):
+            found[view] = choice
+        else:
+            missing.setdefault(down, []).append(view)
+    for down, some in missing.items():
+        own = _seen_on_own_lines(some[0], domain, config, availability)
+        seen = own or availability.anywhere
+        members = pool_members(domain, config, seen.pools)
+        found |= _choose_available(
+            domain, members, some, config, seen, down if own else None, () if own else (CUT_OFF,)
+        )
+    return {view: found[view] for view in views}
+
+
 def _choose_available(
-    domain: AccessDomain, members: Members, views: Iterable[Lines], config: Config, availability: Availability
+    domain: AccessDomain,
+    members: Members,
+    views: Iterable[Lines],
+    config: Config,
+    availability: Availability,
+    down: Down | None = None,
+    why: tuple[Reason, ...] = (),
 ) -> Choices:
     """Chooses among the available pools and addresses.
 
     The answer depends only on the best line in each list. Classes of clients with the same best lines share one choice.
+    `down` is recorded in each choice, and `why` comes before its steps.
     """
     available = [config.pools[member.name] for member in members if member.available]
     lists = [
-        CandidateList.of(domain, members),
-        *(CandidateList.of(pool, address_members(pool, config, availability.addresses)) for pool in available),
+        CandidateList.of(domain, members, config),
+        *(CandidateList.of(pool, address_members(pool, config, availability.addresses), config) for pool in available),
     ]
-    choose_for_lines = cache(lambda best_lines: _choose(domain, lists, best_lines, config))
+    choose_for_lines = cache(lambda best_lines: _choose(domain, lists, best_lines, config, down, why))
     return {tuple(lines): choose_for_lines(tuple([one.best(lines) for one in lists])) for lines in views}
 
 
@@ -179,19 +276,24 @@ def _choose_fallback(domain: AccessDomain, members: Members, views: Iterable[Lin
 
 
 def _choose(
-    domain: AccessDomain, lists: Sequence[CandidateList], best_lines: Sequence[str | None], config: Config
+    domain: AccessDomain,
+    lists: Sequence[CandidateList],
+    best_lines: Sequence[str | None],
+    config: Config,
+    down: Down | None,
+    why: tuple[Reason, ...],
 ) -> Choice:
     """Chooses pools, and addresses in each of them.
 
     The first of `lists` has the pools of the access domain, each other one the addresses of an available pool.
     `best_lines` has the deciding line of each list, or None if no member is on a line of these clients.
     """
-    picked = lists[0].pick(best_lines[0], config, parent_lines=domain.parent_lines)
+    picked = lists[0].pick(best_lines[0], parent_lines=domain.parent_lines)
     by_pool = {one.owner.name: (one, line) for one, line in zip(lists[1:], best_lines[1:], strict=True)}
     pools = tuple(_choose_addresses(member, *by_pool[member.name], domain, config) for member in picked.members)
     inner_lines = (by_pool[member.name][1] for member in picked.members)
     line = picked.line or next(filter(None, inner_lines), None)
-    return Choice(picked.draw, pools, line, _deciding_rule(picked.rule, pools), picked.steps, picked.served)
+    return Choice(picked.draw, pools, line, _deciding_rule(picked.rule, pools), why + picked.steps, picked.served, down)
 
 
 def _deciding_rule(rule: str, pools: Sequence[ChosenPool]) -> str:
@@ -205,7 +307,7 @@ def _choose_addresses(
     pool: Member, addresses: CandidateList, line: str | None, domain: AccessDomain, config: Config
 ) -> ChosenPool:
     """Applies the policy of a chosen pool to its available addresses."""
-    picked = addresses.pick(line, config, parent_lines=domain.parent_lines)
+    picked = addresses.pick(line, parent_lines=domain.parent_lines)
     chosen = tuple(ChosenAddress(one.name, config.addresses[one.name].endpoint, one.weight) for one in picked.members)
     return ChosenPool(pool.name, pool.weight, picked.draw, chosen, picked.steps, picked.served, picked.rule)
 

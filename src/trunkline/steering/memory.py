@@ -26,6 +26,7 @@ def documents_to_store(
     With `tidy`, those of all access domains are deleted that are no longer used. This is only needed after a change of
     documents.
     """
+    availability = availability.anywhere  # a fault on one line must not move the clients on others
     domains = [domain for key in keys if (domain := config.access_domains.get(key)) and domain.enabled]
     wanted: dict[Key, Document] = {}
     for owner, members in _lists(domains, config, availability):

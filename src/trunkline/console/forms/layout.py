@@ -52,6 +52,7 @@ uses_weights, uses_lines = _policy_has("by_weight"), _policy_has("by_line")
 
 POLICY = {
     "source_nearest": "Nearest: by the client's line",
+    "fastest": "Fastest: by the time measured from the client's line",
     "sequence": "Sequence: the first one that is up",
     "round_robin": "Round robin: all that are up, in turn",
     "weight": "Weighted: one that is up, by its weight",

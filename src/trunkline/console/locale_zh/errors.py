@@ -57,6 +57,8 @@ ERRORS = {
     "place_without_agent": "只有角色为 agent 的令牌才能限定探测点 | 请去掉探测点，或改用该角色",
     "in_the_past": "已是过去的时间 | 请填写自 1970 年起的秒数",
     "override_expired": "已是过去的时间 | 请删去强制状态，或填写将来的时间（自 1970 年起的秒数）",
+    "not_a_cut": "{given} 不是地址加线路 | 请用冒号分隔，例如 server-telecom:mobile",
+    "no_location_on_line": "{line}上没有探测点检查 {address}，无法发现故障 | 请在该线路运行探测程序，或为探测点设置线路",
     "nothing_to_simulate": "没有可模拟的内容 | 请填写地址、地址池或线路",
     "not_found": "没有{kind} {name}",
     "listed_by": "可用 `trunkline {command}` 列出",

@@ -17,17 +17,18 @@ from trunkline.documents.pool import Address
 from trunkline.documents.reference import PoolReference
 from trunkline.documents.zones.wildcard_gaps import existing_name, wildcard_below
 from trunkline.errors import NotFound
-from trunkline.health.availability import Availability, Health, Status, address_status, pool_status
+from trunkline.health.availability import Availability, Status, address_status, pool_status
 from trunkline.lines.catalogue import canonical
 from trunkline.lines.table import LineTable, Match
 from trunkline.node.node import Node
+from trunkline.node.saved_state import read_status
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member
-from trunkline.reasons.reason import Reason, read_reason, steps
+from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.diagnostics import Considered
 from trunkline.snapshot.views import View
 from trunkline.steering.choice import Choice, ChosenPool
-from trunkline.steering.choose import CandidateList, choose, configured_lines, pool_members, why_not
+from trunkline.steering.choose import CandidateList, choose, deciding_lines, pool_members, seen_by, why_not
 from trunkline.store.contract import LogEntry
 
 CNAME = "CNAME"
@@ -72,6 +73,8 @@ class Decision:
 
     domain: AccessDomain
     choice: Choice
+    seen: Availability
+    """The availability that the choice follows from."""
 
 
 def keys_of(config: Config, names: Iterable[str], type_: str) -> Iterator[str]:
@@ -93,10 +96,9 @@ def find_decision(state: DecisionState, names: Iterable[str], type_: str, match:
     """The choice behind the first of these names that has an access domain or a wildcard."""
     for key in keys_of(state.config, names, type_):
         if domain := state.config.access_domains.get(key):
-            configured = configured_lines(domain, state.config)
-            view = tuple(line for line in match.lines if line in configured)
+            view = tuple(filter(deciding_lines(domain, state.config, state.availability).__contains__, match.lines))
             if choice := state.choice(domain, view):
-                return Decision(domain, choice)
+                return Decision(domain, choice, seen_by(view, domain, state.config, state.availability))
     return None
 
 
@@ -128,21 +130,25 @@ def considered(state: DecisionState, decision: Decision) -> tuple[Considered, ..
     """All pools of the access domain with their addresses: whether each was chosen, and why."""
     refs = sorted(decision.domain.pools, key=lambda ref: (ref.serial, ref.pool))
     names = [ref.pool for ref in refs]
-    return tuple(_considered_pool(state, ref, decision.choice, names) for ref in refs)
+    return tuple(_considered_pool(state, ref, decision, names) for ref in refs)
 
 
-def _considered_pool(state: DecisionState, ref: PoolReference, choice: Choice, order: Sequence[str]) -> Considered:
-    status = state.availability.pools[ref.pool]
+def _considered_pool(state: DecisionState, ref: PoolReference, decision: Decision, order: Sequence[str]) -> Considered:
+    status, choice = decision.seen.pools[ref.pool], decision.choice
     chosen = next((pool for pool in choice.pools if pool.name == ref.pool), None)
     names = tuple(pool.name for pool in choice.pools)
     first = _comes_first(ref.pool, names, order)
-    reason = chosen.reason if chosen else why_not(ref, status, choice.served, names, first=first)
+    reason = (
+        chosen.reason if chosen else why_not(ref, status, decision.domain.policy, choice.served, names, first=first)
+    )
     row = Considered(ref.pool, chosen is not None, status.available, str(status.health), str(reason), reason, ref.lines)
-    return replace(row, addresses=tuple(_addresses(state, ref.pool, chosen)))
+    return replace(row, addresses=tuple(_addresses(state, decision.seen, ref.pool, chosen)))
 
 
-def _addresses(state: DecisionState, pool_name: str, chosen: ChosenPool | None) -> Iterator[Considered]:
-    config, statuses = state.config, state.availability.addresses
+def _addresses(
+    state: DecisionState, seen: Availability, pool_name: str, chosen: ChosenPool | None
+) -> Iterator[Considered]:
+    config, statuses = state.config, seen.addresses
     names = tuple(address.name for address in chosen.addresses) if chosen else ()
     refs = sorted(config.pools[pool_name].addresses, key=lambda ref: (ref.serial, ref.address))
     order = [ref.address for ref in refs]
@@ -151,7 +157,9 @@ def _addresses(state: DecisionState, pool_name: str, chosen: ChosenPool | None) 
         reason = status.reason
         if chosen and not is_chosen:
             first = _comes_first(ref.address, names, order)
-            reason = why_not(ref, status, chosen.served, names, first=first)
+            reason = why_not(ref, status, config.pools[pool_name].policy, chosen.served, names, first=first)
+        if (whole := state.availability.addresses[ref.address]).is_split:
+            reason = whole.reason if reason is status.reason else several([reason, whole.reason])
         health, endpoint = str(status.health), config.addresses[ref.address].endpoint
         yield Considered(ref.address, is_chosen, status.available, health, str(reason), reason, ref.lines, endpoint)
 
@@ -176,13 +184,13 @@ def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[s
         return None
     own = [ref for ref in domain.pools if line in lines_of[ref.pool]]
     names = tuple(ref.pool for ref in own)
-    others = [one for one in pool_members(domain, config, state.availability.pools) if one.name not in names]
+    others = [one for one in pool_members(domain, config, decision.seen.pools) if one.name not in names]
     if not any(one.available for one in others):
         return None
     drained = [Member(ref.pool, ref.serial, ref.weight, lines_of[ref.pool], Reason("disabled"), "pool") for ref in own]
-    with_line, without = CandidateList.of(domain, [*others, *drained]), CandidateList.of(domain, others)
+    with_line, without = (CandidateList.of(domain, some, config) for some in ([*others, *drained], others))
     found = [
-        tuple(one.name for one in candidates.pick(best, config, parent_lines=domain.parent_lines).members)
+        tuple(one.name for one in candidates.pick(best, parent_lines=domain.parent_lines).members)
         for candidates, best in ((with_line, line), (without, without.best(lines)))
     ]
     if found[0] == found[1]:
@@ -206,8 +214,7 @@ async def availability_at(node: Node, config: Config, at: float) -> Availability
 
 def _status(entry: LogEntry) -> Status:
     """The status that answers were based on: if the brake held a change back, the one before it."""
-    body = entry.body
-    available, reason = bool(body["available"]), read_reason(body.get("reason"), str(body["because"]))
-    if body.get("held"):
-        return Status(Health(body["health"]), not available, Reason("was_held", cause=reason))
-    return Status(Health(body["health"]), available, reason)
+    status = read_status(entry.body)
+    if entry.body.get("held"):
+        return Status(status.health, not status.available or status.is_split, Reason("was_held", cause=status.reason))
+    return status

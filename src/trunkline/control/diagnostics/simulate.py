@@ -3,21 +3,26 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Collection, Iterable, Iterator, Sequence
+import time
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from difflib import get_close_matches
+from math import inf
 
 from trunkline.control.lookup import find_key, find_line_code
 from trunkline.control.traffic import changed_loads
 from trunkline.documents.config import Config
 from trunkline.documents.reference import Share
 from trunkline.errors import DocumentError, Problem
-from trunkline.health.availability import Health, Verdicts, tasks_of
-from trunkline.health.tally import Verdict
-from trunkline.lines.catalogue import ancestors, canonical, find_line
+from trunkline.health.availability import Health, Status, Verdicts, tasks_of
+from trunkline.health.by_line import lines_of_location
+from trunkline.health.observation import Report, Task
+from trunkline.health.tally import UNKNOWN, Verdict
+from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, find_line
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import NO_QUERIES, Counted
+from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 from trunkline.results.diagnostics import Fallback, LostLine, Simulation
@@ -36,11 +41,15 @@ OTHER_LINE_RULES = FALLBACK_TO_OTHER_LINES.union(FALLBACK_RULES)
 
 @dataclass(frozen=True, slots=True)
 class Failing:
-    """What is assumed to fail: addresses, all addresses of pools, and all that serve a line or a narrower one."""
+    """What is assumed to fail: addresses, all addresses of pools, and all that serve a line or a narrower one.
+
+    `cuts` are texts such as `server-telecom:mobile`: the address fails only at the locations on that line.
+    """
 
     addresses: Sequence[str] = ()
     pools: Sequence[str] = ()
     lines: Sequence[str] = ()
+    cuts: Sequence[str] = ()
 
 
 async def simulate(node: Node, failing: Failing) -> Simulation:
@@ -51,9 +60,10 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     """
     published = node.published
     names = failing_addresses(failing, published.compiled.config)
+    cut = _cut_verdicts(node, [_read_cut(one, published.compiled.config) for one in failing.cuts])
     held = node.publisher.held.statuses if node.publisher.held else ()
     counted = await asyncio.to_thread(node.recorder.meter.read)
-    result = await asyncio.to_thread(_simulate, published, node.health.verdicts, names, held, counted)
+    result = await asyncio.to_thread(_simulate, published, node.health.verdicts, names, held, counted, cut)
     reason = node.publisher.brake_refusal(len(result.answers))
     return replace(result, brake=str(reason or ""), brake_reason=reason)
 
@@ -80,46 +90,89 @@ def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
     return tuple(dict.fromkeys([*failing.addresses, *in_pools, *on_lines]))
 
 
+def _read_cut(text: str, config: Config) -> tuple[str, str]:
+    """The address and the line in ADDRESS:LINE. Names and IPv6 addresses may contain colons."""
+    address, _, line = text.replace("：", ":").rpartition(":")
+    if not (address.strip() and line.strip()):
+        raise DocumentError([Problem("query", "cut", Reason("not_a_cut", given=repr(text)))])
+    name, code = find_key(config, "address", text[: len(address)].strip()), find_line_code(config, line.strip())
+    problems = [*_unknown("address", [name], config.addresses), *_unknown("line", [] if code else [line], config.lines)]
+    if problems or code is None:
+        raise DocumentError(problems)
+    return name, canonical(code)
+
+
+def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> Mapping[str, Verdicts]:
+    """By address, its verdicts if the locations on these lines found it down. Raises DocumentError if none of them
+    checks it."""
+    config, now, found = node.compiled_config, time.time(), dict[str, dict[Task, Verdict]]()
+    reports: dict[Task, dict[str, Report]] = {}
+    for name, line in cuts:
+        expected, is_checked = expected_of(config, node.place, [name]), False
+        found.setdefault(name, {})
+        for task, one in expected.items():
+            known = reports.setdefault(task, dict(node.health.reports.get(task, {})))
+            for place in (place for place in one.places if line in (*lines_of_location(place, config), DEFAULT)):
+                known[place], is_checked = Report(task, place, TaskState.ALERT, ASSUMED_FAILURE.reason, now, inf), True
+            found[name][task] = one.verdict([*known.values()], node.health.verdicts.get(task, UNKNOWN), now)
+        if expected and not is_checked:
+            raise DocumentError([Problem("query", "cut", Reason("no_location_on_line", line=line, address=name))])
+    return found
+
+
 def _simulate(
     published: EngineState,
     verdicts: Verdicts,
     names: Sequence[str],
     held: Collection[str] = (),
     counted: Counted = NO_QUERIES,
+    cut: Mapping[str, Verdicts] | None = None,
 ) -> Simulation:
     """The simulation, without the brake's decision."""
     config, before = published.compiled.config, published.availability
     monitored = [name for name in names if config.addresses[name].monitors]
     assumed = {task: ASSUMED_FAILURE for name in monitored for task in tasks_of(config.addresses[name], config)}
-    changed = {*monitored, *(name for name in held if name in config.addresses)}
+    cut = {name: found for name, found in (cut or {}).items() if name not in names}
+    assumed |= {task: verdict for found in cut.values() for task, verdict in found.items()}
+    changed = {*monitored, *cut, *(name for name in held if name in config.addresses)}
     after = before.with_new_verdicts(config, {**verdicts, **assumed}, changed)
     keys = {key for kind, key in config.dependents(("address", name) for name in changed) if kind == "access_domain"}
     then = published.compiler.recompile(published.compiled, config, after, keys)
     answers = answer_changes((published.compiler, published.compiled), (published.compiler, then), keys)
-    failed = [name for name in monitored if after.addresses[name].health is Health.EXCEPTIONAL]
+    split = {name: after.addresses[name].down_lines for name in cut if after.addresses[name].is_split}
+    failed = [name for name in (*monitored, *cut) if name not in split and _fails(after.addresses[name])]
     return Simulation(
         revision=config.revision,
         addresses_out=tuple(name for name in failed if not after.addresses[name].available),
         kept_by_hand=tuple(name for name in failed if after.addresses[name].available),
-        unnoticed=tuple(name for name in names if name not in monitored),
+        unnoticed=tuple(name for name in (*names, *cut) if not config.addresses[name].monitors),
         pools_out=tuple(
             name
             for name, pool in config.pools.items()
-            if pool.enabled and before.pools[name].available and not after.pools[name].available
+            if pool.enabled and before.pools[name].anywhere.available and not after.pools[name].anywhere.available
         ),
         answers=answers,
         own_lines_lost=tuple(dict.fromkeys(_lost_lines(published.compiled, then, sorted(keys)))),
         fallen_back=tuple(_fallbacks(published.compiled, then, sorted(keys))),
         brake="",
         traffic=changed_loads(counted, published, published.compiler, then),
+        down_for=split,
+        ignored_cuts=tuple(name for name, found in cut.items() if found and name not in split and name not in failed),
     )
+
+
+def _fails(status: Status) -> bool:
+    return status.health is Health.EXCEPTIONAL or bool(status.lines)
 
 
 def _lost_lines(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterator[LostLine]:
     """Lines whose clients are served on their own line now, but would not be."""
     for key in keys:
-        for view, choice in before.choices.get(key, {}).items():
-            then = after.choices[key][view]
+        earlier = before.choices.get(key, {})
+        lines = frozenset().union(*earlier)  # with health by line, the views may have more lines afterwards
+        for view, then in after.choices.get(key, {}).items():
+            if (choice := earlier.get(tuple(filter(lines.__contains__, view)))) is None:
+                continue
             is_on_own_line = choice.line not in (None, "default") and choice.rule not in OTHER_LINE_RULES
             if is_on_own_line and then.rule in OTHER_LINE_RULES:
                 yield LostLine(

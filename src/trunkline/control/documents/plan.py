@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -21,7 +22,7 @@ from trunkline.health.availability import Availability, Verdicts
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState
-from trunkline.probes.assignment import expected_of
+from trunkline.probes.assignment import expected_of, is_judged_otherwise
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import Plan
 from trunkline.results.traffic import Loads
@@ -78,11 +79,13 @@ def _answers(
     down now, because the documents change their endpoint or how they are checked."""
     compiler, compiled = published.compiler, published.compiled
     keys = affected_domains(compiled.config, candidate)
+    if is_judged_otherwise(compiled.config, candidate):
+        keys |= candidate.access_domains.keys()
     if candidate.lines != compiled.config.lines:
         compiler = Compiler(apply_custom_lines(node.table, candidate.lines.values()))
         keys = candidate.access_domains.keys() | compiled.config.access_domains.keys()
     expected = expected_of(candidate, node.place)
-    verdicts = node.health.predict(expected)
+    verdicts = node.health.predict(expected, time.time())
 
     def available(verdicts: Verdicts) -> Availability:
         return node.publisher.with_held_statuses(candidate, Availability.of(candidate, verdicts))

@@ -13,6 +13,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.pool import Pool
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
+from trunkline.health.by_line import locations_by_line
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
@@ -48,14 +49,16 @@ async def set_up(
 
     applied = await change(node, token, attempt)
     written = {(one.kind, one.key) for one in applied.documents}
-    return _result(scenario, [one for one in scenario.documents() if (one.kind, one.key) in written], applied)
+    return _result(
+        node.config, scenario, [one for one in scenario.documents() if (one.kind, one.key) in written], applied
+    )
 
 
 async def draft(node: Node, scenario: Scenario) -> SetUp:
     """Checks the documents as the write would, and writes nothing."""
     documents = new_documents(node.config, scenario)
     await candidate_of(node.config, documents)
-    return _result(scenario, documents, None)
+    return _result(node.config, scenario, documents, None)
 
 
 def new_documents(config: Config, scenario: Scenario) -> tuple[Document, ...]:
@@ -84,6 +87,7 @@ def _problems(config: Config, scenario: Scenario, documents: tuple[Document, ...
             yield Problem(location, "prefix", taken.with_remedy(Reason("choose_prefix")))
 
 
-def _result(scenario: Scenario, documents: Sequence[Document], applied: ApplyResult | None) -> SetUp:
+def _result(config: Config, scenario: Scenario, documents: Sequence[Document], applied: ApplyResult | None) -> SetUp:
     new_zone = any(isinstance(one, Zone) for one in documents)
-    return SetUp(tuple(documents), applied, next_steps(scenario, new_zone=new_zone))
+    lines = () if config.settings.by_line else locations_by_line({*config.locations, *config.found_lines}, config)
+    return SetUp(tuple(documents), applied, next_steps(scenario, new_zone=new_zone, lines=dict(lines)))

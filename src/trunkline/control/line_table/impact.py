@@ -11,7 +11,7 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.line_table import DomainImpact, LineImpact, TableImpact
 from trunkline.snapshot.compile import AnswerKey, answer_key
 from trunkline.snapshot.views import View
-from trunkline.steering.choose import choose_for_each, configured_lines
+from trunkline.steering.choose import choose_for_each, deciding_lines
 
 Answer = tuple[str, ...]
 Amount = tuple[int, int]
@@ -38,7 +38,7 @@ def _domain_impacts(diff: LineTableDiff, answered: EngineState) -> Iterator[Doma
     for key in answered.compiled.choices:
         domain = config.access_domains[key]
         if (settings := answer_key(domain, config)) not in compared:
-            configured = configured_lines(domain, config)
+            configured = deciding_lines(domain, config, answered.availability)
             if configured not in views:
                 views[configured] = _changes_by_view(diff, configured)
             compared[settings] = _changed_answers(views[configured], domain, answered)

@@ -18,7 +18,7 @@ from pydantic.json_schema import JsonSchemaValue
 from pydantic_core import CoreSchema, InitErrorDetails
 from pydantic_core.core_schema import tagged_union_schema
 
-from trunkline.documents.document import Document, Name
+from trunkline.documents.document import Document, LineReference, Name
 from trunkline.documents.field_problem import FieldProblems
 from trunkline.documents.monitors.requests import Request
 from trunkline.documents.reading.text_length import SHORT
@@ -153,12 +153,15 @@ class PortMonitor(Monitor):
 
 
 class Location(Document):
-    """A location of an agent or node: its city and carrier."""
+    """A location of an agent or node: its city, carrier and lines."""
 
     kind: ClassVar[str] = "place"
 
     city: Annotated[str, SHORT] = Field("", description="a comment; at most 500 characters")
     carrier: Annotated[str, SHORT] = Field("", description="a comment; at most 500 characters")
+    lines: Annotated[tuple[LineReference, ...], Field(max_length=100)] = Field(
+        (), description="the lines whose clients it stands for, with all wider ones; default: those of its own address"
+    )
 
 
 def _refuse_protocol(data: Mapping[str, Any]) -> Any:

@@ -1,0 +1,200 @@
+"""A node with locations on two carriers: what it answers, stores, logs and explains."""
+
+import time
+
+import pytest
+from in_process_node import MOBILE, TELECOM, NodeHarness, two_names
+
+import given
+from trunkline.control import agents
+from trunkline.control.diagnostics.explain import explain, explain_at
+from trunkline.control.diagnostics.simulate import Failing, simulate
+from trunkline.control.documents.plan import plan
+from trunkline.control.documents.scenario import draft
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.node_documents import BrakeRelease
+from trunkline.documents.settings import Brake, Settings
+from trunkline.errors import DocumentError
+from trunkline.health.observation import Report, Task
+from trunkline.node import by_line
+from trunkline.reasons.reason import text
+from trunkline.results.checks import TaskState
+from trunkline.scenarios.presets import read_scenario
+from trunkline.store.contract import ALERT
+
+pytestmark = pytest.mark.anyio
+
+ONE, LEFT, RIGHT = "one.example.com", {"192.0.2.1"}, {"192.0.2.2"}
+PLACES = {"m": "mobile", "t": "telecom", "u": "unicom"}
+DOWN_FOR_MOBILE = "up for telecom, unicom; down for mobile: 1 of 1 location, seen"
+
+
+def report(harness, address, places, state=TaskState.OK, latency=None):
+    now = time.time()
+    task = Task(address, "web", 80)
+    harness.node.take_reports(
+        Report(task, one, state, text("seen"), now, now + 600, False, now, latency) for one in places
+    )
+
+
+async def started(folder, *documents, by_line=True):
+    harness = NodeHarness(folder)
+    locations = (Location(name=name, lines=(line,)) for name, line in PLACES.items())
+    given_first = (*two_names(places=[*PLACES], timeout=0.1), *locations, Settings(by_line=by_line), *documents)
+    await harness.put(*{(one.kind, one.key): one for one in given_first}.values())
+    return harness
+
+
+async def all_up(harness):
+    await harness.first_checks()
+    for address in ("left", "right"):
+        report(harness, address, PLACES)
+    await harness.wait_until(lambda: harness.node.published.availability.addresses["left"].because == "seen")
+
+
+async def cut_mobile(harness):
+    report(harness, "left", "m", TaskState.ALERT)
+    await harness.wait_until(
+        lambda: harness.query(ONE, MOBILE) == RIGHT and harness.node.publisher.current.addresses["left"].lines
+    )
+
+
+async def alerts(harness, count):
+    found = []
+    while len(found) < count:
+        await harness.node.wait_for_change(harness.node.changes, 0.05)
+        found = [one.body["title"] for one in await harness.store.read_log(ALERT, limit=100) if one.kind == "address"]
+    return found[::-1]
+
+
+async def test_a_cut_path_is_answered_explained_alerted_and_survives_a_restart(tmp_path):
+    harness = await started(tmp_path)
+    async with harness.running():
+        await all_up(harness)
+        await cut_mobile(harness)
+        assert harness.query(ONE, TELECOM) == LEFT
+        assert await alerts(harness, 1) == ["left is down for China Mobile"]
+        for found in explain(harness.node, ONE, MOBILE), await explain_at(harness.node, ONE, MOBILE, "A", time.time()):
+            assert found.because == "Left pool down (for mobile: 1 of 1 location, seen) → Right → right"
+            left = found.pools[0].addresses[0]
+            assert (left.available, left.because) == (False, DOWN_FOR_MOBILE)
+        assert explain(harness.node, ONE, TELECOM).pools[0].chosen
+    harness = harness.restarted()
+    async with harness.running():
+        await harness.first_checks()
+        assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
+        report(harness, "left", "m")
+        assert await alerts(harness, 2) == ["left is down for China Mobile", "left is up again"]
+        assert harness.query(ONE, MOBILE) == LEFT
+
+
+async def test_a_failure_that_the_locations_notice_one_after_the_other_is_one_alert(tmp_path):
+    harness = await started(tmp_path, given.monitor("web", port=80, interval=60, places=[*PLACES]))
+    async with harness.running():
+        await all_up(harness)
+        for count, state in enumerate((TaskState.ALERT, TaskState.OK), start=1):
+            for place in PLACES:
+                before = harness.node.published
+                report(harness, "left", place, state)
+                await harness.wait_until(lambda before=before: harness.node.published is not before)
+            assert await alerts(harness, count) == ["left is down", "left is up again"][:count]
+
+
+async def test_the_brake_holds_a_change_on_one_line_also_after_a_restart(tmp_path):
+    harness = await started(tmp_path, Settings(by_line=True, brake=Brake(per_cent=1)))
+    async with harness.running():
+        await all_up(harness)
+        report(harness, "left", "m", TaskState.ALERT)
+        await harness.wait_until(lambda: harness.node.publisher.held)
+        assert harness.query(ONE, MOBILE) == LEFT
+        await harness.put(BrakeRelease(at=time.time()))
+        assert harness.query(ONE, MOBILE) == RIGHT
+        report(harness, "left", "m")
+        await harness.wait_until(lambda: harness.node.publisher.held)
+    harness = harness.restarted()
+    async with harness.running():
+        await harness.first_checks()
+        assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
+
+
+async def test_plan_and_scenarios_show_what_the_setting_would_do(tmp_path):
+    harness = await started(tmp_path, by_line=False)
+    scenario = read_scenario("multi_isp", {"name": "new.example.com", "mobile": ["192.0.2.8"], "unicom": ["192.0.2.9"]})
+    async with harness.running():
+        await all_up(harness)
+        assert (await simulate(harness.node, Failing(cuts=["left:mobile"]))).ignored_cuts == ("left",)
+        assert any("by_line" in step for step in (await draft(harness.node, scenario)).next_steps)
+        report(harness, "left", "m", TaskState.ALERT)
+        (change,) = (await plan(harness.node, [Settings(by_line=True)])).answers
+        assert (change.line, {*change.after}, harness.query(ONE, MOBILE)) == ("mobile", RIGHT, LEFT)
+        await harness.put(Settings(by_line=True))
+        await harness.wait_until(lambda: harness.query(ONE, MOBILE) == RIGHT)
+        assert not any("by_line" in step for step in (await draft(harness.node, scenario)).next_steps)
+
+
+async def test_simulated_cuts(tmp_path):
+    harness = await started(tmp_path, given.address("a:b", "2001:db8::1", monitors=["web"]))
+    async with harness.running():
+        await all_up(harness)
+        for cut in ("left:mobile", "192.0.2.1：中国移动", " left : China Mobile"):
+            found = await simulate(harness.node, Failing(cuts=[cut]))
+            assert [(one.line, {*one.after}) for one in found.answers] == [("mobile", RIGHT)]
+            assert (found.down_for, found.addresses_out, found.pools_out) == ({"left": ("mobile",)}, (), ())
+        everywhere = await simulate(harness.node, Failing(cuts=[f"left:{line}" for line in PLACES.values()]))
+        assert (everywhere.addresses_out, everywhere.down_for) == (("left",), {})
+        report(harness, "a:b", PLACES)
+        for cut in ("a:b:mobile", "2001:db8::1:mobile"):
+            assert (await simulate(harness.node, Failing(cuts=[cut]))).down_for == {"a:b": ("mobile",)}
+        refused = {
+            "left": "with a colon",
+            "left:": "with a colon",
+            "lft:mobile": "left",
+            "left:edu": "no location on edu",
+            "left:moblie": "moblie",
+        }
+        for cut, message in refused.items():
+            with pytest.raises(DocumentError, match=message):
+                await simulate(harness.node, Failing(cuts=[cut]))
+
+
+async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has_some(tmp_path, monkeypatch):
+    monkeypatch.setattr(by_line, "REWRITE_AFTER", 0)
+    harness = await started(tmp_path, Location(name="m"))
+    node = harness.node
+
+    def lines():
+        return {name: one.lines for name, one in agents.location_statuses(node).items()}
+
+    async with harness.running():
+        await all_up(harness)
+        node.dns = (("10.3.0.1", 53), ("127.0.0.1", 53))
+        for place in "mt":
+            node.location_lines.note(place, MOBILE)
+        await harness.wait_until(lambda: lines()["m"] and lines()["here"])
+        assert lines() == {
+            "m": ("cn_mobile_beijing", "cn_mobile_huabei", "mobile"),
+            "t": ("telecom",),
+            "u": ("unicom",),
+            "here": ("unicom",),
+        }
+        await cut_mobile(harness)
+        node.location_lines.note("m", "192.0.2.77")
+        await harness.wait_until(lambda: harness.query(ONE, MOBILE) == LEFT)
+
+
+async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
+    harness = await started(tmp_path, given.domain(ONE, ["Left", "Right"], policy="fastest"), by_line=False)
+    async with harness.running():
+        await harness.first_checks()
+        for address, places, latency in (("left", "m", 0.2), ("left", "tu", 0.01), ("right", PLACES, 0.05)):
+            report(harness, address, places, latency=latency)
+        await harness.wait_until(lambda: harness.node.published.availability.addresses["right"].because == "seen")
+        await harness.node.rankings.update(0)
+        await harness.wait_until(lambda: harness.node.compiled_config.rankings)
+        found = explain(harness.node, ONE, MOBILE)
+        assert found.because.startswith("fastest from mobile: Right")
+        assert found.pools[0].because == "available, but not clearly faster than Right"
+    harness = harness.restarted()
+    async with harness.running():
+        await harness.first_checks()
+        assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)

@@ -1,0 +1,216 @@
+"""Health by line, from the reports of locations to the answers of the engine."""
+
+import random
+
+import dns.message
+import pytest
+
+import given
+from line_table import table
+from three_carriers import CARRIERS, broken_paths, expected
+from trunkline.control.diagnostics.explain import client_query, read_response
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.settings import Settings
+from trunkline.engine import Engine
+from trunkline.health.availability import Availability, Health, domain_status
+from trunkline.health.health_state import HealthState
+from trunkline.health.observation import Report
+from trunkline.lines.catalogue import chain
+from trunkline.lines.embedded import embedded
+from trunkline.probes.assignment import expected_of
+from trunkline.reasons.reason import Reason
+from trunkline.results.checks import TaskState
+from trunkline.snapshot.changes import answer_changes
+from trunkline.snapshot.compile import Compiler
+from trunkline.snapshot.format import whole
+from trunkline.snapshot.incidents import find_incidents
+from trunkline.steering import choose
+from trunkline.steering.memory import documents_to_store
+
+KEY = "gtm.example.com/A"
+CLIENTS = {"mobile": "10.1.0.1", "telecom": "10.2.0.1", "unicom": "10.3.0.1", "default": "192.0.2.9"}
+SERVERS = {"127.1.1.1": "mobile", "127.2.2.2": "telecom", "127.3.3.3": "unicom"}
+BY_LINE = Settings(by_line=True)
+LOCATIONS = [Location(name=one, lines=(one,)) for one in CARRIERS]
+TABLE = given.carriers()
+
+
+def tutorial(*more, by_line=True):
+    return given.config(given.tutorial_config().documents.values(), LOCATIONS, Settings(by_line=by_line), *more)
+
+
+def reports(config, broken, *, expires=100.0):
+    """`broken` has pairs of a location and the end of the name of an address."""
+    for task in expected_of(config, "here"):
+        for place in config.locations:
+            is_down = (place, task.address.removeprefix("server-")) in broken
+            state = TaskState.ALERT if is_down else TaskState.OK
+            why = Reason("no_answer", seconds=1) if is_down else Reason("connected", milliseconds=1)
+            yield Report(task, place, state, why, 0.0, expires)
+
+
+def health_of(config, broken):
+    health = HealthState()
+    health.expect(expected_of(config, "here"), 0.0)
+    health.add_reports(reports(config, broken), 0.0)
+    return health
+
+
+def judged(config, broken):
+    return Availability.of(config, health_of(config, broken).verdicts)
+
+
+def responses(config, broken):
+    engine = Engine()
+    engine.publish(whole(Compiler(TABLE).compile(config, judged(config, broken)).snapshot), whole=True)
+    wires = (
+        engine.answer(client_query("gtm.example.com", "A", one).to_wire(), one, tcp=True) for one in CLIENTS.values()
+    )
+    found = (read_response("gtm.example.com", dns.message.from_wire(one)) for one in wires)
+    return {line: ({SERVERS[ip] for ip in one.answer}, one.scope) for line, one in zip(CLIENTS, found, strict=True)}
+
+
+def test_all_512_combinations_of_broken_paths():
+    config = tutorial()
+    for broken in map(broken_paths, range(512)):
+        found = responses(config, broken)
+        assert {one: found[one][0] for one in CARRIERS} == {one: expected(one, broken) for one in CARRIERS}, broken
+
+
+def test_without_the_setting_one_verdict_applies_to_all():
+    cut = {("mobile", "mobile")}
+    assert responses(tutorial(by_line=False), cut)["mobile"][0] == {"mobile"}
+    assert responses(tutorial(), cut)["mobile"][0] == {"telecom"}
+
+
+@pytest.mark.parametrize("policy", ["source_nearest", "round_robin", "sequence", "fastest"])
+def test_if_all_locations_agree_answers_and_scopes_are_as_without_it(policy):
+    domain = given.tutorial_config().access_domains[KEY].model_copy(update={"policy": policy})
+    for number in range(8):
+        broken = {(place, one) for place in CARRIERS for bit, one in enumerate(CARRIERS) if number >> bit & 1}
+        assert responses(tutorial(domain), broken) == responses(tutorial(domain, by_line=False), broken)
+
+
+@pytest.mark.parametrize("policy", ["round_robin", "sequence", "weight"])
+def test_every_policy_depends_on_the_line_and_has_the_scope_for_it(policy):
+    config = tutorial(given.domain(pools=["Mobile", "Telecom"], policy=policy))
+    assert {scope for _, scope in responses(config, set()).values()} == {0}
+    found = responses(config, {("unicom", "mobile"), ("telecom", "telecom")})
+    assert (found["unicom"][0], found["telecom"][0]) == ({"telecom"}, {"mobile"})
+    assert found["unicom"][1] == found["telecom"][1] == 16
+
+
+def test_what_an_address_its_pool_and_its_access_domain_say():
+    config = tutorial(Location(name="mobile2", lines=("中国移动",)), Location(name="telecom2", lines=("telecom",)))
+    found = judged(config, {("mobile", "telecom"), ("mobile2", "telecom")})
+    sentence = "up for telecom, unicom; down for mobile: 2 of 2 locations, no answer within 1 s"
+    for status in found.addresses["server-telecom"], found.pools["Telecom"]:
+        assert (status.health, status.available, status.because) == (Health.OK_ALERT, True, sentence)
+    assert found.pools["Global"].because == "server-telecom down for mobile"
+    assert domain_status(config.access_domains[KEY], config, found.pools).because == "Telecom pool down for mobile"
+
+
+@pytest.mark.parametrize(("state", "answer"), [("up", "mobile"), ("down", "telecom")])
+def test_an_override_applies_to_all_lines(state, answer):
+    found = responses(tutorial(given.override("server-mobile", state)), {("mobile", "mobile")})
+    assert found["mobile"][0] == found["default"][0] == {answer}
+
+
+def test_the_line_of_a_silent_location_follows_the_others():
+    config = tutorial()
+    health = health_of(config, {("mobile", "mobile")})
+    later = [one for one in reports(config, set(), expires=300.0) if one.place != "mobile"]
+    assert health.add_reports(later, 200.0) == {"server-mobile"}
+    assert not Availability.of(config, health.verdicts).addresses["server-mobile"].lines
+
+
+def test_an_active_member_stays_for_the_lines_that_reach_it():
+    domain = given.domain(pools=["Mobile", "Telecom"], policy="sequence", sequence_mode="non_preemptive")
+    config, broken = (
+        tutorial(domain, given.active_member(domain, "Mobile")),
+        {("telecom", "mobile"), ("unicom", "mobile")},
+    )
+    assert documents_to_store(config, judged(config, broken), [KEY]) == ([], [])
+    assert {line: one for line, (one, _) in responses(config, broken).items() if one == {"mobile"}}.keys() == {"mobile"}
+
+
+def test_the_incident_names_the_line_and_who_gets_what():
+    config = tutorial()
+    found = judged(config, {("mobile", "mobile")})
+    (incident,) = find_incidents(Compiler(TABLE).compile(config, found), found, {})
+    assert (incident.name, incident.state, incident.lines) == ("server-mobile", "down", ("mobile",))
+    assert incident.effect == "1 access domain affected: clients on mobile now get 127.2.2.2"
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_each_client_is_judged_by_its_most_specific_line_with_a_location(seed):
+    """Statuses leave out lines that repeat a wider one; that must not change what any client gets."""
+    chance, classes = random.Random(seed), sorted(set(embedded().classes))
+    inside = [lines for lines in classes if "internal" in lines]
+    places = {f"p{number}": chance.choice(inside if number else classes) for number in range(8)}
+    config = given.config(
+        given.monitor(port=80),
+        given.address("a", monitors=["web"]),
+        (Location(name=name, lines=lines) for name, lines in places.items()),
+        BY_LINE,
+    )
+    failing = set(chance.sample(sorted(places), chance.randint(1, 7)))
+    status = judged(config, {(place, "a") for place in failing}).addresses["a"]
+    for lines in classes:
+        deciding = next(filter(None, ({name for name, own in places.items() if one in chain(*own)} for one in lines)))
+        assert status.on(lines).available == (2 * len(deciding & failing) < len(deciding)), lines
+
+
+def test_a_change_on_one_line_computes_only_its_answers_that_depend_on_the_server(monkeypatch):
+    """10,000 access domains with 50 different settings and 20 lines; half of them use the server."""
+    lines = [f"cn_mobile_{one}" for one in PROVINCES[:10]] + [f"cn_telecom_{one}" for one in PROVINCES[:10]]
+    domains = [
+        given.domain(
+            "gtm.example.com",
+            [
+                {"pool": f"{'ab'[ttl % 2]}{number}", "lines": [line, *["default"][number:]]}
+                for number, line in enumerate(lines)
+            ],
+            policy="source_nearest",
+            ttl=ttl,
+        )
+        for ttl in range(1, 51)
+    ]
+    names = [f"{half}{number}" for half in "ab" for number in range(20)]
+    config = given.config(
+        given.monitor(port=80),
+        given.addresses(*names, monitors=["web"]),
+        (given.pool(name, [name]) for name in names),
+        (domains[number % 50].named(f"n{number}.example.com") for number in range(10_000)),
+        (Location(name=line, lines=(line,)) for line in lines),
+        BY_LINE,
+    )
+    compiler = Compiler(table({f"10.{number}.0.0/16": [line] for number, line in enumerate(lines)}))
+    before = compiler.compile(config, judged(config, set()))
+    keys = config.domains_of_pool["a3"]
+    computed, original = [], choose._choose
+    monkeypatch.setattr(choose, "_choose", lambda *given: computed.append(given[2][0]) or original(*given))
+
+    for broken in ({(lines[3], "a3")}, set()):
+        after = compiler.recompile(before, config, judged(config, broken), keys)
+        assert computed == [lines[3]] * 25
+        changes = answer_changes((compiler, before), (compiler, after), keys)
+        assert len(changes) == 5000
+        assert {one.line for one in changes} == {lines[3]}
+        assert after.snapshot == compiler.compile(config, judged(config, broken)).snapshot
+        before = after
+        computed.clear()
+
+
+PROVINCES = [
+    "guangdong",
+    "guangxi",
+    "hainan",
+    "beijing",
+    "tianjin",
+    "hebei",
+    "shanghai",
+    "jiangsu",
+    "zhejiang",
+    "anhui",
+]
