@@ -18,7 +18,7 @@ LOAD := bench/load/target/release/load
 LOAD_SOURCES := bench/load/Cargo.toml bench/load/Cargo.lock $(shell find bench/load/src -name '*.rs')
 IN_LOAD := cd bench/load && cargo
 
-.PHONY: help install run cluster demo dist release test-packages test-upgrade image test-image test test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots bench-scale bench-node bench-floods bench-signatures bench-zone bench-probing bench-checks bench-starved bench-cluster bench-writers bench-engine bench-lines bench-console bench-differential faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
+.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade image test-image test test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots bench-scale bench-node bench-floods bench-signatures bench-zone bench-probing bench-checks bench-starved bench-cluster bench-writers bench-engine bench-lines bench-console bench-differential faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 20
@@ -30,6 +30,9 @@ run: install ## start the tutorial: three HTTP servers and one node, DNS on 127.
 
 demo: install ## run the tutorial on free ports: failures, recovery, disable, enable; fails if any answer is wrong
 	@$(BIN)/python examples/carrier-failover/demo.py
+
+carriers: install ## start three carriers' networks on this machine, and see who gets which server while you cut paths
+	@$(BIN)/python examples/carriers/run.py
 
 cluster: install ## start three nodes that share their documents in etcd, with the tutorial's example
 	@$(BIN)/python examples/cluster/run.py
@@ -80,6 +83,10 @@ cluster-faults: install ## test a primary with replicas, and three nodes over et
 	PYTHONPATH=tests $(BIN)/python -m faults.cluster --seed $(SEED) $(if $(SHORT),,--seconds $(SECONDS_LONG)); \
 	equal=$$?; wait $$primary && exit $$equal
 
+SAMPLES ?= 50
+test-carriers: install ## test health by line with real packets, in SAMPLES random combinations of broken paths; SEED=: those of one run again
+	PYTHONPATH=tests:examples/carriers $(BIN)/python -m carriers --samples $(SAMPLES) --seed $(SEED)
+
 CHANGES ?= 300
 secondaries: install ## compare BIND, Knot DNS, NSD and PowerDNS with a node that they copy zones from, through CHANGES random changes; SEED=: those of one run again
 	PYTHONPATH=tests:tests/stories $(BIN)/python -m secondaries --seed $(SEED) --changes $(CHANGES)
@@ -125,6 +132,7 @@ bench-scale: install $(LOAD) ## measure a million names (start, memory, changes)
 BENCH_OPTIONS ?=
 bench-node: install browser ## measure a node and its console with 1,000 to NAMES access domains; BENCH_OPTIONS="--runs 1 --only apply,change --compare /other/bin/trunkline"
 	$(BIN)/python bench/node.py
+	$(BIN)/python bench/health_by_line.py
 	PYTHONPATH=bench $(BIN)/python -m control_plane --names $(NAMES) $(BENCH_OPTIONS)
 
 FLOOD_SECONDS ?= 10

@@ -23,6 +23,12 @@ NOT_RUN = (
         instead="the following commands run in a folder of that name with the files of this checkout",
     ),
     NotRun(
+        ("make carriers",),
+        needs="a terminal and its keys",
+        checked_by="tests/stories/test_carriers_example.py",
+        instead="the test presses the keys of the page, and compares the table",
+    ),
+    NotRun(
         ("make test",),
         needs="to run this test again",
         checked_by="make test",

@@ -1,0 +1,186 @@
+"""Three carriers' networks in network namespaces. No packet leaves them, and they end with this process.
+
+users and agent on China Mobile  ──┐              ┌── server-mobile
+users and agent on China Telecom ──┼── backbone ──┼── server-telecom
+users and agent on China Unicom  ──┘  with nodes  └── server-unicom
+"""
+
+from __future__ import annotations
+
+import ctypes
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Collection, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager, suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from threading import get_native_id
+from typing import Any
+
+import dns.exception
+import dns.message
+import dns.query
+
+from trunkline.client import Client
+from trunkline.demo.processes import HERE, START_TIMEOUT
+from trunkline.documents.reading.read import read_texts
+from trunkline.errors import TrunklineError
+from trunkline.results.checks import LocationStatus
+from trunkline.results.status import AddressStatus
+
+USERS = {"mobile": "221.130.33.52", "telecom": "202.96.128.86", "unicom": "123.123.123.123"}
+"""An address that the line table knows on each carrier."""
+
+SERVERS = {"mobile": "203.0.113.1", "telecom": "203.0.113.2", "unicom": "203.0.113.3"}
+NODES = ("192.0.2.53", "192.0.2.54")
+NAME, PORT = "www.example.com", 8080
+
+NetworkPath = tuple[str, str]
+"""From the users of a carrier to the server of a carrier."""
+
+NEW_USER, NEW_NETWORK = 0x10000000, 0x40000000
+IP = shutil.which("ip", path=f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin")
+
+
+class NoNamespacesError(Exception):
+    """This machine cannot run the network."""
+
+
+def _unshare(flags: int) -> None:
+    if ctypes.CDLL(None, use_errno=True).unshare(flags):
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+
+
+def _ip(*commands: str) -> None:
+    subprocess.run([str(IP), "-batch", "-"], input="\n".join(commands) + "\n", text=True, check=True)
+
+
+def leave_network() -> None:
+    """Moves this process, which must have no other threads, to a new network: the backbone."""
+    if IP is None:
+        raise NoNamespacesError("the program `ip` is missing: install iproute2")
+    user, group = os.getuid(), os.getgid()
+    try:
+        _unshare(NEW_NETWORK | (NEW_USER if user else 0))
+        for name, text in (("setgroups", "deny"), ("uid_map", f"0 {user} 1"), ("gid_map", f"0 {group} 1")) * bool(user):
+            Path("/proc/self", name).write_text(text)
+        Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
+    except OSError as error:
+        remedy = "a container needs --privileged" if not user else "run it with sudo"
+        raise NoNamespacesError(f"network namespaces cannot be created ({error.strerror}): {remedy}") from None
+    _ip("link set lo up", *(f"address add {one}/32 dev lo" for one in NODES))
+
+
+class Host:
+    """A machine at the backbone. It is a thread with its own network, in which `run` calls functions."""
+
+    def __init__(self, name: str, address: str) -> None:
+        self._thread = ThreadPoolExecutor(1, name, _unshare, (NEW_NETWORK,))
+        _ip(
+            f"link add {name} up type veth peer name eth0 netns {self.run(get_native_id)}",
+            f"address add {NODES[0]} peer {address} dev {name}",
+        )
+        routes = f"address add {address} peer {NODES[0]} dev eth0", f"route add default via {NODES[0]}"
+        self.run(lambda: _ip("link set lo up", "link set eth0 up", *routes))
+
+    def run(self, work: Callable[[], Any]) -> Any:
+        """The result of a function whose sockets and processes are on this machine."""
+        return self._thread.submit(work).result()
+
+
+class Network:
+    """The hosts and their processes. `broken` are the paths that drop all packets, `client` is for the first node."""
+
+    def __init__(self, folder: Path, stack: ExitStack, nodes: Sequence[str]) -> None:
+        self.broken: frozenset[NetworkPath] = frozenset()
+        self.nodes, self._folder, self._stack = nodes, folder, stack
+        self._users = {carrier: Host(carrier, address) for carrier, address in USERS.items()}
+        for carrier, address in SERVERS.items():
+            self._start(Host(f"server-{carrier}", address), str(HERE / "server.py"), address, str(PORT), carrier)
+        self._serve(nodes[0])
+        token = folder / nodes[0] / "token"
+        self._wait_until(token.exists)
+        self.client = Client(f"http://{nodes[0]}:8300", token.read_text().strip())
+        self._wait_until(lambda: self.client.status().ready)
+        text = Path(__file__).with_name("gtm.yaml").read_text()
+        self.client.apply(one.document for one in read_texts([("gtm.yaml", text)]))
+        for address in nodes[1:]:
+            self._serve(address, "--follow", f"http://{nodes[0]}:8300", "--follow-token-file", str(token))
+        others = [f"--other-node=http://{one}:8300" for one in nodes[1:]]
+        for carrier, host in self._users.items():
+            first = f"--url=http://{nodes[0]}:8300", f"--token-file={token}", "--insecure"
+            self._start(host, "-m", "trunkline", "agent", "--place", carrier, *first, *others)
+        self._wait_until(self._is_settled)
+
+    def set_broken(self, paths: Collection[NetworkPath]) -> None:
+        """Drops all packets on these paths, and on no others."""
+        wanted = frozenset(paths)
+        rules = {path: f"from {USERS[path[0]]} to {SERVERS[path[1]]} blackhole" for path in wanted ^ self.broken}
+        _ip(*(f"rule {'add' if path in wanted else 'delete'} {rule}" for path, rule in rules.items()))
+        self.broken = wanted
+
+    @contextmanager
+    def silenced(self, carrier: str) -> Iterator[None]:
+        """The agent on that carrier reaches no node, while the users still do."""
+        rules = [f"to {one} ipproto tcp blackhole" for one in NODES]
+        self._users[carrier].run(lambda: _ip(*(f"rule add {one}" for one in rules)))
+        yield
+        self._users[carrier].run(lambda: _ip(*(f"rule delete {one}" for one in rules)))
+
+    def answer(self, carrier: str, node: str = NODES[0]) -> frozenset[str]:
+        """The servers that a user on that carrier gets from a node."""
+        query = dns.message.make_query(NAME, "A")
+        response = self._users[carrier].run(lambda: dns.query.udp(query, node, timeout=5))
+        found = {record.address for records in response.answer for record in records}
+        return frozenset(server for server, address in SERVERS.items() if address in found)
+
+    def connects(self, carrier: str, server: str) -> bool:
+        """Whether a user on that carrier gets a connection to the server."""
+        with suppress(OSError):
+            self._users[carrier].run(lambda: socket.create_connection((SERVERS[server], PORT), 0.1).close())
+            return True
+        return False
+
+    def _serve(self, address: str, *options: str) -> None:
+        listen = f"--dns={address}:53", f"--http={address}:8300"
+        name = f"--place=ns{NODES.index(address) + 1}"
+        self._start(None, "-m", "trunkline", "serve", f"--state={self._folder / address}", *listen, name, *options)
+
+    def _start(self, host: Host | None, *arguments: str) -> None:
+        def start() -> subprocess.Popen[bytes]:
+            with (self._folder / "log").open("ab") as log:
+                return subprocess.Popen([sys.executable, *arguments], stdin=subprocess.PIPE, stdout=log, stderr=log)
+
+        process = self._stack.enter_context(host.run(start) if host else start())
+        self._stack.callback(process.kill)
+
+    def _is_settled(self) -> bool:
+        """Whether all locations have checked all servers, and all nodes know their lines."""
+        reports = [one for row in self.client.statuses(AddressStatus) for task in row.tasks for one in task.places]
+        places = [one for one in self.client.statuses(LocationStatus) if one.name in one.lines]
+        is_checked = sum(one.state == "ok" for one in reports) == 9 and len(places) == 3
+        return is_checked and all(self.answer(one, node) == {one} for one in USERS for node in self.nodes)
+
+    def _wait_until(self, condition: Callable[[], object]) -> None:
+        deadline = time.monotonic() + START_TIMEOUT
+        while time.monotonic() < deadline:
+            with suppress(TrunklineError, OSError, dns.exception.Timeout):
+                if condition():
+                    return
+            time.sleep(0.1)
+        raise SystemExit(f"not ready within {START_TIMEOUT:g} s:\n{(self._folder / 'log').read_text()}")
+
+
+@contextmanager
+def running(nodes: int = 1) -> Iterator[Network]:
+    """The network with one or two nodes, when all users get their own server. Raises NoNamespacesError."""
+    leave_network()
+    for name in [one for one in os.environ if one.startswith("TRUNKLINE_") or one.lower().endswith("_proxy")]:
+        del os.environ[name]
+    with TemporaryDirectory(prefix="trunkline-carriers-") as folder, ExitStack() as stack:
+        yield Network(Path(folder), stack, NODES[:nodes])

@@ -1,0 +1,77 @@
+"""Health by line with real packets: random combinations of broken paths between three carriers, at two nodes."""
+
+import argparse
+import random
+import sys
+import time
+
+from network import NoNamespacesError, running
+
+from three_carriers import CARRIERS, broken_paths, expected, reached
+
+LIMIT = 3.0
+"""Seconds until every answer must be right."""
+
+WATCHED = 3.2
+"""Seconds for which answers are watched after a change."""
+
+EXPIRED = 5.5
+"""Seconds after which the reports of a silent location have expired, and the next report of another one has come."""
+
+
+def answers(network):
+    return {(carrier, node): network.answer(carrier, node) for carrier in CARRIERS for node in network.nodes}
+
+
+def change(network, broken):
+    """Returns the seconds after which all answers were right and stayed so, and what went wrong."""
+    before = network.broken
+    wanted = {one: expected(one, broken) for one in CARRIERS}
+    unmoved = [one for one in CARRIERS if reached(one, before) and reached(one, broken)]
+    unmoved = [one for one in unmoved if expected(one, before) == wanted[one]]
+    network.set_broken(broken)
+    began, right_since, problems = time.monotonic(), None, set()
+    while (elapsed := time.monotonic() - began) < WATCHED:
+        wrong = {key: got for key, got in answers(network).items() if got != wanted[key[0]]}
+        problems |= {f"{one} moved to {sorted(got)} at {node}" for (one, node), got in wrong.items() if one in unmoved}
+        right_since = None if wrong else time.monotonic() - began if right_since is None else right_since
+        if elapsed > LIMIT:
+            problems |= {f"{one} still gets {sorted(got)} at {node}" for (one, node), got in wrong.items()}
+        time.sleep(0.02)
+    if right_since is not None and right_since > LIMIT:
+        problems.add(f"right only after {right_since:.2f} s")
+    return right_since or 0.0, sorted(problems)
+
+
+def silent_location(network):
+    """Mobile's location does not reach its server, and then no node either: all nodes follow the other locations."""
+    problems = change(network, {("mobile", "mobile")})[1]
+    with network.silenced("mobile"):
+        time.sleep(EXPIRED)
+        problems += [f"silent: {key} gets {sorted(got)}" for key, got in answers(network).items() if got != {key[0]}]
+    return problems
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--samples", type=int, default=50)
+    parser.add_argument("--seed", type=int, default=0)
+    options = parser.parse_args()
+    seed = options.seed or random.randrange(1, 1_000_000)
+    slowest, failed = 0.0, 0
+    with running(nodes=2) as network:
+        cut_off = 0b111  # the location on Mobile reaches no server
+        for number in (cut_off, *random.Random(seed).sample(range(512), options.samples)):
+            seconds, problems = change(network, broken_paths(number))
+            slowest, failed = max(slowest, seconds), failed + bool(problems)
+            print(f"{number:09b}  {seconds:.2f} s  {'; '.join(problems) or 'ok'}", flush=True)
+        problems = silent_location(network)
+        print(f"a silent location: {'; '.join(problems) or 'ok'}")
+    print(f"seed {seed}: {failed} of {options.samples + 1} failed; slowest {slowest:.2f} s, limit {LIMIT:g} s")
+    return 1 if failed or problems else 0
+
+
+try:
+    sys.exit(main())
+except NoNamespacesError as error:
+    print(f"NOT TESTED: health by line with real packets, because {error}")
