@@ -235,12 +235,13 @@ def _draw_override(
     reason = fields.text("reason", t("Reason (visible to all users)")).props("autofocus")
     lengths = {hours: t("{hours} h", hours=hours) if hours else t("until it is removed") for hours in HOURS}
     until = ui.select(lengths, value=0, label=t("Duration")).classes("wide")
+    alert = ui.checkbox(t("Send alerts about it meanwhile")).set_visibility(state == "drain")
 
     async def read() -> Override:
         if not reason.value.strip():
             raise DocumentError([Problem("", "reason", text(t("Say why, so that others know when it may end.")))])
         end = round(time.time()) + until.value * HOUR if until.value else None
-        body = {"name": name, "state": state, "reason": reason.value, "expires": end}
+        body = {"name": name, "state": state, "reason": reason.value, "expires": end, "alert": alert.value}
         return read_document(Override, body, lambda path: "")
 
     return read

@@ -195,6 +195,14 @@ class MemberTable:
         self._form.changed()
 
 
+LARGE_CARRIERS = frozenset(("telecom", "unicom", "mobile"))
+
+
+def _rank(line: Option, typed: str) -> tuple[bool, bool, bool, int]:
+    begins, parts = line.label.casefold().startswith(typed.casefold()), line.value.split("_")
+    return not line.is_exact, not begins, LARGE_CARRIERS.isdisjoint(parts), len(parts)
+
+
 class LineNames:
     """The lines of the node's catalogue, in the user's language."""
 
@@ -203,15 +211,16 @@ class LineNames:
         self._codes = {name.casefold(): code for code, one in t.lines.items() for name in (one.name, one.zh, one.code)}
 
     def options(self, typed: str) -> list[Option]:
-        """The lines with these words in their names or code: the one that is named, then the wider ones."""
+        """The lines with these words in their names or code: the one that is named, then those whose
+        name begins with the text, those of the large carriers, and the wider ones."""
         t, exact = self._t, self.code(typed)
         found = [
-            Option(code, t.line(code), f"{one.name if t.language == 'zh' else one.zh} · {code}", code == exact)
+            Option(code, t.line(code), one.name if t.language == "zh" else one.zh, code == exact)
             for code, one in t.lines.items()
             if code == exact or has_words(f"{one.name} {one.zh} {code}", typed)
         ]
         if typed:
-            found.sort(key=lambda one: (not one.is_exact, len(one.value)))
+            found.sort(key=lambda one: _rank(one, typed))
         return found[:MAX_SUGGESTIONS]
 
     def label(self, code: str) -> str:

@@ -195,7 +195,8 @@ def _field(t: Translator, inputs: Fields, name: str, schema: Schema) -> Callable
     if schema.enum:
         drawn = ui.select([*schema.enum], label=title, value=default)
     elif schema.items:
-        example = "; ".join(", ".join(map(str, one)) if isinstance(one, list) else str(one) for one in default or ())
+        between = "; " if schema.items.items else ", "
+        example = between.join(", ".join(map(str, one)) if isinstance(one, list) else str(one) for one in default or ())
         drawn = ui.input(title, placeholder=example)
     else:
         shown = "" if name == "name" or default is None else str(default)
@@ -209,7 +210,7 @@ def _read(schema: Schema, text: str) -> Json:
     if schema.items is None:
         return schema.read(text) or None
     text = plain_punctuation(text)
-    parts = text.split(";") if schema.items.items else text.replace(",", " ").split()
+    parts = text.split(";") if schema.items.items else text.replace(",", " ").replace(";", " ").split()
     return [_read(schema.items, part) for part in parts if part.strip()]
 
 
