@@ -133,9 +133,14 @@ NOT_PROSE = re.compile(
 STORED = (": no cookie of the one before is good any more",)
 """Reasons of writes that are in users' histories; the console translates them by their text."""
 
+FORMER_NAMES = ("everyone else",)
+"""Names that are only read, because users' files may have them."""
+
 
 def avoided_in_message(text: str) -> dict[str, str]:
-    return {} if text.endswith(STORED) else avoided_words(NOT_PROSE.sub("…", text), NOT_IN_MESSAGES)
+    if text.endswith(STORED) or text in FORMER_NAMES:
+        return {}
+    return avoided_words(NOT_PROSE.sub("…", text), NOT_IN_MESSAGES)
 
 
 def messages(source: str) -> Iterator[tuple[int, str]]:
