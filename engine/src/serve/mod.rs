@@ -1,5 +1,6 @@
 //! Threads and sockets.
 
+pub mod batch;
 pub mod bind;
 pub mod buffered_stream;
 pub mod connection;

@@ -1,51 +1,23 @@
-//! DNS over UDP: receives and sends datagrams in batches.
-//!
-//! Most queries are answered by the fast path, which turns a query into its response in place. `respond` answers all
-//! others.
+//! DNS over UDP sockets: receives and sends datagrams in batches.
 
 use std::io;
-use std::net::IpAddr;
 use std::os::fd::{AsRawFd, OwnedFd};
-use std::panic::{catch_unwind, AssertUnwindSafe};
 use std::sync::Arc;
 use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use arrayvec::ArrayVec;
-
-use crate::client::{Client, Transport};
-use crate::datagram::{Datagram, LONGEST_QUERY};
-use crate::fast_path::FastPath;
-use crate::outcome::Outcome;
-use crate::query::Query;
-use crate::rate_limit::Action;
-use crate::requests::DatagramRequest;
-use crate::respond::respond;
-use crate::serve::syscalls::{set_receive_timeout, wait_for_any, Batch, Received};
+use crate::datagram::LONGEST_QUERY;
+use crate::serve::batch::answer_batch;
+use crate::serve::syscalls::{set_receive_timeout, wait_for_any, Batch};
 use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
-use crate::snapshot::Snapshot;
-use crate::wire::truncate::truncate;
-use crate::wire::{kind, rcode};
 use crate::worker::Worker;
 
 /// The number of datagrams per system call.
 const BATCH: usize = 256;
-/// The number of queries that are looked up together. Their data fits into the level 1 cache.
-const LOOKUP_BATCH: usize = 32;
 const ERROR_DELAY: Duration = Duration::from_millis(1);
 /// After a query, the thread waits this long in the receiving system call itself, where the waker cannot interrupt
 /// it.
 const BUSY_TIMEOUT: Duration = Duration::from_millis(10);
-
-/// What all queries of a batch have in common.
-#[derive(Clone, Copy)]
-struct BatchContext<'a> {
-    serve: &'a ServeContext,
-    socket: &'a Arc<OwnedFd>,
-    snapshot: &'a Snapshot,
-    /// There are rate limits.
-    limited: bool,
-}
 
 /// Answers queries that arrive at `socket`. When stopped, answers those that wait in it.
 pub fn serve(socket: &Arc<OwnedFd>, context: &ServeContext) -> io::Result<()> {
@@ -79,175 +51,4 @@ pub fn serve(socket: &Arc<OwnedFd>, context: &ServeContext) -> io::Result<()> {
         }
     }
     Ok(())
-}
-
-/// Answers all queries of a batch.
-fn answer_batch(
-    batch: &mut Batch,
-    socket: &Arc<OwnedFd>,
-    context: &ServeContext,
-    worker: &mut Worker,
-    response: &mut Vec<u8>,
-) {
-    worker.begin_batch();
-    let snapshot = context.published.present();
-    let limited = worker.limiter.begin_batch(snapshot.limits(), Instant::now);
-    worker.sampler.set_rate(snapshot.server_options().query_log);
-    let shared = BatchContext {
-        serve: context,
-        socket,
-        snapshot: &snapshot,
-        limited,
-    };
-    let mut begun = 0;
-    while begun < batch.received() {
-        let first = begun;
-        let result = catch_unwind(AssertUnwindSafe(|| {
-            answer_some(&mut begun, batch, shared, worker, response);
-        }));
-        // After an internal error the query that caused it gets no response. If the error occurred while several were
-        // looked up, that is the first of them. The others are answered.
-        if result.is_err() {
-            begun = begun.max(first + 1);
-            batch.discard(begun - 1);
-            worker.sampler.reset();
-            context.counts.count_failure();
-        }
-    }
-}
-
-/// Answers the next queries of the batch. They are looked up in steps, each for all of them, so that memory accesses
-/// overlap.
-///
-/// `begun` is the number of queries in the batch whose answer was begun. It is counted while they are answered, so that
-/// it is also right after a panic.
-fn answer_some(
-    begun: &mut usize,
-    batch: &mut Batch,
-    shared: BatchContext<'_>,
-    worker: &mut Worker,
-    response: &mut Vec<u8>,
-) {
-    let snapshot = shared.snapshot;
-    let first = *begun;
-    let mut queries: ArrayVec<FastPath<'_>, LOOKUP_BATCH> = ArrayVec::new();
-    for Received { datagram, sender, .. } in batch.each_from(first).take(LOOKUP_BATCH) {
-        queries.push(FastPath::read(snapshot, datagram, || sender.address()));
-    }
-    queries.iter_mut().for_each(|query| query.look_up(snapshot));
-    for (query, received) in queries.iter_mut().zip(batch.each_from(first)) {
-        query.find(snapshot, received.datagram, &worker.counts.by_name);
-    }
-    for (query, received) in queries.iter().zip(batch.each_from(first)) {
-        *begun += 1;
-        let is_logged = worker.sampler.is_due();
-        let outcome = match is_logged {
-            // The log needs the original query, which the fast path overwrites, and the line, which only `respond`
-            // reports.
-            true => None,
-            false => query.answer(snapshot, received.datagram, worker),
-        };
-        match outcome {
-            Some(outcome) if !shared.limited => shared.serve.counts.count(Transport::Udp, Some(outcome)),
-            _ => answer_slowly(received, outcome, is_logged, shared, worker, response),
-        }
-    }
-}
-
-/// Everything that is not on the fast path: other queries, requests for Python, rate limits and the query log.
-/// `outcome` is that of the fast path, if it has answered the query.
-///
-/// Never inlined, to keep the code of the fast path small.
-#[inline(never)]
-fn answer_slowly(
-    received: Received<'_>,
-    outcome: Option<Outcome>,
-    is_logged: bool,
-    shared: BatchContext<'_>,
-    worker: &mut Worker,
-    response: &mut Vec<u8>,
-) {
-    let snapshot = shared.snapshot;
-    let (address, transport) = (received.sender.address(), Transport::Udp);
-    let requests = snapshot.server_options().requests;
-    if outcome.is_none() && requests.any() && requests.include(received.datagram.message(), transport) {
-        worker.sampler.reset();
-        // Without a response, nothing is sent now.
-        if shared.limited && !admits(snapshot, address, received.datagram.message(), worker) {
-            return worker.counts.count_limited();
-        }
-        return shared.serve.published.requests.add_datagram(DatagramRequest {
-            message: received.datagram.message().into(),
-            answer: Box::default(),
-            client: address,
-            return_path: received.return_path(shared.socket),
-        });
-    }
-    let datagram = &mut *received.datagram;
-    let client = Client { address, transport };
-    let logged_query = is_logged.then(|| datagram.message().to_vec());
-    let mut signed_query = None;
-    let outcome = outcome.or_else(|| {
-        let outcome = respond(snapshot, datagram.message(), client, worker, response)?;
-        signed_query = outcome.signed.then(|| Box::from(datagram.message()));
-        datagram.set_response(response);
-        Some(outcome)
-    });
-    match outcome {
-        Some(outcome) if shared.limited => apply_rate_limit(snapshot, address, outcome, worker, datagram),
-        outcome => shared.serve.counts.count(Transport::Udp, outcome),
-    }
-    if let Some(message) = logged_query {
-        let query_log = &shared.serve.published.query_log;
-        worker
-            .sampler
-            .log(query_log, &message, client, outcome, datagram.response());
-    }
-    if let Some(message) = signed_query.filter(|_| !datagram.response().is_empty()) {
-        let request = DatagramRequest {
-            message,
-            answer: datagram.response().into(),
-            client: address,
-            return_path: received.return_path(shared.socket),
-        };
-        shared.serve.published.requests.add_datagram(request);
-        received.datagram.set_received(0);
-    }
-}
-
-/// Whether the rate limit lets Python answer a request. Only responses to IXFR can be long; those to NOTIFY and UPDATE
-/// are shorter than the requests.
-fn admits(snapshot: &Snapshot, client: IpAddr, request: &[u8], worker: &mut Worker) -> bool {
-    let asked = Query::read(request).and_then(|query| Some(query.asked()?.1));
-    let (limits, outcome) = (snapshot.limits(), Outcome::new(rcode::NOERROR));
-    // The limiter finds the name of the zone in the question, which the response repeats.
-    asked != Some(kind::IXFR) || worker.limiter.check(limits, client, outcome, request) == Action::Send
-}
-
-/// Sends, truncates or drops the response. After a truncated one (`Slip`) a real client retries over TCP, and the owner
-/// of a forged address gets little data.
-fn apply_rate_limit(
-    snapshot: &Snapshot,
-    client: IpAddr,
-    outcome: Outcome,
-    worker: &mut Worker,
-    datagram: &mut Datagram,
-) {
-    match worker
-        .limiter
-        .check(snapshot.limits(), client, outcome, datagram.response())
-    {
-        Action::Send => worker.counts.count(Transport::Udp, Some(outcome)),
-        Action::Slip => {
-            let length = datagram.length();
-            let length = truncate(&mut datagram.buffer[..length]);
-            datagram.set_response_length(length);
-            worker.counts.count_slipped(outcome.code);
-        }
-        Action::Drop => {
-            // Without a response, nothing is sent.
-            datagram.set_received(0);
-            worker.counts.count_limited();
-        }
-    }
 }
