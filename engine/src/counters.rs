@@ -23,6 +23,7 @@ pub struct Counts {
     failed: AtomicU64,
     limited_dropped: AtomicU64,
     limited_slipped: AtomicU64,
+    shed: AtomicU64,
     open: AtomicU64,
     connections: AtomicU64,
     displaced: AtomicU64,
@@ -55,6 +56,11 @@ impl Counts {
         add(&self.codes[Transport::Udp as usize][0][usize::from(code).min(CODES - 1)]);
         add(&self.truncated);
         add(&self.limited_slipped);
+    }
+
+    /// Counts a response that was dropped because too many queries were waiting.
+    pub fn count_shed(&self) {
+        add(&self.shed);
     }
 
     /// Counts an accepted connection, and whether another one was closed for it.
@@ -103,6 +109,8 @@ pub struct Totals {
     pub limited_dropped: u64,
     /// Empty, truncated responses sent by the rate limit.
     pub limited_slipped: u64,
+    /// Responses that were dropped because too many queries were waiting.
+    pub shed: u64,
     /// Open TCP connections.
     pub open: u64,
     /// Accepted TCP connections.
@@ -136,6 +144,7 @@ impl Counters {
             totals.failed += get(&counts.failed);
             totals.limited_dropped += get(&counts.limited_dropped);
             totals.limited_slipped += get(&counts.limited_slipped);
+            totals.shed += get(&counts.shed);
             totals.open += get(&counts.open);
             totals.connections += get(&counts.connections);
             totals.displaced += get(&counts.displaced);

@@ -3,7 +3,7 @@
 //! The path of a query:
 //!
 //! ```text
-//! serve              UDP datagrams in batches, or a TCP stream
+//! serve              UDP datagrams in batches, from a socket or through AF_XDP; or a TCP stream
 //!   │  publish       the current snapshot, without a lock
 //!   ▼
 //! fast_path          one question for a steered name, no option but a client subnet: most queries

@@ -1,6 +1,6 @@
 //! The result of a query, without the response itself.
 
-use crate::wire::QUESTION_AT;
+use crate::wire::{rcode, QUESTION_AT};
 
 /// What counters, rate limits and the query log need to know about an answered query.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,5 +32,11 @@ impl Outcome {
             signed: false,
             counts_as: QUESTION_AT as u16,
         }
+    }
+
+    /// Whether a query for a random name from a forged address can have this result: an error, or a name that no zone
+    /// lists, such as one below a wildcard.
+    pub fn is_expendable(&self) -> bool {
+        !self.has_valid_cookie && (self.code != rcode::NOERROR || usize::from(self.counts_as) != QUESTION_AT)
     }
 }

@@ -5,9 +5,10 @@ use std::net::{IpAddr, SocketAddr};
 use std::os::fd::{IntoRawFd, RawFd};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use pyo3::exceptions::{PyOSError, PyValueError};
+use pyo3::exceptions::{PyKeyError, PyOSError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::PyBytes;
+use trunkline_xdp::Destination;
 
 use crate::client::{Client, Transport};
 use crate::error::Unreadable;
@@ -16,6 +17,7 @@ use crate::query_log::LogEntry;
 use crate::requests::DatagramRequest;
 use crate::respond::respond;
 use crate::serve::bind::{CannotBind, Descriptors};
+use crate::serve::interface::{Interface, InterfaceDescriptors};
 use crate::serve::Service;
 use crate::worker::Worker;
 
@@ -68,6 +70,9 @@ fn entry_tuple(entry: LogEntry) -> EntryTuple {
         entry.size,
     )
 }
+
+/// The fields of the Python class `XdpSockets`, in order.
+type XdpTuple = (String, u32, u32, bool, [RawFd; 3], Vec<[RawFd; 2]>);
 
 /// A message over UDP that Python answers.
 #[pyclass(frozen, module = "trunkline._engine")]
@@ -166,6 +171,93 @@ impl Engine {
             .collect()
     }
 
+    fn attach_xdp(
+        &self,
+        py: Python<'_>,
+        name: String,
+        index: u32,
+        queues: u32,
+        native: bool,
+        zero_copy: bool,
+    ) -> PyResult<()> {
+        let interface = py.detach(|| Interface::attach(name, index, queues, native, zero_copy))?;
+        self.service().interfaces.push(interface);
+        Ok(())
+    }
+
+    fn adopt_xdp(&self, given: XdpTuple) -> PyResult<()> {
+        let (name, index, layout, is_native, filter, queues) = given;
+        let interface = Interface::adopt(InterfaceDescriptors {
+            name,
+            index,
+            layout,
+            is_native,
+            filter,
+            queues,
+        })?;
+        self.service().interfaces.push(interface);
+        Ok(())
+    }
+
+    fn xdp_sockets(&self) -> Vec<XdpTuple> {
+        let service = self.service();
+        let all = service.interfaces.iter().map(Interface::descriptors);
+        all.map(|one| {
+            (
+                one.name,
+                one.index,
+                one.layout,
+                one.is_native,
+                one.filter,
+                one.queues,
+            )
+        })
+        .collect()
+    }
+
+    fn select_xdp(
+        &self,
+        name: &str,
+        destinations: Vec<([u8; 6], u16, String, u16)>,
+        mtu: usize,
+    ) -> PyResult<()> {
+        let destinations = destinations.into_iter().map(|(hardware, vlan, host, port)| {
+            let address = SocketAddr::new(address(&host)?, port);
+            Ok(Destination {
+                hardware,
+                vlan,
+                address,
+            })
+        });
+        let destinations: Vec<_> = destinations.collect::<PyResult<_>>()?;
+        match self.service().interfaces.iter_mut().find(|one| one.name == name) {
+            Some(interface) => Ok(interface.select(&destinations, mtu)?),
+            None => Err(PyKeyError::new_err(name.to_owned())),
+        }
+    }
+
+    /// The fields of the Python class `XdpState`, in order.
+    #[allow(clippy::type_complexity)]
+    fn xdp_states(&self) -> Vec<(String, bool, bool, usize, u64, u64, u64)> {
+        let service = self.service();
+        let all = service
+            .interfaces
+            .iter()
+            .map(|one| (one.name.clone(), one.state()));
+        all.map(|(name, one)| {
+            (
+                name,
+                one.is_native,
+                one.is_zero_copy,
+                one.queues,
+                one.queries,
+                one.damaged,
+                one.overflowed,
+            )
+        })
+        .collect()
+    }
+
     fn start(&self, py: Python<'_>) -> PyResult<()> {
         Ok(py.detach(|| self.service().start(&self.published, &self.published.counters))?)
     }
@@ -188,6 +280,7 @@ impl Engine {
             ("failed", sums.failed),
             ("limited_dropped", sums.limited_dropped),
             ("limited_slipped", sums.limited_slipped),
+            ("shed", sums.shed),
             ("connections_open", sums.open),
             ("connections_taken", sums.connections),
             ("connections_displaced", sums.displaced),

@@ -21,6 +21,7 @@ contents:
   - {src: packaging/native/trunkline.sh, dst: /usr/bin/trunkline, file_info: {mode: 0755}}
   - {src: packaging/native/options, dst: /etc/trunkline/options, type: config|noreplace, file_info: {mode: 0644}}
   - {src: "${BUILD}/trunkline.service", dst: /usr/lib/systemd/system/trunkline.service, file_info: {mode: 0644}, expand: true}
+  - {src: packaging/trunkline-xdp.conf, dst: /usr/share/trunkline/trunkline-xdp.conf, file_info: {mode: 0644}}
   - {src: "${BUILD}/trunkline.1.gz", dst: /usr/share/man/man1/trunkline.1.gz, file_info: {mode: 0644}, expand: true}
   - {src: "${BUILD}/bash", dst: /usr/share/bash-completion/completions/trunkline, file_info: {mode: 0644}, expand: true}
   - {src: "${BUILD}/zsh", dst: /usr/share/zsh/vendor-completions/_trunkline, file_info: {mode: 0644}, expand: true}

@@ -54,6 +54,8 @@ class Counters:
     """Queries over UDP that were dropped by the rate limit."""
     limited_slipped: int
     """Responses that were truncated by the rate limit."""
+    shed: int
+    """Responses that were dropped because a queue of AF_XDP was overloaded: errors, and names that no zone lists."""
     connections_open: int
     """Open TCP connections."""
     connections_taken: int
@@ -78,7 +80,7 @@ class Counters:
         answered = {
             transport: sum(self.by_transport[transport, code] for code in CODES.values()) for transport in TRANSPORTS
         }
-        limited = {"udp": self.limited_dropped, "tcp": 0}
+        limited = {"udp": self.limited_dropped + self.shed, "tcp": 0}
         return {each: answered[each] + self.silence[each] + limited[each] for each in TRANSPORTS}
 
     @property
@@ -145,6 +147,54 @@ class Sockets(NamedTuple):
     tcp: int
 
 
+class XdpSockets(NamedTuple):
+    """The file descriptors of an interface that is served through AF_XDP: those of the filter, and of each queue."""
+
+    interface: str
+    number: int
+    """The interface's index."""
+    layout: int
+    """The version of what the descriptors refer to."""
+    is_native: bool
+    filter: Sequence[int]
+    queues: Sequence[Sequence[int]]
+
+    @property
+    def descriptors(self) -> tuple[int, ...]:
+        """All of them."""
+        return (*self.filter, *(descriptor for queue in self.queues for descriptor in queue))
+
+
+class XdpDestination(NamedTuple):
+    """Where a query must be sent to for AF_XDP to get it: Ethernet address, VLAN (0: none), IP address and port."""
+
+    hardware: bytes
+    vlan: int
+    host: str
+    port: int
+
+
+class XdpState(NamedTuple):
+    """How an interface is served through AF_XDP."""
+
+    interface: str
+    is_native: bool
+    is_zero_copy: bool
+    queues: int
+    """The number of queues whose queries this process gets now; with 0, all reach the sockets."""
+    queries: int
+    """Received messages. `Counters` has them too, as UDP."""
+    damaged: int
+    """Frames with a wrong length or checksum."""
+    overflowed: int
+    """Frames that were dropped because too many were waiting."""
+
+    @property
+    def mode(self) -> str:
+        """From the fastest to the slowest: "zero-copy", "native" or "generic"."""
+        return "zero-copy" if self.is_zero_copy else "native" if self.is_native else "generic"
+
+
 class Engine:
     """Answers from the last published snapshot. Before the first one, every query is refused."""
 
@@ -194,6 +244,36 @@ class Engine:
     def sockets(self) -> list[Sockets]:
         """All sockets in the order in which they were bound or adopted. `stop` closes them."""
         return [Sockets(*one) for one in self._native.sockets()]
+
+    def attach_xdp(self, name: str, index: int, queues: int, *, native: bool = True, zero_copy: bool = True) -> None:
+        """Prepare to answer through AF_XDP on an interface, with a thread for each queue. Call it before `start`.
+
+        Native mode and zero copy are used if they are permitted and the driver has them. It needs privileges; `OSError`
+        says which step failed.
+        """
+        self._native.attach_xdp(name, index, queues, native, zero_copy)
+
+    def adopt_xdp(self, given: XdpSockets) -> None:
+        """The same without privileges, for an interface of another process. `OSError` if that is impossible.
+
+        The caller closes its own descriptors before `start`. The queues are read once the other process has stopped.
+        """
+        self._native.adopt_xdp(given)
+
+    def select_xdp(self, name: str, destinations: Sequence[XdpDestination], mtu: int) -> None:
+        """Take the queries to these destinations from an interface, and no others; at most 4,096 count.
+
+        Each must be covered by a bound address, whose socket sends the responses that exceed the MTU.
+        """
+        self._native.select_xdp(name, destinations, mtu)
+
+    def xdp_sockets(self) -> list[XdpSockets]:
+        """The descriptors of all attached or adopted interfaces. `stop` closes them."""
+        return [XdpSockets(*one) for one in self._native.xdp_sockets()]
+
+    def xdp_states(self) -> list[XdpState]:
+        """The current state of these interfaces."""
+        return [XdpState(*one) for one in self._native.xdp_states()]
 
     def start(self) -> None:
         """Start answering. Until then nothing is read from the sockets."""

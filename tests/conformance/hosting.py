@@ -6,7 +6,8 @@ import socket
 import struct
 from array import array
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
 
@@ -120,6 +121,8 @@ class Host:
 
     engine: Engine
     address: tuple[str, int]
+    clients: str = "127.0"
+    """The first half of IPv4 addresses that queries can be sent from."""
 
     def ask(self, name: str, type: str = "A", *, subnet: str = "", tcp: bool = False, payload: int = 1232,
             edns: bool = True, options: Iterable[dns.edns.Option] = ()) -> dns.message.Message:  # fmt: skip
@@ -150,6 +153,10 @@ class Host:
     def connect(self, client: str = "") -> socket.socket:
         """A TCP connection, optionally from a given source address."""
         return socket.create_connection(self.address, TIMEOUT, (client, 0) if client else None)
+
+
+Serve = Callable[..., AbstractContextManager[Host]]
+"""The fixture `serve`: it takes an engine, and perhaps the number of `threads`."""
 
 
 def header(id: int = 7, flags: int = 0, counts: tuple[int, int, int, int] = (1, 0, 0, 0)) -> bytes:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from hosting import Host, change, zone
+from hosting import Host, Serve, change, zone
 
 from trunkline.engine import Engine
 
@@ -30,15 +30,13 @@ host 600 A 192.0.2.5
 """
 
 
-@pytest.fixture
-def apart() -> Iterator[Host]:
+@pytest.fixture(scope="module")
+def apart(serve: Serve) -> Iterator[Host]:
     engine = Engine()
     zones = [zone("example.com.", PARENT), zone("child.example.com.", CHILD)]
     engine.publish(change(None, zones, []), whole=True)
-    (address,) = engine.bind([("127.0.0.1", 0)])
-    engine.start()
-    yield Host(engine, address)
-    engine.stop()
+    with serve(engine) as host:
+        yield host
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from hosting import Host, change, zone
+from hosting import Host, Serve, change, zone
 
 from trunkline.engine import Engine
 
@@ -23,14 +23,12 @@ mail 600 AAAA 2001:db8::2
 ADDRESS = bytes((192, 0, 2, 2))
 
 
-@pytest.fixture
-def twice() -> Iterator[Host]:
+@pytest.fixture(scope="module")
+def twice(serve: Serve) -> Iterator[Host]:
     engine = Engine()
     engine.publish(change(None, [zone("example.com.", ZONE)], []), whole=True)
-    (address,) = engine.bind([("127.0.0.1", 0)])
-    engine.start()
-    yield Host(engine, address)
-    engine.stop()
+    with serve(engine) as host:
+        yield host
 
 
 @pytest.mark.parametrize("type", ["MX", "SRV"])

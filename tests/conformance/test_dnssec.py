@@ -16,7 +16,7 @@ import dns.rdatatype
 import pytest
 from dns.rdatatype import RdataType
 from example_zones import CLIENTS, CONDUCT, STEERED, ZONES
-from hosting import Host, change, client_table, is_authoritative, is_truncated, scope, texts
+from hosting import Serve, change, client_table, is_authoritative, is_truncated, scope, texts
 from signing import NXNAME, Validator, listed_types, make_key, signed
 
 from trunkline.engine import Engine
@@ -173,20 +173,18 @@ def test_clients_without_the_flag_do_get_no_signatures() -> None:
     assert (response.rcode(), len(response.authority)) == (dns.rcode.NXDOMAIN, 1)
 
 
-def test_steered_names_are_signed_only_for_clients_that_want_it() -> None:
+def test_steered_names_are_signed_only_for_clients_that_want_it(serve: Serve) -> None:
     """Over a socket, because the engine has a fast path for such queries there."""
-    host = engine(SIGNED)
-    (address,) = host.bind([("127.0.0.1", 0)])
-    host.start()
-    for name, wants, expected in [
+    table = [
         ("www.example.com", False, ["A"]),
         ("www.example.com", True, ["A", "RRSIG A"]),
         ("www.example.com", False, ["A"]),
         ("unhosted.test", True, []),
-    ]:
-        query = dns.message.make_query(name, "A", use_edns=0, want_dnssec=wants)
-        assert types(Host(host, address).send(query)) == expected
-    host.stop()
+    ]
+    with serve(engine(SIGNED)) as host:
+        for name, wants, expected in table:
+            query = dns.message.make_query(name, "A", use_edns=0, want_dnssec=wants)
+            assert types(host.send(query)) == expected
 
 
 def random_names(chance: random.Random) -> list[str]:

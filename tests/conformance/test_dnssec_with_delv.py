@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 import dns.dnssec
 import dns.name
 import pytest
-from hosting import answer, change, client_table, group, steered, zone
+from hosting import Serve, answer, change, client_table, group, steered, zone
 from signing import ALGORITHM, SIGNING_KEY, make_key, public_key, signed
 
 from trunkline.engine import Engine
@@ -59,7 +59,7 @@ def ds(origin: str, key: ZoneKey) -> str:
 
 
 @pytest.fixture(scope="module")
-def delv(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[..., list[str]]]:
+def delv(serve: Serve, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[..., list[str]]]:
     """Runs `delv`, and returns its results. It prints one for consecutive records that have the same."""
     top, old, child = make_key(), make_key(), make_key()
     zones = [
@@ -69,8 +69,6 @@ def delv(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[..., lis
     ]
     engine = Engine()
     engine.publish(change(client_table({}), zones, STEERED), whole=True)
-    ((host, port),) = engine.bind([("127.0.0.1", 0)])
-    engine.start()
     anchors = tmp_path_factory.mktemp("delv") / "anchors"
     key = base64.b64encode(top.public).decode()
     anchors.write_text(f'trust-anchors {{ example.com. static-key {SIGNING_KEY} 3 {ALGORITHM:d} "{key}"; }};\n')
@@ -81,8 +79,9 @@ def delv(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[..., lis
         found = [line.removeprefix("; ") for line in done.stdout.splitlines()]
         return [line for line in found if line in (VALID, ABSENT, UNSIGNED)] or [done.stderr]
 
-    yield run
-    engine.stop()
+    with serve(engine) as served:
+        host, port = served.address
+        yield run
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from ipaddress import ip_address
 
 import pytest
-from hosting import Host, answer, change, client_table, data, group, is_truncated, steered, zone
+from hosting import Host, Serve, answer, change, client_table, data, group, is_truncated, steered, zone
 
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Draw, Group
@@ -27,7 +27,7 @@ def pool(count: int, first: str, draw: Draw = Draw.ROTATE) -> Group:
 
 
 @pytest.fixture(scope="module")
-def large() -> Iterator[Host]:
+def large(serve: Serve) -> Iterator[Host]:
     engine = Engine()
     names = [
         steered("sixty.example.com", answer(pool(60, "198.18.0.0")), plan=(0,)),
@@ -40,10 +40,8 @@ def large() -> Iterator[Host]:
         ),
     ]
     engine.publish(change(client_table({}), [zone("example.com", ZONE)], names), whole=True)
-    (address,) = engine.bind([("127.0.0.1", 0)], threads=2)
-    engine.start()
-    yield Host(engine, address)
-    engine.stop()
+    with serve(engine, threads=2) as host:
+        yield host
 
 
 @pytest.mark.parametrize(("name", "type"), [("sixty", "A"), ("pools", "A"), ("sixty", "AAAA")])

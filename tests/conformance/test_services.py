@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import dns.name
 import dns.rdatatype
 import pytest
-from hosting import Host, answer, change, client_table, data, group, is_truncated, steered, zone
+from hosting import Host, Serve, answer, change, client_table, data, group, is_truncated, steered, zone
 
 from trunkline.engine import Engine
 
@@ -48,14 +48,12 @@ many 60 TXT "nothing else"
 
 
 @pytest.fixture(scope="module")
-def service_records() -> Iterator[Host]:
+def service_records(serve: Serve) -> Iterator[Host]:
     engine = Engine()
     www = steered("www.example.com", answer(group("198.51.100.1")), plan=(0,))
     engine.publish(change(client_table({}), [zone("example.com", SERVICES)], [www]), whole=True)
-    (address,) = engine.bind([("127.0.0.1", 0)])
-    engine.start()
-    yield Host(engine, address)
-    engine.stop()
+    with serve(engine) as host:
+        yield host
 
 
 HOST = ["host A", "host AAAA"]

@@ -115,7 +115,7 @@ def test_queries_sent_before_garbage_are_answered(host: Host) -> None:
 
 
 def test_many_connections_are_answered_simultaneously(host: Host) -> None:
-    connections = [host.connect(f"127.0.{number % 4}.1") for number in range(200)]
+    connections = [host.connect(f"{host.clients}.{number % 4}.1") for number in range(200)]
     for number, connection in enumerate(connections):
         connection.sendall(framed("mail.example.com", number))
     assert [receive(connection).id for connection in connections] == list(range(200))

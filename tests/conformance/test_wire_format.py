@@ -8,7 +8,7 @@ import dns.message
 import dns.name
 import dns.rdatatype
 import pytest
-from hosting import Host, change, client_table
+from hosting import Host, Serve, change, client_table
 
 from trunkline.documents.zones.zone_file import read_zone_file, write_zone_file
 from trunkline.engine import Engine
@@ -78,7 +78,7 @@ def label(type: str) -> str:
 
 
 @pytest.fixture(scope="module")
-def typed() -> Iterator[Host]:
+def typed(serve: Serve) -> Iterator[Host]:
     lines = (f"{label(type)} 60 {type} {text}\n" for type, (text, _) in TYPES.items())
     once = read_zone_file(HEAD + "".join(lines), "example.com", "types.zone").zone
     # Exported and parsed again it is the same: every export can be imported.
@@ -86,10 +86,8 @@ def typed() -> Iterator[Host]:
     assert not again.contents.problems
     engine = Engine()
     engine.publish(change(client_table({}), [compile_zone(again, 1)], []), whole=True)
-    (address,) = engine.bind([("127.0.0.1", 0)])
-    engine.start()
-    yield Host(engine, address)
-    engine.stop()
+    with serve(engine) as host:
+        yield host
 
 
 @pytest.mark.parametrize("type", TYPES)

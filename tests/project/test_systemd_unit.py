@@ -51,8 +51,12 @@ def test_it_has_only_the_privilege_for_low_ports() -> None:
 
 
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="there is no systemd here")
-def test_systemd_accepts_it(tmp_path: Path) -> None:
+@pytest.mark.parametrize("drop_in", ["", "trunkline-xdp.conf"])
+def test_systemd_accepts_it(tmp_path: Path, drop_in: str) -> None:
     copy = tmp_path / UNIT.name
     copy.write_text(re.sub(r"/opt/trunkline/bin/trunkline", sys.executable, UNIT.read_text()))
+    if drop_in:
+        (folder := tmp_path / f"{UNIT.name}.d").mkdir()
+        shutil.copy(UNIT.with_name(drop_in), folder)
     done = subprocess.run(["systemd-analyze", "verify", "--man=no", str(copy)], capture_output=True, text=True)
     assert (done.returncode, done.stdout + done.stderr) == (0, "")

@@ -1,12 +1,10 @@
-//! Answers a batch of datagrams.
+//! Answers a batch of datagrams, whether they came through a socket or through AF_XDP.
 //!
 //! Most queries are answered by the fast path, which turns a query into its response in place. `respond` answers all
 //! others.
 
 use std::net::IpAddr;
-use std::os::fd::OwnedFd;
 use std::panic::{catch_unwind, AssertUnwindSafe};
-use std::sync::Arc;
 use std::time::Instant;
 
 use arrayvec::ArrayVec;
@@ -19,7 +17,7 @@ use crate::query::Query;
 use crate::rate_limit::Action;
 use crate::requests::DatagramRequest;
 use crate::respond::respond;
-use crate::serve::syscalls::{Batch, Received};
+use crate::serve::syscalls::ReturnPath;
 use crate::serve::ServeContext;
 use crate::snapshot::Snapshot;
 use crate::wire::truncate::truncate;
@@ -29,20 +27,50 @@ use crate::worker::Worker;
 /// The number of queries that are looked up together. Their data fits into the level 1 cache.
 const LOOKUP_BATCH: usize = 32;
 
+/// Datagrams that were received together.
+pub trait Datagrams {
+    /// Their number.
+    fn received(&self) -> usize;
+
+    /// Those from this number on. Each query is turned into its response; otherwise nothing is sent.
+    fn each_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)>;
+
+    /// Whether so many others wait that some are about to be lost.
+    fn is_overloaded(&self) -> bool {
+        false
+    }
+
+    /// Does not answer this one.
+    fn discard(&mut self, number: usize) {
+        if let Some((datagram, _)) = self.each_from(number).next() {
+            datagram.set_received(0);
+        }
+    }
+}
+
+/// Where a datagram came from.
+pub trait Sender {
+    /// The source address.
+    fn address(&self) -> IpAddr;
+
+    /// For a response that is sent later; nothing if there is no socket for it.
+    fn return_path(&self) -> Option<ReturnPath>;
+}
+
 /// What all queries of a batch have in common.
 #[derive(Clone, Copy)]
 struct BatchContext<'a> {
     serve: &'a ServeContext,
-    socket: &'a Arc<OwnedFd>,
     snapshot: &'a Snapshot,
     /// There are rate limits.
     limited: bool,
+    /// Responses that floods cause are dropped, so that others need not be.
+    overloaded: bool,
 }
 
 /// Answers all queries of a batch.
 pub fn answer_batch(
-    batch: &mut Batch,
-    socket: &Arc<OwnedFd>,
+    batch: &mut impl Datagrams,
     context: &ServeContext,
     worker: &mut Worker,
     response: &mut Vec<u8>,
@@ -53,9 +81,9 @@ pub fn answer_batch(
     worker.sampler.set_rate(snapshot.server_options().query_log);
     let shared = BatchContext {
         serve: context,
-        socket,
         snapshot: &snapshot,
         limited,
+        overloaded: batch.is_overloaded(),
     };
     let mut begun = 0;
     while begun < batch.received() {
@@ -81,7 +109,7 @@ pub fn answer_batch(
 /// it is also right after a panic.
 fn answer_some(
     begun: &mut usize,
-    batch: &mut Batch,
+    batch: &mut impl Datagrams,
     shared: BatchContext<'_>,
     worker: &mut Worker,
     response: &mut Vec<u8>,
@@ -89,25 +117,25 @@ fn answer_some(
     let snapshot = shared.snapshot;
     let first = *begun;
     let mut queries: ArrayVec<FastPath<'_>, LOOKUP_BATCH> = ArrayVec::new();
-    for Received { datagram, sender, .. } in batch.each_from(first).take(LOOKUP_BATCH) {
+    for (datagram, sender) in batch.each_from(first).take(LOOKUP_BATCH) {
         queries.push(FastPath::read(snapshot, datagram, || sender.address()));
     }
     queries.iter_mut().for_each(|query| query.look_up(snapshot));
-    for (query, received) in queries.iter_mut().zip(batch.each_from(first)) {
-        query.find(snapshot, received.datagram, &worker.counts.by_name);
+    for (query, (datagram, _)) in queries.iter_mut().zip(batch.each_from(first)) {
+        query.find(snapshot, datagram, &worker.counts.by_name);
     }
-    for (query, received) in queries.iter().zip(batch.each_from(first)) {
+    for (query, (datagram, sender)) in queries.iter().zip(batch.each_from(first)) {
         *begun += 1;
         let is_logged = worker.sampler.is_due();
         let outcome = match is_logged {
             // The log needs the original query, which the fast path overwrites, and the line, which only `respond`
             // reports.
             true => None,
-            false => query.answer(snapshot, received.datagram, worker),
+            false => query.answer(snapshot, datagram, worker),
         };
         match outcome {
             Some(outcome) if !shared.limited => shared.serve.counts.count(Transport::Udp, Some(outcome)),
-            _ => answer_slowly(received, outcome, is_logged, shared, worker, response),
+            _ => answer_slowly(datagram, sender, outcome, is_logged, shared, worker, response),
         }
     }
 }
@@ -118,7 +146,8 @@ fn answer_some(
 /// Never inlined, to keep the code of the fast path small.
 #[inline(never)]
 fn answer_slowly(
-    received: Received<'_>,
+    datagram: &mut Datagram,
+    sender: impl Sender,
     outcome: Option<Outcome>,
     is_logged: bool,
     shared: BatchContext<'_>,
@@ -126,22 +155,16 @@ fn answer_slowly(
     response: &mut Vec<u8>,
 ) {
     let snapshot = shared.snapshot;
-    let (address, transport) = (received.sender.address(), Transport::Udp);
+    let (address, transport) = (sender.address(), Transport::Udp);
     let requests = snapshot.server_options().requests;
-    if outcome.is_none() && requests.any() && requests.include(received.datagram.message(), transport) {
+    if outcome.is_none() && requests.any() && requests.include(datagram.message(), transport) {
         worker.sampler.reset();
         // Without a response, nothing is sent now.
-        if shared.limited && !admits(snapshot, address, received.datagram.message(), worker) {
+        if shared.limited && !admits(snapshot, address, datagram.message(), worker) {
             return worker.counts.count_limited();
         }
-        return shared.serve.published.requests.add_datagram(DatagramRequest {
-            message: received.datagram.message().into(),
-            answer: Box::default(),
-            client: address,
-            return_path: received.return_path(shared.socket),
-        });
+        return hand_to_python(datagram.message().into(), &[], &sender, shared);
     }
-    let datagram = &mut *received.datagram;
     let client = Client { address, transport };
     let logged_query = is_logged.then(|| datagram.message().to_vec());
     let mut signed_query = None;
@@ -152,6 +175,10 @@ fn answer_slowly(
         Some(outcome)
     });
     match outcome {
+        Some(outcome) if shared.overloaded && outcome.is_expendable() => {
+            datagram.set_received(0);
+            worker.counts.count_shed();
+        }
         Some(outcome) if shared.limited => apply_rate_limit(snapshot, address, outcome, worker, datagram),
         outcome => shared.serve.counts.count(Transport::Udp, outcome),
     }
@@ -162,15 +189,21 @@ fn answer_slowly(
             .log(query_log, &message, client, outcome, datagram.response());
     }
     if let Some(message) = signed_query.filter(|_| !datagram.response().is_empty()) {
-        let request = DatagramRequest {
-            message,
-            answer: datagram.response().into(),
-            client: address,
-            return_path: received.return_path(shared.socket),
-        };
-        shared.serve.published.requests.add_datagram(request);
-        received.datagram.set_received(0);
+        hand_to_python(message, datagram.response(), &sender, shared);
+        datagram.set_received(0);
     }
+}
+
+fn hand_to_python(message: Box<[u8]>, answer: &[u8], sender: &impl Sender, shared: BatchContext<'_>) {
+    let Some(return_path) = sender.return_path() else {
+        return shared.serve.counts.count_failure();
+    };
+    shared.serve.published.requests.add_datagram(DatagramRequest {
+        message,
+        answer: answer.into(),
+        client: sender.address(),
+        return_path,
+    });
 }
 
 /// Whether the rate limit lets Python answer a request. Only responses to IXFR can be long; those to NOTIFY and UPDATE

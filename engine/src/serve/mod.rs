@@ -5,9 +5,11 @@ pub mod bind;
 pub mod buffered_stream;
 pub mod connection;
 pub mod connection_slots;
+pub mod interface;
 pub mod syscalls;
 pub mod tcp;
 pub mod udp;
+pub mod xdp;
 
 use std::io;
 use std::net::SocketAddr;
@@ -18,6 +20,7 @@ use std::thread::{Builder, JoinHandle};
 use crate::counters::{Counters, Counts};
 use crate::publish::Published;
 use crate::serve::bind::{bind, Bound, CannotBind, Descriptors};
+use crate::serve::interface::Interface;
 use crate::serve::syscalls::{SignalsBlocked, Waker};
 
 /// How often a stopping thread still answers what is waiting.
@@ -74,6 +77,8 @@ pub struct Service {
     bound: Vec<Bound>,
     /// Sockets that are served. They are closed together.
     serving: Vec<Bound>,
+    /// The interfaces whose queries are answered through AF_XDP. Their addresses must be bound before the start.
+    pub interfaces: Vec<Interface>,
     running: Vec<JoinHandle<()>>,
     stop_signal: Option<Arc<Stop>>,
 }
@@ -129,6 +134,14 @@ impl Service {
             listeners.push(bound.tcp.try_clone()?);
             self.serving.push(bound);
         }
+        for interface in &mut self.interfaces {
+            for thread in interface.threads(&self.serving) {
+                let context = context();
+                let serve = move || thread.serve(&context);
+                self.running
+                    .push(Builder::new().name("dns-xdp".into()).spawn(serve)?);
+            }
+        }
         if !listeners.is_empty() {
             let context = context();
             let serve = move || drop(tcp::serve(listeners, &context));
@@ -148,6 +161,7 @@ impl Service {
             // A thread that panicked has stopped too.
             let _ = thread.join();
         }
+        self.interfaces.clear();
         self.bound.clear();
         self.serving.clear();
     }

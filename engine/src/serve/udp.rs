@@ -22,7 +22,7 @@ const BUSY_TIMEOUT: Duration = Duration::from_millis(10);
 /// Answers queries that arrive at `socket`. When stopped, answers those that wait in it.
 pub fn serve(socket: &Arc<OwnedFd>, context: &ServeContext) -> io::Result<()> {
     set_receive_timeout(socket, BUSY_TIMEOUT)?;
-    let mut batch = Batch::with_capacity(BATCH);
+    let mut batch = Batch::of(Arc::clone(socket), BATCH);
     // The buffer for responses that the fast path cannot write.
     let mut response = Vec::with_capacity(LONGEST_QUERY);
     let mut worker = Worker::new(Arc::clone(&context.counts));
@@ -35,10 +35,10 @@ pub fn serve(socket: &Arc<OwnedFd>, context: &ServeContext) -> io::Result<()> {
         if stopping && drain_rounds.next().is_none() {
             break;
         }
-        match batch.receive(socket, busy && !stopping) {
+        match batch.receive(busy && !stopping) {
             Ok(_) => {
-                answer_batch(&mut batch, socket, context, &mut worker, &mut response);
-                batch.send(socket);
+                answer_batch(&mut batch, context, &mut worker, &mut response);
+                batch.send();
                 busy = true;
             }
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => match (stopping, busy) {

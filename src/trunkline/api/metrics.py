@@ -70,6 +70,7 @@ class _CurrentMetrics(Collector):
     def collect(self) -> Iterator[Metric]:
         """The current value of every metric, except those of statuses."""
         yield from self._dns()
+        yield from self._xdp()
         counts = traffic(self.node.engine, time.time())
         yield from self._queries(counts)
         yield from self._state()
@@ -102,6 +103,19 @@ class _CurrentMetrics(Collector):
         yield counter("dns_query_log_lost", help_text, now.samples_lost)
         help_text = "Messages other than queries that were dropped, because too many arrived at once."
         yield counter("dns_requests_lost", help_text, now.requests_lost)
+
+    def _xdp(self) -> Iterator[Metric]:
+        states = self.node.engine.xdp_states()
+        help_text = "Queues of an interface that are served through AF_XDP; with 0, its queries reach the sockets."
+        queues = {(one.interface, one.mode): one.queues for one in states}
+        yield gauge("dns_xdp_queues", help_text, queues, "interface", "mode")
+        queries = {one.interface: one.queries for one in states}
+        yield counter("dns_xdp_queries", "The UDP queries that were received through AF_XDP.", queries, "interface")
+        lost = {(one.interface, why): getattr(one, why) for one in states for why in ("damaged", "overflowed")}
+        help_text = "Frames that AF_XDP dropped: damaged, or overflowed because too many were waiting."
+        yield counter("dns_xdp_lost", help_text, lost, "interface", "why")
+        help_text = "Responses that an overloaded queue of AF_XDP dropped: errors, and names that no zone lists."
+        yield counter("dns_xdp_shed", help_text, self.node.engine.counters().shed)
 
     def _queries(self, counts: Traffic) -> Iterator[Metric]:
         help_text = "Queries for access domains by the client's line, as far as they use it."

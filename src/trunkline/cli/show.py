@@ -141,6 +141,7 @@ def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[object]]) -> Ou
     rows: list[tuple[str, str | Text]] = [
         ("node", Text.assemble(state_text(state), f": {node.because}")),
         ("DNS", ", ".join(node.dns)),
+        *(("AF_XDP", f"{one.interface}: {one.mode} mode, queues: {one.queues}") for one in node.dns_xdp),
         ("line table", node.line_table),
         ("objects", document_counts(node.documents) or "none yet: trunkline apply PATH"),
     ]

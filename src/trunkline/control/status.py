@@ -34,6 +34,7 @@ from trunkline.results.status import (
     StatusCount,
     Summary,
     UnconfirmedSerial,
+    XdpStatus,
     ZoneStatus,
 )
 from trunkline.runtime.memory import Latest
@@ -55,6 +56,7 @@ def node_status(node: Node) -> NodeStatus:
         held=str(held.reason) if held else "",
         held_reason=held.reason if held else None,
         problems=problems(node),
+        dns_xdp=tuple(XdpStatus(one.interface, one.mode, one.queues) for one in node.engine.xdp_states() if one.queues),
     )
 
 

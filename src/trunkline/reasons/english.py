@@ -9,6 +9,7 @@ from trunkline.reasons.english_errors import ERRORS
 from trunkline.reasons.english_file_problems import FILE_PROBLEMS
 from trunkline.reasons.english_problems import PROBLEMS
 from trunkline.reasons.english_traffic import TRAFFIC
+from trunkline.reasons.english_xdp import XDP
 from trunkline.reasons.english_zones import ZONES
 
 TEMPLATES: Mapping[str, str] = {
@@ -16,6 +17,7 @@ TEMPLATES: Mapping[str, str] = {
     **FILE_PROBLEMS,
     **ERRORS,
     **TRAFFIC,
+    **XDP,
     **ZONES,
     **ALERTS,
     # General

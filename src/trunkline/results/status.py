@@ -210,12 +210,21 @@ class ProblemStatus:
 
 
 @dataclass(frozen=True, slots=True)
+class XdpStatus:
+    """An interface that is served through AF_XDP. `mode` is "zero-copy", "native" or "generic"."""
+
+    interface: str
+    mode: str
+    queues: int
+
+
+@dataclass(frozen=True, slots=True)
 class NodeStatus:
     """The status of the node: whether it is ready, and the revision that it answers from. `stale` says that its answers
     may be outdated.
 
     `held` says why the brake holds changes; it is empty if it holds none. `problems` are the parts of the node that do
-    not work now.
+    not work now. `dns_xdp` has the interfaces that are served through AF_XDP.
     """
 
     ready: bool
@@ -229,6 +238,7 @@ class NodeStatus:
     held: str = ""
     held_reason: Reason | None = None
     problems: tuple[ProblemStatus, ...] = ()
+    dns_xdp: tuple[XdpStatus, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

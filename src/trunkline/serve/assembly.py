@@ -33,6 +33,7 @@ from trunkline.serve.settings import Settings
 from trunkline.serve.systemd import Systemd
 from trunkline.serve.upgrade import ProcessChannel
 from trunkline.serve.url_file import UrlFile, local_url
+from trunkline.serve.xdp import XdpInterfaces
 from trunkline.snapshot.server_options import ServerIdentity
 
 
@@ -40,6 +41,7 @@ def run(
     settings: Settings,
     engine: Engine,
     dns: tuple[tuple[str, int], ...],
+    xdp: XdpInterfaces,
     http: socket.socket,
     https: socket.socket | None,
     metrics: socket.socket | None,
@@ -68,7 +70,8 @@ def run(
         console = console_running(settings.console, url, settings.state, settings.log_format, settings.console_tls)
         async with url_file.written(), console:
             share, process = _share(settings, url), settings.process
-            await Server(node, sockets, systemd, url_file, share, settings.destinations, process).run(old_process)
+            server = Server(node, sockets, systemd, url_file, share, settings.destinations, process, xdp)
+            await server.run(old_process)
 
     uvloop.run(run_server())
 
@@ -131,6 +134,8 @@ def _log_addresses(node: Node, http: socket.socket, metrics: socket.socket | Non
                 f"another program, such as systemd-resolved, has port {port} on one address: DNS listens on the other "
                 "addresses of this machine; restart the node when they change"
             )
+    for one in node.engine.xdp_states():
+        log.info(f"AF_XDP is attached to {one.interface} in {one.mode} mode")
     if metrics:
         log.info(f"metrics and health on {join_host_port(*metrics.getsockname()[:2])}")
     name = http.getsockname()

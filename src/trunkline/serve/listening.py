@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Self
 
 from trunkline.documents.ip_text import join_host_port
-from trunkline.engine import Engine, Sockets
+from trunkline.engine import Engine, Sockets, XdpSockets
 from trunkline.errors import AddressInUse
 from trunkline.runtime.addresses import machine_addresses
 from trunkline.serve.options import AUTO, read_dns
@@ -113,8 +113,8 @@ def remove_unused_socket(path: Path) -> None:
 @dataclass(frozen=True, slots=True)
 class InheritedSockets:
     """File descriptors: the DNS sockets in the order of the command line, the HTTP socket, the channel to the old
-    process, and, which older versions do not pass on, the lock of the node's URL file, the HTTPS socket and the one for
-    metrics."""
+    process, and, which older versions do not pass on, the lock of the node's URL file, the HTTPS socket, the one for
+    metrics, and those of AF_XDP."""
 
     dns: tuple[Sockets, ...]
     http: int
@@ -122,6 +122,7 @@ class InheritedSockets:
     url_lock: int | None = None
     https: int | None = None
     metrics: int | None = None
+    xdp: tuple[XdpSockets, ...] = ()
 
     @classmethod
     def of(cls, environment: MutableMapping[str, str]) -> Self | None:
@@ -131,11 +132,12 @@ class InheritedSockets:
             return None
         found = json.loads(text)
         dns = tuple(Sockets(*one) for one in found["dns"])
-        return cls(dns, found["http"], found["line"], *(found.get(name) for name in OPTIONAL))
+        xdp = tuple(XdpSockets(*one) for one in found.get("xdp", ()))
+        return cls(dns, found["http"], found["line"], **{name: found.get(name) for name in OPTIONAL}, xdp=xdp)
 
     def as_environment(self) -> dict[str, str]:
         """The variable for the environment of the new process. The names in it are those of all versions."""
-        found = {"dns": self.dns, "http": self.http, "line": self.channel}
+        found = {"dns": self.dns, "http": self.http, "line": self.channel, "xdp": self.xdp}
         return {VARIABLE: json.dumps(found | {name: getattr(self, name) for name in OPTIONAL})}
 
     @property
@@ -143,4 +145,5 @@ class InheritedSockets:
         """All file descriptors."""
         dns = (descriptor for one in self.dns for descriptor in (*one.udp, one.tcp))
         optional = (getattr(self, name) for name in OPTIONAL)
-        return (*dns, self.http, self.channel, *(one for one in optional if one is not None))
+        xdp = (descriptor for one in self.xdp for descriptor in one.descriptors)
+        return (*dns, *xdp, self.http, self.channel, *(one for one in optional if one is not None))

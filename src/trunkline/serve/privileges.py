@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import grp
 import os
 import pwd
@@ -11,6 +12,9 @@ from pathlib import Path
 
 import trunkline
 from trunkline.errors import PrivilegeError, StoreUnreadable
+
+CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_BPF = 12, 14, 39
+CAPABILITY_VERSION_3 = 0x20080522
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,6 +80,21 @@ def _change_to(identity: Identity) -> None:
     with suppress(PermissionError):
         os.setuid(0)
         raise RuntimeError(f"this process runs as {identity.name}, but could become root again")
+
+
+def drop_xdp_capabilities() -> None:
+    """Gives up the capabilities that only attaching to an interface needs, unless the process runs as root.
+
+    Call it before other threads start: each has its own. CAP_NET_RAW stays, because ping monitors may need it.
+    """
+    libc = ctypes.CDLL(None)
+    header = (ctypes.c_uint32 * 2)(CAPABILITY_VERSION_3, 0)
+    sets = (ctypes.c_uint32 * 6)()  # effective, permitted and inheritable: the low halves, then the high ones
+    if os.geteuid() != 0 and libc.capget(header, sets) == 0:
+        for half, bit in (divmod(capability, 32) for capability in (CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_BPF)):
+            for index in range(3 * half, 3 * half + 3):
+                sets[index] &= ~(1 << bit)
+        libc.capset(header, sets)
 
 
 def make_folder(folder: Path, owner: Identity | None) -> None:

@@ -27,9 +27,10 @@ from trunkline.serve.listening import (
     remove_unused_socket,
     take_over_dns,
 )
-from trunkline.serve.privileges import drop_privileges, make_folder, require_writable
+from trunkline.serve.privileges import drop_privileges, drop_xdp_capabilities, make_folder, require_writable
 from trunkline.serve.settings import Settings
 from trunkline.serve.systemd import Systemd, has_terminal
+from trunkline.serve.xdp import XdpInterfaces
 from trunkline.store import sqlite_history
 
 
@@ -50,13 +51,15 @@ def serve_forever(settings: Settings) -> None:
             _open_optional(settings.https, inherited.https if inherited else None, "--https") as https,
             _open_optional(settings.metrics, inherited.metrics if inherited else None, "--metrics") as metrics,
         ):
+            xdp = XdpInterfaces(engine, settings.dns_xdp, dns)
+            xdp.open(inherited.xdp if inherited else ())
             _change_user(settings)
             answering = False
             if inherited is None:
                 _handle_early_signals(engine)
                 answering = serve_saved_snapshot(engine, settings.state)
             run = load_node()
-            run(settings, engine, dns, http, https, metrics, systemd, inherited, answering=answering)
+            run(settings, engine, dns, xdp, http, https, metrics, systemd, inherited, answering=answering)
     finally:
         engine.stop()
         if isinstance(settings.http, Path):
@@ -117,6 +120,8 @@ def _change_user(settings: Settings) -> None:
     if settings.identity:
         drop_privileges(settings.identity)
         require_writable(settings.state, settings.identity)
+    if settings.dns_xdp:
+        drop_xdp_capabilities()
 
 
 def serve_saved_snapshot(engine: Engine, state: Path) -> bool:

@@ -31,6 +31,8 @@ from trunkline.serve.http import HttpServer, HttpSockets
 from trunkline.serve.systemd import Systemd, has_terminal
 from trunkline.serve.upgrade import LOADED, SERVING, ProcessChannel, UpgradeFailed, start_new_process
 from trunkline.serve.url_file import UrlFile
+from trunkline.serve.xdp import PROBLEM as XDP
+from trunkline.serve.xdp import XdpInterfaces
 
 DRAIN_TIMEOUT = 0.3
 """Seconds that HTTP requests under way have to end after a hot upgrade. What takes longer is a write that waits for the
@@ -67,6 +69,7 @@ class Server:
         share: Share | None = None,
         destinations: Destinations = DEFAULT,
         process: str = "",
+        xdp: XdpInterfaces | None = None,
     ) -> None:
         self._node, self._sockets, self._systemd, self._url_file = node, sockets, systemd, url_file
         app = create_app(node, process, destinations)
@@ -86,6 +89,8 @@ class Server:
         }
         if share:
             self._loops["exchange with other nodes"] = share(node, members).run
+        if xdp and xdp.names:
+            self._loops["watch over interfaces"] = partial(xdp.follow, partial(node.problems.note, XDP))
         self._upgrading: asyncio.Task[None] | None = None
 
     async def run(self, old_process: ProcessChannel | None) -> None:

@@ -39,6 +39,14 @@ class Settings:
                 "auto:PORT all on which the port is free.",
             ),
         ] = None,
+        dns_xdp: Annotated[
+            list[str] | None,
+            typer.Option(
+                metavar="INTERFACE",
+                help="Answer UDP queries that arrive at this network interface through AF_XDP, past the kernel's "
+                "network stack and firewall; repeatable.",
+            ),
+        ] = None,
         http: Annotated[
             str, typer.Option(help="ADDRESS:PORT of the HTTP API, or unix:PATH for a Unix socket.")
         ] = "127.0.0.1:8300",
@@ -129,6 +137,7 @@ class Settings:
         self.https, self.console, self.metrics = (
             options.read_listen(one) if one else None for one in (https, console, metrics)
         )
+        self.dns_xdp = tuple(dns_xdp or ())
         self.identity = options.read_identity(user, group)
         self.references = options.read_references(reference)
         self.destinations = options.read_destinations(allow_destination, deny_destination)

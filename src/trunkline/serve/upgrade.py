@@ -7,7 +7,8 @@
                                     ◄──  SERVING
     stops;              OWNER       ──►  reports to systemd from now on
 
-Until OWNER the old process can go on as before. A process that ends closes the channel.
+Until OWNER the old process can go on as before. A process that ends closes the channel. The queues of AF_XDP
+have one reader at a time: the new process reads them as soon as the old one has stopped its engine.
 """
 
 from __future__ import annotations
@@ -117,9 +118,9 @@ async def start_new_process(
     """The new process, stopped again if the block fails. Raises UpgradeFailed when the block takes too long."""
     ours, theirs = socket.socketpair()
     with theirs:
-        optional = (one.fileno() if one else None for one in (https, metrics))
-        dns = tuple(engine.sockets())
-        process = _start(InheritedSockets(dns, http.fileno(), theirs.fileno(), url_lock, *optional))
+        secure, measured = (one.fileno() if one else None for one in (https, metrics))
+        dns, xdp = tuple(engine.sockets()), tuple(engine.xdp_sockets())
+        process = _start(InheritedSockets(dns, http.fileno(), theirs.fileno(), url_lock, secure, measured, xdp))
     new = NewProcess(process, await ProcessChannel.over(ours))
     try:
         async with asyncio.timeout(START_TIMEOUT):

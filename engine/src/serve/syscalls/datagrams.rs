@@ -11,6 +11,7 @@ use std::sync::Arc;
 use libc::{c_int, c_void};
 
 use crate::datagram::{Datagram, LONGEST_QUERY};
+use crate::serve::batch::{Datagrams, Sender};
 use crate::serve::syscalls::replies::ReturnPath;
 use crate::serve::syscalls::retried;
 use crate::serve::syscalls::sockets::{from_kernel, AddressStorage, ADDRESS_STORAGE_LENGTH};
@@ -24,6 +25,7 @@ pub(super) type Control = [u64; 8];
 /// its sender. The pointers in them never change, so the cost of a call depends on the number of datagrams, not on
 /// the size of the batch.
 pub struct Batch {
+    socket: Arc<OwnedFd>,
     slots: Box<[UnsafeCell<Slot>]>,
     headers: Box<[libc::mmsghdr]>,
     /// Pointers for the kernel: the buffer of each slot, and its length.
@@ -43,8 +45,8 @@ struct Slot {
 }
 
 impl Batch {
-    /// Allocates a batch.
-    pub fn with_capacity(size: usize) -> Self {
+    /// Allocates a batch for this socket.
+    pub fn of(socket: Arc<OwnedFd>, size: usize) -> Self {
         // SAFETY: these are plain numbers and null pointers, for which zero is a valid value.
         let slot = || unsafe {
             UnsafeCell::new(Slot {
@@ -56,6 +58,7 @@ impl Batch {
         // SAFETY: as above.
         let (header, vector) = unsafe { (zeroed::<libc::mmsghdr>(), zeroed::<libc::iovec>()) };
         let mut batch = Self {
+            socket,
             slots: (0..size).map(|_| slot()).collect(),
             headers: vec![header; size].into(),
             vectors: (0..size).map(|_| UnsafeCell::new(vector)).collect(),
@@ -95,7 +98,7 @@ impl Batch {
 
     /// Receives up to a whole batch. If there is nothing, returns WouldBlock: at once or, with `wait`, after the
     /// socket's timeout.
-    pub fn receive(&mut self, socket: &OwnedFd, wait: bool) -> io::Result<usize> {
+    pub fn receive(&mut self, wait: bool) -> io::Result<usize> {
         self.reset_lengths(self.received);
         self.received = 0;
         let (headers, count) = (self.headers.as_mut_ptr(), self.headers.len() as u32);
@@ -104,7 +107,7 @@ impl Batch {
         } else {
             libc::MSG_DONTWAIT
         };
-        let (descriptor, no_timeout) = (socket.as_raw_fd(), null_mut::<libc::timespec>());
+        let (descriptor, no_timeout) = (self.socket.as_raw_fd(), null_mut::<libc::timespec>());
         // SAFETY: each header points to a slot and a vector of this batch, to which there are no other references
         // now. The system call is made directly, because libc's wrapper adds a cancellation point, which is not
         // needed here.
@@ -117,32 +120,8 @@ impl Batch {
         Ok(self.received)
     }
 
-    /// The number of datagrams received.
-    pub fn received(&self) -> usize {
-        self.received
-    }
-
-    /// The received datagrams from this number on.
-    pub fn each_from(&mut self, first: usize) -> impl Iterator<Item = Received<'_>> {
-        self.slots[first..self.received].iter_mut().map(|slot| {
-            let slot = slot.get_mut();
-            Received {
-                datagram: &mut slot.datagram,
-                sender: Sender(&slot.sender),
-                control: &slot.control,
-            }
-        })
-    }
-
-    /// Does not answer this datagram.
-    pub fn discard(&mut self, number: usize) {
-        if let Some(slot) = self.slots.get_mut(number) {
-            slot.get_mut().datagram.set_received(0);
-        }
-    }
-
     /// Sends the responses. Those that cannot be sent are lost, and datagrams without a response are skipped.
-    pub fn send(&mut self, socket: &OwnedFd) {
+    pub fn send(&mut self) {
         let mut count = 0;
         for number in 0..self.received {
             if !self.prepare(number) {
@@ -157,7 +136,8 @@ impl Batch {
         let mut sent = 0;
         while sent < count {
             let rest = &mut self.headers[sent..count];
-            let (descriptor, headers, count) = (socket.as_raw_fd(), rest.as_mut_ptr(), rest.len() as u32);
+            let (descriptor, headers, count) =
+                (self.socket.as_raw_fd(), rest.as_mut_ptr(), rest.len() as u32);
             // SAFETY: these headers point to slots and vectors of this batch, to which there are no other references
             // now.
             let result = retried(|| unsafe {
@@ -184,32 +164,47 @@ impl Batch {
     }
 }
 
-/// A received datagram.
-pub struct Received<'b> {
-    /// The query, which is turned into the response. Otherwise nothing is sent.
-    pub datagram: &'b mut Datagram,
-    /// The source address.
-    pub sender: Sender<'b>,
-    control: &'b Control,
-}
+impl Datagrams for Batch {
+    fn received(&self) -> usize {
+        self.received
+    }
 
-impl Received<'_> {
-    /// For a response that is sent later from `socket`, which has received this datagram.
-    pub fn return_path(&self, socket: &Arc<OwnedFd>) -> ReturnPath {
-        ReturnPath::new(socket, self.sender.0, self.control)
+    fn each_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)> {
+        let socket = &self.socket;
+        self.slots[first..self.received].iter_mut().map(move |slot| {
+            let Slot {
+                sender,
+                datagram,
+                control,
+            } = slot.get_mut();
+            (
+                datagram,
+                Source {
+                    socket,
+                    sender,
+                    control,
+                },
+            )
+        })
     }
 }
 
-/// A source address in the kernel's format.
-#[derive(Clone, Copy)]
-pub struct Sender<'b>(&'b AddressStorage);
+/// What the kernel reported with a datagram.
+struct Source<'b> {
+    socket: &'b Arc<OwnedFd>,
+    sender: &'b AddressStorage,
+    control: &'b Control,
+}
 
-impl Sender<'_> {
-    /// Converts the address.
+impl Sender for Source<'_> {
     #[inline(always)]
-    pub fn address(self) -> IpAddr {
+    fn address(&self) -> IpAddr {
         // A socket receives only datagrams of its own address family.
-        from_kernel(self.0).map_or(IpAddr::V6(Ipv6Addr::UNSPECIFIED), |address| address.ip())
+        from_kernel(self.sender).map_or(IpAddr::V6(Ipv6Addr::UNSPECIFIED), |address| address.ip())
+    }
+
+    fn return_path(&self) -> Option<ReturnPath> {
+        Some(ReturnPath::new(self.socket, self.sender, self.control))
     }
 }
 
@@ -263,17 +258,17 @@ mod tests {
         for query in ["one", "two", "three"] {
             client.send(query.as_bytes()).unwrap();
         }
-        let mut batch = Batch::with_capacity(4);
-        assert_eq!(batch.receive(&server, true).unwrap(), 3);
+        let mut batch = Batch::of(server.into(), 4);
+        assert_eq!(batch.receive(true).unwrap(), 3);
         // The second query fails, and the third is still answered.
-        for taken in batch.each_from(0).take(2) {
-            taken.datagram.set_response_length(taken.datagram.length());
+        for (datagram, _) in batch.each_from(0).take(2) {
+            datagram.set_response_length(datagram.length());
         }
         batch.discard(1);
-        for taken in batch.each_from(2) {
-            taken.datagram.set_response_length(taken.datagram.length());
+        for (datagram, _) in batch.each_from(2) {
+            datagram.set_response_length(datagram.length());
         }
-        batch.send(&server);
+        batch.send();
         let mut buffer = [0; 16];
         for expected in ["one", "three"] {
             let length = client.recv(&mut buffer).unwrap();
@@ -284,18 +279,18 @@ mod tests {
     #[test]
     fn a_discarded_query_does_not_affect_other_responses() {
         let (server, client) = connected();
-        let mut batch = Batch::with_capacity(4);
+        let mut batch = Batch::of(server.into(), 4);
         let mut buffer = [0; 16];
         for silent in [0, 1, 2] {
             for query in ["one", "two", "three"] {
                 client.send(query.as_bytes()).unwrap();
             }
-            assert_eq!(batch.receive(&server, true).unwrap(), 3);
-            for Received { datagram, .. } in batch.each_from(0) {
+            assert_eq!(batch.receive(true).unwrap(), 3);
+            for (datagram, _) in batch.each_from(0) {
                 datagram.set_response_length(datagram.length());
             }
             batch.discard(silent);
-            batch.send(&server);
+            batch.send();
             let others = (0..3).filter(|&number| number != silent);
             for expected in others.map(|number| ["one", "two", "three"][number]) {
                 let length = client.recv(&mut buffer).unwrap();

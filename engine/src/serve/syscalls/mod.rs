@@ -1,4 +1,4 @@
-//! System calls that the standard library does not offer. This is the only unsafe code in the engine.
+//! System calls that the standard library does not offer. This is the only unsafe code in this crate.
 //!
 //! ```text
 //! sockets     open, bind, listen, socket options, socket addresses
@@ -23,7 +23,7 @@ use std::ptr::null_mut;
 
 use libc::c_int;
 
-pub use datagrams::{Batch, Received};
+pub use datagrams::Batch;
 pub use replies::ReturnPath;
 pub use sockets::{bound, duplicate, listen, local_port, set_receive_buffer, set_receive_timeout};
 pub use waiting::{wait_for_any, Epoll, Event, Interest, Waker};

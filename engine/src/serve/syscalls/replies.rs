@@ -2,6 +2,7 @@
 
 use std::io;
 use std::mem::zeroed;
+use std::net::{IpAddr, SocketAddr};
 use std::os::fd::{AsRawFd, OwnedFd};
 use std::sync::Arc;
 
@@ -9,7 +10,7 @@ use libc::{c_int, c_void};
 
 use crate::serve::syscalls::datagrams::{clear_interface, Control};
 use crate::serve::syscalls::retried;
-use crate::serve::syscalls::sockets::{AddressStorage, ADDRESS_STORAGE_LENGTH};
+use crate::serve::syscalls::sockets::{to_kernel, AddressStorage, ADDRESS_STORAGE_LENGTH};
 
 /// Where the response to a datagram goes, and the address that it leaves from: the one that received the datagram.
 pub struct ReturnPath {
@@ -36,6 +37,32 @@ impl ReturnPath {
             control,
             control_length,
         }
+    }
+
+    /// For a datagram that came another way, and that `socket` would have received at the address `own`.
+    pub fn between(socket: &Arc<OwnedFd>, own: IpAddr, client: SocketAddr) -> Self {
+        // `in_pktinfo` is interface, source and an unused address; `in6_pktinfo` is source and interface.
+        let (level, kind, data) = match own {
+            IpAddr::V4(own) => (
+                libc::IPPROTO_IP,
+                libc::IP_PKTINFO,
+                [[0; 4], own.octets(), [0; 4]].concat(),
+            ),
+            IpAddr::V6(own) => (
+                libc::IPPROTO_IPV6,
+                libc::IPV6_PKTINFO,
+                [&own.octets()[..], &[0; 4]].concat(),
+            ),
+        };
+        let mut control = Control::default();
+        // SAFETY: the control bytes are as aligned as such a header, and have room for it and either data.
+        unsafe {
+            let header = (&raw mut control).cast::<libc::cmsghdr>();
+            ((*header).cmsg_level, (*header).cmsg_type) = (level, kind);
+            (*header).cmsg_len = libc::CMSG_LEN(data.len() as u32) as _;
+            libc::CMSG_DATA(header).copy_from(data.as_ptr(), data.len());
+        }
+        Self::new(socket, &to_kernel(client).0, &control)
     }
 
     /// Sends the response without waiting.

@@ -137,7 +137,7 @@ pub(super) type AddressStorage = sockaddr_in6;
 pub(super) const ADDRESS_STORAGE_LENGTH: socklen_t = size_of::<AddressStorage>() as socklen_t;
 
 /// Returns the address in the kernel's format, and its length.
-fn to_kernel(address: SocketAddr) -> (AddressStorage, socklen_t) {
+pub(super) fn to_kernel(address: SocketAddr) -> (AddressStorage, socklen_t) {
     // SAFETY: these are plain numbers, for which zero is a valid value. An IPv4 socket address is shorter than an
     // IPv6 one and has the same alignment.
     unsafe {

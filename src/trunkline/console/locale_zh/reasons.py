@@ -5,6 +5,7 @@ from trunkline.console.locale_zh.errors import ERRORS
 from trunkline.console.locale_zh.file_problems import FILE_PROBLEMS
 from trunkline.console.locale_zh.problems import PROBLEMS
 from trunkline.console.locale_zh.traffic import TRAFFIC_REASONS
+from trunkline.console.locale_zh.xdp import XDP_REASONS
 from trunkline.console.locale_zh.zones import ZONE_REASONS
 
 STATES = {"up": "上线", "down": "下线"}
@@ -47,6 +48,7 @@ REASONS = {
     **FILE_PROBLEMS,
     **ERRORS,
     **TRAFFIC_REASONS,
+    **XDP_REASONS,
     **ZONE_REASONS,
     **ALERT_REASONS,
     # General

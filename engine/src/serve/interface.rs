@@ -1,0 +1,157 @@
+//! A network interface whose queries are answered through AF_XDP: its filter and its queues.
+
+use std::io;
+use std::os::fd::{OwnedFd, RawFd};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::Arc;
+
+use trunkline_xdp::{Destination, Filter, Queue, Rings, LAYOUT};
+
+use crate::serve::bind::Bound;
+use crate::serve::syscalls::duplicate;
+use crate::serve::xdp::{QueueCounts, QueueThread};
+
+/// Until its threads run and destinations are selected, all queries reach the sockets.
+pub struct Interface {
+    /// As the operator gave it.
+    pub name: String,
+    index: u32,
+    filter: Arc<Filter>,
+    mtu: Arc<AtomicUsize>,
+    has_destinations: bool,
+    queues: Vec<(Arc<Queue>, Arc<QueueCounts>)>,
+    /// The rings of all queues, until threads take them.
+    rings: Vec<Rings>,
+}
+
+/// The file descriptors of an interface, for handing them to another process.
+pub struct InterfaceDescriptors {
+    /// The name of the interface.
+    pub name: String,
+    /// Its number in the kernel.
+    pub index: u32,
+    /// The version of what the descriptors refer to.
+    pub layout: u32,
+    /// The filter runs in the driver.
+    pub is_native: bool,
+    /// Those of the filter.
+    pub filter: [RawFd; 3],
+    /// Those of each queue.
+    pub queues: Vec<[RawFd; 2]>,
+}
+
+/// How an interface is served, and the sums over its queues.
+#[derive(Debug, Default)]
+pub struct InterfaceState {
+    /// The filter runs in the driver.
+    pub is_native: bool,
+    /// All queues use zero copy.
+    pub is_zero_copy: bool,
+    /// The number of queues whose queries this process gets now.
+    pub queues: usize,
+    /// Received messages.
+    pub queries: u64,
+    /// Frames with a wrong length or checksum.
+    pub damaged: u64,
+    /// Frames that were dropped because too many were waiting.
+    pub overflowed: u64,
+}
+
+impl Interface {
+    /// Attaches the filter and opens the queues, all or none. Native mode and zero copy are used if they are
+    /// permitted and the driver has them.
+    pub fn attach(name: String, index: u32, queues: u32, native: bool, zero_copy: bool) -> io::Result<Self> {
+        let filter = Filter::attach(index, queues, native)?;
+        let open = |number| Ok(Rings::open(index, number, zero_copy && filter.is_native, 0)?.0);
+        let rings = (0..queues).map(open).collect::<io::Result<_>>()?;
+        Ok(Self::of(name, index, filter, rings))
+    }
+
+    /// Duplicates the descriptors, so that the caller can close its own. It must do so before the start: closing one
+    /// releases this process's locks.
+    pub fn adopt(given: InterfaceDescriptors) -> io::Result<Self> {
+        if given.layout != LAYOUT {
+            return Err(io::Error::other("cannot take over the filter of another version"));
+        }
+        let filter = Filter::adopt(duplicates(given.filter)?, given.is_native)?;
+        let rings = (0..)
+            .zip(given.queues)
+            .map(|(number, queue)| Rings::adopt(number, duplicates(queue)?));
+        Ok(Self::of(
+            given.name,
+            given.index,
+            filter,
+            rings.collect::<io::Result<_>>()?,
+        ))
+    }
+
+    fn of(name: String, index: u32, filter: Filter, rings: Vec<Rings>) -> Self {
+        Self {
+            name,
+            index,
+            filter: Arc::new(filter),
+            mtu: Arc::default(),
+            has_destinations: false,
+            queues: rings
+                .iter()
+                .map(|one| (Arc::clone(one.queue()), Arc::default()))
+                .collect(),
+            rings,
+        }
+    }
+
+    /// They remain open in this process.
+    pub fn descriptors(&self) -> InterfaceDescriptors {
+        InterfaceDescriptors {
+            name: self.name.clone(),
+            index: self.index,
+            layout: LAYOUT,
+            is_native: self.filter.is_native,
+            filter: self.filter.descriptors(),
+            queues: self.queues.iter().map(|(queue, _)| queue.descriptors()).collect(),
+        }
+    }
+
+    /// Takes the queries to these destinations and no others. Responses that exceed the MTU leave through a socket.
+    pub fn select(&mut self, destinations: &[Destination], mtu: usize) -> io::Result<()> {
+        self.mtu.store(mtu, Relaxed);
+        self.has_destinations = !destinations.is_empty();
+        self.filter.set_destinations(destinations)
+    }
+
+    /// The work for a thread, for each queue that has none yet.
+    pub fn threads(&mut self, bound: &[Bound]) -> Vec<QueueThread> {
+        let sockets = bound
+            .iter()
+            .filter_map(|one| Some((one.address, Arc::clone(one.udp.first()?))));
+        let thread = |(rings, (_, counts)): (Rings, &(_, Arc<QueueCounts>))| QueueThread {
+            rings,
+            filter: Arc::clone(&self.filter),
+            mtu: Arc::clone(&self.mtu),
+            counts: Arc::clone(counts),
+            sockets: sockets.clone().collect(),
+        };
+        self.rings.drain(..).zip(&self.queues).map(thread).collect()
+    }
+
+    /// The current state.
+    pub fn state(&self) -> InterfaceState {
+        let mut state = InterfaceState {
+            is_native: self.filter.is_native,
+            is_zero_copy: self.queues.iter().all(|(queue, _)| queue.is_zero_copy()),
+            ..InterfaceState::default()
+        };
+        for (queue, counts) in &self.queues {
+            state.queues += usize::from(self.has_destinations && counts.is_serving.load(Relaxed));
+            state.queries += counts.queries.load(Relaxed);
+            state.damaged += counts.damaged.load(Relaxed);
+            state.overflowed += queue.overflowed();
+        }
+        state
+    }
+}
+
+fn duplicates<const N: usize>(given: [RawFd; N]) -> io::Result<[OwnedFd; N]> {
+    let copies = given.into_iter().map(duplicate).collect::<io::Result<Vec<_>>>()?;
+    copies.try_into().map_err(|_| io::ErrorKind::InvalidInput.into())
+}

@@ -1,0 +1,128 @@
+//! The filter on an interface, which decides for each frame whether a queue gets it or the kernel.
+
+use std::collections::HashSet;
+use std::io::{self, ErrorKind};
+use std::iter::successors;
+use std::net::{IpAddr, SocketAddr};
+use std::os::fd::{AsRawFd, OwnedFd, RawFd};
+
+use crate::cannot;
+use crate::kernel::{link, load_program, Map};
+use crate::program::{instructions, key};
+use crate::queue::Queue;
+
+/// The largest number of destinations.
+const DESTINATIONS: usize = 4096;
+const HASH_MAP: u32 = 1;
+const SOCKET_MAP: u32 = 17;
+const GENERIC_MODE: u32 = 2;
+const NATIVE_MODE: u32 = 4;
+
+/// Where a frame must be sent to for the filter to take it.
+#[derive(Clone, Copy, Debug)]
+pub struct Destination {
+    /// The hardware address.
+    pub hardware: [u8; 6],
+    /// The number in the VLAN tag; 0 if there is none.
+    pub vlan: u16,
+    /// The IP address and UDP port.
+    pub address: SocketAddr,
+}
+
+impl Destination {
+    fn key(&self) -> [u8; key::LENGTH] {
+        let mut bytes = [0; key::LENGTH];
+        let mut put = |at: usize, part: &[u8]| bytes[at..at + part.len()].copy_from_slice(part);
+        put(0, &self.hardware);
+        put(key::VLAN, &self.vlan.to_be_bytes());
+        match self.address.ip() {
+            IpAddr::V4(address) => put(key::ADDRESS, &address.octets()),
+            IpAddr::V6(address) => put(key::ADDRESS, &address.octets()),
+        }
+        put(key::PORT, &self.address.port().to_be_bytes());
+        put(key::VERSION, &[if self.address.is_ipv4() { 4 } else { 6 }]);
+        bytes
+    }
+}
+
+/// The kernel detaches it when the last process that has it drops it or ends, even by SIGKILL.
+pub struct Filter {
+    link: OwnedFd,
+    destinations: Map<{ key::LENGTH }>,
+    sockets: Map<4>,
+    /// It runs in the driver. Otherwise it runs in generic mode, after the kernel has allocated a buffer.
+    pub is_native: bool,
+}
+
+impl Filter {
+    /// Attaches a filter that takes nothing yet: in native mode if that is permitted and the driver can, or else in
+    /// generic mode.
+    pub fn attach(interface: u32, queues: u32, native: bool) -> io::Result<Self> {
+        let destinations = Map::create(HASH_MAP, DESTINATIONS as u32).map_err(cannot("create a BPF map"))?;
+        let sockets = Map::create(SOCKET_MAP, queues).map_err(cannot("create a BPF map"))?;
+        let code = instructions(destinations.as_raw_fd(), sockets.as_raw_fd());
+        let program = load_program(&code).map_err(cannot("load the filter"))?;
+        let is_taken =
+            |error: &io::Error| matches!(error.kind(), ErrorKind::ResourceBusy | ErrorKind::AlreadyExists);
+        let (link, is_native) = match native.then(|| link(&program, interface, NATIVE_MODE)) {
+            Some(link) if link.as_ref().err().is_none_or(is_taken) => (link, true),
+            _ => (link(&program, interface, GENERIC_MODE), false),
+        };
+        Ok(Self {
+            link: link.map_err(cannot("attach the filter"))?,
+            destinations,
+            sockets,
+            is_native,
+        })
+    }
+
+    /// For another process.
+    pub fn descriptors(&self) -> [RawFd; 3] {
+        [
+            self.link.as_raw_fd(),
+            self.destinations.as_raw_fd(),
+            self.sockets.as_raw_fd(),
+        ]
+    }
+
+    /// The filter of another process, from its `descriptors`.
+    pub fn adopt([link, destinations, sockets]: [OwnedFd; 3], is_native: bool) -> io::Result<Self> {
+        Ok(Self {
+            link,
+            destinations: Map::adopt(destinations).map_err(cannot("take over a BPF map"))?,
+            sockets: Map::adopt(sockets).map_err(cannot("take over a BPF map"))?,
+            is_native,
+        })
+    }
+
+    /// From now on it takes frames for these destinations and no others. Of too many, the first ones count.
+    pub fn set_destinations(&self, destinations: &[Destination]) -> io::Result<()> {
+        let wanted: HashSet<_> = destinations
+            .iter()
+            .take(DESTINATIONS)
+            .map(Destination::key)
+            .collect();
+        let keys = successors(self.destinations.key_after(None), |key| {
+            self.destinations.key_after(Some(key))
+        });
+        let present: HashSet<_> = keys.collect();
+        present
+            .difference(&wanted)
+            .for_each(|key| self.destinations.remove(key));
+        let mut missing = wanted.difference(&present);
+        missing
+            .try_for_each(|key| self.destinations.insert(key, 1))
+            .map_err(cannot("change a BPF map"))
+    }
+
+    /// From now on the queue gets the frames that the filter takes there.
+    pub fn connect(&self, queue: &Queue) -> io::Result<()> {
+        let [socket, _] = queue.descriptors();
+        self.sockets.insert(&queue.number.to_ne_bytes(), socket as u32)
+    }
+
+    /// From now on the kernel gets them. Frames that are passing the filter at this moment may still reach the queue.
+    pub fn disconnect(&self, queue: &Queue) {
+        self.sockets.remove(&queue.number.to_ne_bytes());
+    }
+}

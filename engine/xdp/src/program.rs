@@ -1,0 +1,243 @@
+//! The instructions of the filter (RFC 9669).
+//!
+//! It takes a frame if all of this is true, and leaves all others to the kernel:
+//!
+//! - It is UDP over IPv4 without options or IPv6 without extension headers, not a fragment, with at most one VLAN tag.
+//! - Its hardware address, VLAN, IP address and port are one of the destinations.
+//! - Its source is an address that a response can be sent to, and not one that the kernel refuses from a network.
+//! - It has a DNS header with the opcode QUERY. So NOTIFY and UPDATE remain subject to the firewall.
+//! - It fits into a frame of a queue, and some process reads the queue at which it arrived.
+
+use std::os::fd::RawFd;
+
+use crate::envelope::{ETHERNET, IPV4, IPV4_HEADER, IPV6, IPV6_HEADER, TAG, UDP, UDP_HEADER, VLAN};
+use crate::queue::LONGEST_FRAME;
+
+/// The layout of a key in the map of destinations. It begins with the hardware address.
+pub mod key {
+    /// The VLAN's number; 0 without a tag.
+    pub const VLAN: usize = 6;
+    /// An IPv4 address is followed by zeros.
+    pub const ADDRESS: usize = 8;
+    /// The UDP port.
+    pub const PORT: usize = 24;
+    /// 4 or 6.
+    pub const VERSION: usize = 26;
+    /// In bytes.
+    pub const LENGTH: usize = 28;
+}
+
+const DNS_HEADER: usize = 12;
+const XDP_PASS: i32 = 2;
+const MAP_LOOKUP_ELEM: i32 = 1;
+const REDIRECT_MAP: i32 = 51;
+/// The key's offset from the end of the stack.
+const KEY_AT: i16 = -32;
+
+// Registers. 1 to 3 are also the arguments of calls.
+const RESULT: u8 = 0;
+const VALUE: u8 = 4;
+const CONTEXT: u8 = 6;
+const FRAME: u8 = 7;
+const FRAME_END: u8 = 8;
+const STACK: u8 = 10;
+
+// Operations with a constant, or with `REGISTER` added, with a register.
+const REGISTER: u8 = 0x08;
+const ADD: u8 = 0x07;
+const AND: u8 = 0x57;
+const MOVE: u8 = 0xB7;
+const ALWAYS: u8 = 0x05;
+const EQUAL: u8 = 0x15;
+const ABOVE: u8 = 0x25;
+const AT_LEAST: u8 = 0x35;
+const ANY_BIT: u8 = 0x45;
+const UNEQUAL: u8 = 0x55;
+const AT_MOST: u8 = 0xB5;
+const CALL: u8 = 0x85;
+const EXIT: u8 = 0x95;
+const LOAD: u8 = 0x61;
+const STORE_CONSTANT: u8 = 0x62;
+const STORE: u8 = 0x63;
+const LOAD_WIDE: u8 = 0x18;
+
+/// The sizes of loads and stores.
+#[derive(Clone, Copy)]
+enum Size {
+    Byte = 0x10,
+    Two = 0x08,
+    Four = 0x00,
+    Eight = 0x18,
+}
+
+/// The program for these maps.
+pub fn instructions(destinations: RawFd, sockets: RawFd) -> Vec<[u8; 8]> {
+    let mut code = Code::default();
+    code.add(MOVE | REGISTER, CONTEXT, 1, 0, 0);
+    code.add(LOAD, FRAME, CONTEXT, 0, 0);
+    code.add(LOAD, FRAME_END, CONTEXT, 4, 0);
+    code.pass_by_length(AT_MOST, LONGEST_FRAME + 1);
+    code.pass_by_length(ABOVE, ETHERNET + TAG);
+    for at in (KEY_AT..0).step_by(8) {
+        code.add(STORE_CONSTANT | Size::Eight as u8, STACK, 0, at, 0);
+    }
+    code.copy(Size::Four, 0, 0);
+    code.copy(Size::Two, 4, 4);
+    // The source is a group of hardware addresses.
+    code.load(Size::Byte, 6);
+    code.pass_if(ANY_BIT, 1);
+
+    code.load(Size::Two, ETHERNET - 2);
+    let tagged = code.jump(EQUAL, network_order(VLAN));
+    let mut complete = code.packet(ETHERNET).to_vec();
+    code.land(tagged);
+    code.load(Size::Two, ETHERNET);
+    code.add(AND, VALUE, 0, 0, network_order(0x0FFF));
+    code.store(Size::Two, key::VLAN);
+    code.load(Size::Two, ETHERNET + TAG - 2);
+    complete.extend(code.packet(ETHERNET + TAG));
+
+    complete.into_iter().for_each(|jump| code.land(jump));
+    code.first_argument(destinations);
+    code.add(MOVE | REGISTER, 2, STACK, 0, 0);
+    code.add(ADD, 2, 0, 0, KEY_AT.into());
+    code.add(CALL, 0, 0, 0, MAP_LOOKUP_ELEM);
+    let unknown = code.add(EQUAL, RESULT, 0, 0, 0);
+    code.passes.push(unknown);
+    // The socket of this queue. The third argument is the result if there is none.
+    code.first_argument(sockets);
+    code.add(LOAD, 2, CONTEXT, 16, 0);
+    code.add(MOVE, 3, 0, 0, XDP_PASS);
+    code.add(CALL, 0, 0, 0, REDIRECT_MAP);
+    code.add(EXIT, 0, 0, 0, 0);
+
+    for jump in std::mem::take(&mut code.passes) {
+        code.land(jump);
+    }
+    code.add(MOVE, RESULT, 0, 0, XDP_PASS);
+    code.add(EXIT, 0, 0, 0, 0);
+    code.instructions
+}
+
+/// What the program loads from two bytes that have this value on the wire.
+fn network_order(value: u16) -> i32 {
+    value.to_be().into()
+}
+
+#[derive(Default)]
+struct Code {
+    instructions: Vec<[u8; 8]>,
+    /// The jumps that leave the frame to the kernel.
+    passes: Vec<usize>,
+}
+
+impl Code {
+    /// Checks the packet at this offset, whose Ethernet type is in `VALUE`. Returns the jumps that are taken when the
+    /// key is complete.
+    fn packet(&mut self, at: usize) -> [usize; 2] {
+        let is_ipv6 = self.jump(EQUAL, network_order(IPV6));
+        self.pass_if(UNEQUAL, network_order(IPV4));
+        let after_ipv4 = self.ipv4(at);
+        self.land(is_ipv6);
+        [after_ipv4, self.ipv6(at)]
+    }
+
+    fn ipv4(&mut self, at: usize) -> usize {
+        self.pass_by_length(ABOVE, at + IPV4_HEADER + UDP_HEADER + DNS_HEADER);
+        // Version and header length, fragment, protocol.
+        self.load(Size::Byte, at);
+        self.pass_if(UNEQUAL, 0x45);
+        self.load(Size::Two, at + 6);
+        self.pass_if(ANY_BIT, network_order(0x3FFF));
+        self.load(Size::Byte, at + 9);
+        self.pass_if(UNEQUAL, UDP.into());
+        // The source is unspecified, loopback, multicast or broadcast.
+        self.load(Size::Byte, at + 12);
+        self.pass_if(EQUAL, 0);
+        self.pass_if(EQUAL, 127);
+        self.pass_if(AT_LEAST, 224);
+        self.copy(Size::Four, at + 16, key::ADDRESS);
+        self.datagram(at + IPV4_HEADER, 4)
+    }
+
+    fn ipv6(&mut self, at: usize) -> usize {
+        self.pass_by_length(ABOVE, at + IPV6_HEADER + UDP_HEADER + DNS_HEADER);
+        self.load(Size::Byte, at + 6);
+        self.pass_if(UNEQUAL, UDP.into());
+        // The source is unspecified, loopback, an IPv4 address, link-local or multicast.
+        self.load(Size::Byte, at + 8);
+        self.pass_if(EQUAL, 0);
+        self.pass_if(AT_LEAST, 0xFE);
+        for word in (0..16).step_by(4) {
+            self.copy(Size::Four, at + 24 + word, key::ADDRESS + word);
+        }
+        self.datagram(at + IPV6_HEADER, 6)
+    }
+
+    fn datagram(&mut self, at: usize, version: i32) -> usize {
+        // The source port, and the opcode.
+        self.load(Size::Two, at);
+        self.pass_if(EQUAL, 0);
+        self.load(Size::Byte, at + UDP_HEADER + 2);
+        self.pass_if(ANY_BIT, 0x78);
+        self.copy(Size::Two, at + 2, key::PORT);
+        self.add(MOVE, VALUE, 0, 0, version);
+        self.store(Size::Byte, key::VERSION);
+        self.add(ALWAYS, 0, 0, 0, 0)
+    }
+
+    /// Returns the number of the instruction.
+    fn add(&mut self, operation: u8, to: u8, from: u8, offset: i16, constant: i32) -> usize {
+        let registers = match cfg!(target_endian = "little") {
+            true => from << 4 | to,
+            false => to << 4 | from,
+        };
+        let ([a, b], [c, d, e, f]) = (offset.to_ne_bytes(), constant.to_ne_bytes());
+        self.instructions.push([operation, registers, a, b, c, d, e, f]);
+        self.instructions.len() - 1
+    }
+
+    /// From the frame into `VALUE`.
+    fn load(&mut self, size: Size, at: usize) {
+        self.add(LOAD | size as u8, VALUE, FRAME, at as i16, 0);
+    }
+
+    /// From `VALUE` into the key.
+    fn store(&mut self, size: Size, at: usize) {
+        self.add(STORE | size as u8, STACK, VALUE, KEY_AT + at as i16, 0);
+    }
+
+    fn copy(&mut self, size: Size, in_frame: usize, in_key: usize) {
+        self.load(size, in_frame);
+        self.store(size, in_key);
+    }
+
+    /// Compares `VALUE`, and jumps to where `land` is called.
+    fn jump(&mut self, condition: u8, constant: i32) -> usize {
+        self.add(condition, VALUE, 0, 0, constant)
+    }
+
+    fn land(&mut self, jump: usize) {
+        let distance = (self.instructions.len() - jump - 1) as i16;
+        self.instructions[jump][2..4].copy_from_slice(&distance.to_ne_bytes());
+    }
+
+    fn pass_if(&mut self, condition: u8, constant: i32) {
+        let jump = self.jump(condition, constant);
+        self.passes.push(jump);
+    }
+
+    /// Compares `length` with that of the frame.
+    fn pass_by_length(&mut self, condition: u8, length: usize) {
+        self.add(MOVE | REGISTER, VALUE, FRAME, 0, 0);
+        self.add(ADD, VALUE, 0, 0, length as i32);
+        let jump = self.add(condition | REGISTER, VALUE, FRAME_END, 0, 0);
+        self.passes.push(jump);
+    }
+
+    fn first_argument(&mut self, map: RawFd) {
+        const MAP_DESCRIPTOR: u8 = 1;
+        self.add(LOAD_WIDE, 1, MAP_DESCRIPTOR, 0, map);
+        self.add(0, 0, 0, 0, 0);
+    }
+}

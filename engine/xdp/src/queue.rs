@@ -1,0 +1,359 @@
+//! The socket for one queue of an interface, and the rings through which frames are passed.
+//!
+//! ```text
+//! free ──► kernel ──► received ──► process ──► outgoing ──► kernel ──► sent ──► process ──► free
+//! ```
+//!
+//! After `flush`, a process that only responds has no frame left: each is in a ring, or with the kernel. So another
+//! process can continue with nothing but the descriptors. A lock says whose turn it is.
+
+use std::fs::File;
+use std::io::{self, ErrorKind};
+use std::os::fd::{AsRawFd, OwnedFd, RawFd};
+use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
+use std::sync::Arc;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use prefetch_index::prefetch_index;
+
+use crate::cannot;
+use crate::kernel::{lock, memory_file, Mapping, Socket};
+
+/// The number of frames of a queue. All rings but that of received frames can hold them all, so they never overflow.
+pub const FRAMES: u32 = 8192;
+/// The number of received frames that can wait. It is less than all: with zero copy the driver needs free frames for
+/// all traffic, also during a flood.
+pub const WAITING: u32 = FRAMES / 2;
+const FRAME_SIZE: usize = 2048;
+/// In bytes. The kernel keeps the start of each frame for itself.
+pub const LONGEST_FRAME: usize = FRAME_SIZE - 256;
+const MEMORY: usize = FRAMES as usize * FRAME_SIZE;
+
+/// The kernel frees a queue some time after its last user has ended.
+const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
+const PAUSE: Duration = Duration::from_millis(10);
+
+/// The bytes of the memory file that are locked by the process that uses the rings, and by one that waits for them.
+const USING: u8 = 0;
+const NEXT: u8 = 1;
+
+/// The part of a queue that any thread may use.
+pub struct Queue {
+    /// Counted from 0.
+    pub number: u32,
+    socket: Socket,
+    memory: File,
+}
+
+impl Queue {
+    /// For another process.
+    pub fn descriptors(&self) -> [RawFd; 2] {
+        [self.socket.0.as_raw_fd(), self.memory.as_raw_fd()]
+    }
+
+    /// Whether the interface reads and writes the frames itself.
+    pub fn is_zero_copy(&self) -> bool {
+        let options = self.socket.get::<u32, 1>(libc::XDP_OPTIONS);
+        options.is_ok_and(|[flags]| flags & libc::XDP_OPTIONS_ZEROCOPY != 0)
+    }
+
+    /// The number of frames that the kernel dropped because too many were waiting.
+    pub fn overflowed(&self) -> u64 {
+        let statistics = self.socket.get::<u64, 6>(libc::XDP_STATISTICS);
+        statistics.map_or(0, |[no_frame, _, _, ring_full, _, _]| no_frame + ring_full)
+    }
+
+    /// Whether another process waits for its turn.
+    pub fn has_successor(&self) -> bool {
+        lock(&self.memory, libc::F_GETLK, libc::F_WRLCK, NEXT).is_ok_and(|kind| kind != libc::F_UNLCK)
+    }
+
+    fn set_lock(&self, kind: libc::c_int, byte: u8) -> bool {
+        lock(&self.memory, libc::F_SETLK, kind, byte).is_ok()
+    }
+}
+
+/// A frame that belongs to this process until it is sent or freed.
+#[derive(Debug)]
+pub struct Frame {
+    at: usize,
+    /// The number of bytes received.
+    pub length: usize,
+}
+
+/// The part of a queue that one thread uses.
+pub struct Rings {
+    queue: Arc<Queue>,
+    frames: Mapping,
+    received: Ring<16>,
+    outgoing: Ring<16>,
+    free: Ring<8>,
+    sent: Ring<8>,
+}
+
+impl Rings {
+    /// Opens a queue. `spare` frames are returned for messages that are not responses; all others are free.
+    pub fn open(interface: u32, number: u32, zero_copy: bool, spare: u32) -> io::Result<(Self, Vec<Frame>)> {
+        let socket = Socket::open().map_err(cannot("open an AF_XDP socket"))?;
+        let memory = memory_file().map_err(cannot("allocate frames"))?;
+        memory.set_len(MEMORY as u64).map_err(cannot("allocate frames"))?;
+        let frames = Mapping::of(&memory, 0, MEMORY).map_err(cannot("allocate frames"))?;
+        socket
+            .register(&frames, FRAME_SIZE as u32)
+            .map_err(cannot("lock the memory for frames"))?;
+        for (ring, entries) in [
+            (libc::XDP_RX_RING, WAITING),
+            (libc::XDP_TX_RING, FRAMES),
+            (libc::XDP_UMEM_FILL_RING, FRAMES),
+            (libc::XDP_UMEM_COMPLETION_RING, FRAMES),
+        ] {
+            socket
+                .set_ring_size(ring, entries)
+                .map_err(cannot("allocate a ring"))?;
+        }
+        let mut rings = Self::map(
+            Queue {
+                number,
+                socket,
+                memory,
+            },
+            frames,
+        )
+        .map_err(cannot("map a ring"))?;
+        let mut all = (0..MEMORY).step_by(FRAME_SIZE).map(|at| Frame { at, length: 0 });
+        let spare = all.by_ref().take(spare as usize).collect();
+        all.for_each(|frame| rings.free(frame));
+        rings.free.produce();
+        rings
+            .bind(interface, zero_copy)
+            .map_err(cannot(&format!("bind to queue {number}")))?;
+        Ok((rings, spare))
+    }
+
+    /// Without the flag for copying, the kernel uses zero copy if the driver can.
+    fn bind(&self, interface: u32, zero_copy: bool) -> io::Result<()> {
+        let flags = libc::XDP_USE_NEED_WAKEUP | if zero_copy { 0 } else { libc::XDP_COPY };
+        let end = Instant::now() + RELEASE_TIMEOUT;
+        loop {
+            match self.queue.socket.bind(interface, self.queue.number, flags) {
+                Err(error) if error.kind() == ErrorKind::ResourceBusy && Instant::now() < end => sleep(PAUSE),
+                result => return result,
+            }
+        }
+    }
+
+    /// The queue of another process, from its `descriptors`. Use it only after `take_turn`.
+    pub fn adopt(number: u32, [socket, memory]: [OwnedFd; 2]) -> io::Result<Self> {
+        let (socket, memory) = (Socket(socket), File::from(memory));
+        if memory.metadata()?.len() != MEMORY as u64 {
+            return Err(cannot("take over the frames")(ErrorKind::InvalidInput.into()));
+        }
+        let frames = Mapping::of(&memory, 0, MEMORY).map_err(cannot("take over the frames"))?;
+        Self::map(
+            Queue {
+                number,
+                socket,
+                memory,
+            },
+            frames,
+        )
+        .map_err(cannot("take over a ring"))
+    }
+
+    fn map(queue: Queue, frames: Mapping) -> io::Result<Self> {
+        let socket = &queue.socket;
+        let offsets = socket
+            .get::<u64, 16>(libc::XDP_MMAP_OFFSETS)?
+            .map(|offset| offset as usize);
+        Ok(Self {
+            received: Ring::map(socket, libc::XDP_PGOFF_RX_RING as u64, &offsets[..4], WAITING)?,
+            outgoing: Ring::map(socket, libc::XDP_PGOFF_TX_RING as u64, &offsets[4..8], FRAMES)?,
+            free: Ring::map(socket, libc::XDP_UMEM_PGOFF_FILL_RING, &offsets[8..12], FRAMES)?,
+            sent: Ring::map(
+                socket,
+                libc::XDP_UMEM_PGOFF_COMPLETION_RING,
+                &offsets[12..],
+                FRAMES,
+            )?,
+            queue: Arc::new(queue),
+            frames,
+        })
+    }
+
+    /// The part that other threads may use.
+    pub fn queue(&self) -> &Arc<Queue> {
+        &self.queue
+    }
+
+    /// Continues where the last process stopped, until this is dropped. False if another process still uses the rings;
+    /// it then knows that it has a successor.
+    pub fn take_turn(&mut self) -> bool {
+        if !self.queue.set_lock(libc::F_WRLCK, USING) {
+            self.queue.set_lock(libc::F_RDLCK, NEXT);
+            return false;
+        }
+        self.queue.set_lock(libc::F_UNLCK, NEXT);
+        self.received.next = self.received.consumed();
+        self.sent.next = self.sent.consumed();
+        self.outgoing.next = self.outgoing.produced();
+        self.free.next = self.free.produced();
+        true
+    }
+
+    /// The number of received frames that wait.
+    #[inline]
+    pub fn waiting(&self) -> usize {
+        self.received.produced().wrapping_sub(self.received.next) as usize
+    }
+
+    /// Takes at most so many received frames.
+    #[inline]
+    pub fn receive(&mut self, most: usize, frames: &mut Vec<Frame>) {
+        for _ in 0..self.waiting().min(most) {
+            let [at @ .., a, b, c, d, _, _, _, _] = *self.received.entry();
+            let frame = Frame {
+                at: u64::from_ne_bytes(at) as usize,
+                length: u32::from_ne_bytes([a, b, c, d]) as usize,
+            };
+            // Another core or the interface wrote it. Most queries have two cache lines.
+            let bytes = self.bytes(&frame);
+            prefetch_index(&*bytes, 0);
+            prefetch_index(&*bytes, 64);
+            frames.push(frame);
+        }
+    }
+
+    /// The content of a frame, and the space after it.
+    #[inline(always)]
+    pub fn bytes(&mut self, frame: &Frame) -> &mut [u8] {
+        self.frames.part(frame.at, FRAME_SIZE - frame.at % FRAME_SIZE)
+    }
+
+    /// Sends the first bytes of the frame at the next `flush`.
+    #[inline(always)]
+    pub fn send(&mut self, frame: Frame, length: usize) {
+        let entry = self.outgoing.entry();
+        entry[..8].copy_from_slice(&(frame.at as u64).to_ne_bytes());
+        entry[8..12].copy_from_slice(&(length as u32).to_ne_bytes());
+        entry[12..].fill(0);
+    }
+
+    /// Lets the kernel receive into the frame after the next `flush`.
+    #[inline(always)]
+    pub fn free(&mut self, frame: Frame) {
+        *self.free.entry() = ((frame.at - frame.at % FRAME_SIZE) as u64).to_ne_bytes();
+    }
+
+    /// Takes the frames that the kernel has sent, and passes each to `reuse`.
+    #[inline]
+    pub fn reclaim(&mut self, mut reuse: impl FnMut(&mut Self, Frame)) {
+        for _ in 0..self.sent.produced().wrapping_sub(self.sent.next) {
+            let at = u64::from_ne_bytes(*self.sent.entry()) as usize;
+            reuse(self, Frame { at, length: 0 });
+        }
+    }
+
+    /// Hands the frames to send and the free ones to the kernel.
+    pub fn flush(&mut self) {
+        // In this order a process that is killed here loses some frames, but leaves none in two rings.
+        self.received.consume();
+        self.sent.consume();
+        self.outgoing.produce();
+        self.free.produce();
+        if self.free.needs_wakeup() {
+            self.queue.socket.wake_to_receive();
+        }
+        // Without zero copy, each call sends only a few.
+        let mut taken = self.outgoing.consumed();
+        while taken != self.outgoing.next && self.outgoing.needs_wakeup() {
+            self.queue.socket.wake_to_send();
+            if std::mem::replace(&mut taken, self.outgoing.consumed()) == taken {
+                break;
+            }
+        }
+    }
+
+    /// Whether some frames to send are not reclaimed yet.
+    pub fn is_sending(&self) -> bool {
+        self.outgoing.next != self.sent.next
+    }
+
+    /// Waits until a frame is received, `other` is readable or the time is over. While frames are being sent, it waits
+    /// at most a millisecond, because nothing announces that they can be reclaimed.
+    pub fn wait(&self, other: Option<RawFd>, time: Option<Duration>) {
+        let milliseconds = match self.is_sending() {
+            true => 1,
+            false => time.map_or(-1, |time| time.as_millis() as libc::c_int),
+        };
+        if !self.queue.socket.wait(other, milliseconds) {
+            sleep(PAUSE);
+        }
+    }
+}
+
+impl Drop for Rings {
+    fn drop(&mut self) {
+        self.queue.set_lock(libc::F_UNLCK, NEXT);
+        self.queue.set_lock(libc::F_UNLCK, USING);
+    }
+}
+
+/// A ring with entries of `SIZE` bytes. One side produces them and the other consumes them; both count for ever.
+struct Ring<const SIZE: usize> {
+    memory: Mapping,
+    producer_at: usize,
+    consumer_at: usize,
+    entries_at: usize,
+    flags_at: usize,
+    mask: u32,
+    /// The count of this side. The kernel sees it after `produce` or `consume`.
+    next: u32,
+}
+
+impl<const SIZE: usize> Ring<SIZE> {
+    fn map(socket: &Socket, ring: u64, offsets: &[usize], entries: u32) -> io::Result<Self> {
+        Ok(Self {
+            memory: Mapping::of(&socket.0, ring, offsets[2] + entries as usize * SIZE)?,
+            producer_at: offsets[0],
+            consumer_at: offsets[1],
+            entries_at: offsets[2],
+            flags_at: offsets[3],
+            mask: entries - 1,
+            next: 0,
+        })
+    }
+
+    /// The next entry, to read or to write.
+    #[inline(always)]
+    fn entry(&mut self) -> &mut [u8; SIZE] {
+        let at = self.entries_at + (self.next & self.mask) as usize * SIZE;
+        self.next = self.next.wrapping_add(1);
+        match self.memory.part(at, SIZE).try_into() {
+            Ok(entry) => entry,
+            Err(_) => unreachable!("the part has this size"),
+        }
+    }
+
+    #[inline(always)]
+    fn produced(&self) -> u32 {
+        self.memory.shared(self.producer_at).load(Acquire)
+    }
+
+    #[inline(always)]
+    fn consumed(&self) -> u32 {
+        self.memory.shared(self.consumer_at).load(Acquire)
+    }
+
+    fn produce(&self) {
+        self.memory.shared(self.producer_at).store(self.next, Release);
+    }
+
+    fn consume(&self) {
+        self.memory.shared(self.consumer_at).store(self.next, Release);
+    }
+
+    fn needs_wakeup(&self) -> bool {
+        self.memory.shared(self.flags_at).load(Relaxed) & libc::XDP_RING_NEED_WAKEUP != 0
+    }
+}

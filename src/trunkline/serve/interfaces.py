@@ -1,0 +1,142 @@
+"""The network interfaces and IP addresses of this machine, as the kernel reports them (rtnetlink(7), ethtool).
+
+Nothing here needs a privilege.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import socket
+import struct
+from array import array
+from collections.abc import Iterator
+from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv6Address, ip_address
+
+_MESSAGE, _ATTRIBUTE = struct.Struct("=IHHII"), struct.Struct("=HH")
+_LINK, _ADDRESS = struct.Struct("=xxHI8x"), struct.Struct("=xxBx4x")
+
+RTM_GETLINK, RTM_GETADDR, NLMSG_ERROR, NLMSG_DONE, REQUEST_ALL = 18, 22, 2, 3, 0x301
+IFLA_ADDRESS, IFLA_IFNAME, IFLA_MTU, IFLA_LINK, IFLA_MASTER, IFLA_LINKINFO = 1, 3, 4, 5, 10, 18
+IFLA_LINK_NETNSID, IFLA_XDP, IFLA_XDP_ATTACHED = 37, 43, 2
+IFLA_INFO_KIND, IFLA_INFO_DATA, IFLA_VLAN_ID, IFLA_VLAN_PROTOCOL = 1, 2, 1, 5
+IFA_ADDRESS, IFA_LOCAL, IFA_F_DADFAILED, IFA_F_TENTATIVE = 1, 2, 0x08, 0x40
+RTMGRP_LINK, RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x1, 0x10, 0x100
+SIOCETHTOOL, ETHTOOL_GFLAGS, ETHTOOL_GCHANNELS, ETH_FLAG_RXVLAN = 0x8946, 0x25, 0x3C, 0x100
+ARPHRD_ETHER, IEEE_802_1Q = 1, b"\x81\x00"
+
+
+@dataclass(frozen=True, slots=True)
+class Link:
+    """An interface. `hardware` is its Ethernet address, empty if it has none.
+
+    `master` is the index of the bond or bridge that it is part of. A VLAN interface has the number of its `vlan`, and
+    the index of the `parent` that carries its frames. Each is 0 if there is none.
+    """
+
+    index: int
+    name: str
+    hardware: bytes
+    mtu: int
+    has_filter: bool = False
+    master: int = 0
+    parent: int = 0
+    vlan: int = 0
+
+
+def links() -> list[Link]:
+    """All interfaces."""
+    return [read_link(message) for message in _request_all(RTM_GETLINK, _LINK.size)]
+
+
+def read_link(message: bytes) -> Link:
+    """The interface that a message RTM_NEWLINK describes."""
+    hardware_type, index = _LINK.unpack_from(message)
+    found = _attributes(message[_LINK.size :])
+    details = _attributes(found.get(IFLA_LINKINFO, b""))
+    is_vlan = details.get(IFLA_INFO_KIND) == b"vlan\0" and IFLA_LINK_NETNSID not in found
+    vlan = _attributes(details.get(IFLA_INFO_DATA, b"")) if is_vlan else {}
+    return Link(
+        index,
+        os.fsdecode(found[IFLA_IFNAME].rstrip(b"\0")),
+        found.get(IFLA_ADDRESS, b"") if hardware_type == ARPHRD_ETHER else b"",
+        _number(found, IFLA_MTU),
+        has_filter=bool(_number(_attributes(found.get(IFLA_XDP, b"")), IFLA_XDP_ATTACHED)),
+        master=_number(found, IFLA_MASTER),
+        parent=_number(found, IFLA_LINK) if is_vlan else 0,
+        vlan=_number(vlan, IFLA_VLAN_ID) if vlan.get(IFLA_VLAN_PROTOCOL) == IEEE_802_1Q else 0,
+    )
+
+
+def usable_addresses() -> list[IPv4Address | IPv6Address]:
+    """The addresses of all interfaces, without those that another machine has too, or may have."""
+    found = []
+    for message in _request_all(RTM_GETADDR, _ADDRESS.size):
+        (flags,), attributes = _ADDRESS.unpack_from(message), _attributes(message[_ADDRESS.size :])
+        packed = attributes.get(IFA_LOCAL) or attributes.get(IFA_ADDRESS, b"")
+        if len(packed) in (4, 16) and not flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE):
+            found.append(ip_address(packed))
+    return found
+
+
+def changes() -> socket.socket:
+    """A socket that receives a message whenever an interface or an address changes. It does not block."""
+    listener = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK, socket.NETLINK_ROUTE)
+    listener.bind((0, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR))
+    return listener
+
+
+def queues(name: str) -> int:
+    """The number of the interface's queues that both receive and send."""
+    *_, receiving, sending, _, combined = _ethtool(name, ETHTOOL_GCHANNELS, 8)
+    return max(1, combined + min(receiving, sending))
+
+
+def removes_vlan_tags(name: str) -> bool:
+    """Whether the interface removes tags from frames before a filter sees them."""
+    return bool(_ethtool(name, ETHTOOL_GFLAGS, 1)[0] & ETH_FLAG_RXVLAN)
+
+
+def _ethtool(name: str, command: int, numbers: int) -> list[int]:
+    """Zeros if the driver does not have the command."""
+    data = array("I", [command] + [0] * numbers)
+    try:
+        with socket.socket(type=socket.SOCK_DGRAM) as any_socket:
+            fcntl.ioctl(any_socket, SIOCETHTOOL, struct.pack("16sP16x", os.fsencode(name), data.buffer_info()[0]))
+    except OSError:
+        return [0] * numbers
+    return data[1:].tolist()
+
+
+def _request_all(kind: int, length: int) -> Iterator[bytes]:
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as kernel:
+        kernel.send(_MESSAGE.pack(_MESSAGE.size + length, kind, REQUEST_ALL, 1, 0) + bytes(length))
+        while True:
+            received, at = kernel.recv(1 << 16), 0
+            while at < len(received):
+                size, found, *_ = _MESSAGE.unpack_from(received, at)
+                message, at = received[at + _MESSAGE.size : at + size], at + _aligned(size)
+                if found in (NLMSG_DONE, NLMSG_ERROR):
+                    if code := -struct.unpack_from("=i", message)[0]:
+                        raise OSError(code, os.strerror(code))
+                    return
+                yield message
+
+
+def _attributes(data: bytes) -> dict[int, bytes]:
+    found, at = {}, 0
+    while at + _ATTRIBUTE.size <= len(data):
+        size, kind = _ATTRIBUTE.unpack_from(data, at)
+        found[kind & 0x3FFF] = data[at + _ATTRIBUTE.size : at + size]  # the two highest bits are flags
+        at += _aligned(max(size, _ATTRIBUTE.size))
+    return found
+
+
+def _number(attributes: dict[int, bytes], kind: int) -> int:
+    value = attributes.get(kind, b"\0")
+    return int(struct.unpack({1: "=B", 2: "=H", 4: "=I"}[len(value)], value)[0])
+
+
+def _aligned(size: int) -> int:
+    return (size + 3) & ~3

@@ -1,0 +1,137 @@
+"""Decides which queries the engine takes from an interface through AF_XDP, and says why if it takes none.
+
+All other queries reach the engine's sockets, so no failure here stops the node.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
+from ipaddress import IPv4Address, IPv6Address, ip_address
+
+from trunkline.engine import Engine, XdpDestination, XdpSockets
+from trunkline.reasons.reason import Reason, several
+from trunkline.serve import interfaces
+from trunkline.serve.interfaces import Link
+
+PROBLEM = "xdp"
+"""The code of the problem that an interface is served through sockets."""
+
+ZERO_COPY_MTU = 1500
+"""With zero copy, all traffic of an interface is received into the engine's frames, which hold no jumbo frame."""
+
+INTERVAL, PAUSE = 5.0, 0.05
+"""Seconds between two looks at the interfaces, if the kernel reports no change, and at least."""
+
+
+class XdpInterfaces:
+    """The interfaces of --dns-xdp. `dns` has the addresses that the engine listens on."""
+
+    def __init__(self, engine: Engine, names: Iterable[str], dns: Sequence[tuple[str, int]]) -> None:
+        self._engine, self._dns = engine, dns
+        self.names = tuple(dict.fromkeys(names))
+        self._failures: dict[str, Reason] = {}
+
+    def open(self, inherited: Sequence[XdpSockets] = ()) -> None:
+        """Takes over the inherited interfaces and closes their descriptors; attaches to the others, which needs
+        privileges. Call it before the engine starts."""
+        given = {one.interface: one for one in inherited}
+        for name in self.names:
+            try:
+                failure = self._adopt(given[name]) if name in given else self._attach(name)
+            except OSError as error:
+                failure = _failure(error)
+            if failure:
+                self._failures[name] = failure
+        for one in inherited:
+            for descriptor in one.descriptors:
+                os.close(descriptor)
+        self.update()
+
+    def _adopt(self, given: XdpSockets) -> Reason | None:
+        try:
+            self._engine.adopt_xdp(given)
+        except OSError as error:
+            return Reason("xdp_not_inherited", error=str(error))
+        return None
+
+    def _attach(self, name: str) -> Reason | None:
+        links = interfaces.links()
+        link = next((one for one in links if one.name == name), None)
+        if link is None or not link.hardware or link.parent:
+            usable = tuple(one.name for one in links if one.hardware and not one.parent)
+            return Reason("xdp_no_interface" if link is None else "xdp_not_ethernet", usable=usable or None)
+        if link.has_filter:
+            return Reason("xdp_taken")
+        # The members of a bond would run a native filter, and drop the frames for a socket that is not their own.
+        native = not any(one.master == link.index for one in links)
+        queues = interfaces.queues(name)
+        self._engine.attach_xdp(name, link.index, queues, native=native, zero_copy=link.mtu <= ZERO_COPY_MTU)
+        return None
+
+    def update(self) -> Reason | None:
+        """Has the engine take the queries to the machine's current addresses. Returns why it takes none from some
+        interfaces."""
+        failures = dict(self._failures)
+        for one in self._engine.xdp_sockets():
+            try:
+                failure = self._select(one)
+            except OSError as error:
+                failure = Reason("xdp_failed", error=str(error))
+            if failure:
+                failures[one.interface] = failure
+                with suppress(OSError):
+                    self._engine.select_xdp(one.interface, [], 0)
+        found = [Reason("xdp_not_used", interface=name, cause=cause) for name, cause in failures.items()]
+        return several(found) if found else None
+
+    def _select(self, attached: XdpSockets) -> Reason | None:
+        links = interfaces.links()
+        link = next((one for one in links if one.index == attached.number), None)
+        if link is None or not link.has_filter:
+            return Reason("xdp_detached")
+        vlans = [one for one in links if one.parent and one.parent in (link.index, link.master)]
+        if vlans and interfaces.removes_vlan_tags(link.name):
+            return Reason("xdp_tags_removed", interface=link.name)  # responses would leave without their tag
+        found = destinations(link, vlans, self._dns, interfaces.usable_addresses())
+        if not found:
+            return Reason("xdp_no_address")
+        self._engine.select_xdp(attached.interface, found, min(one.mtu for one in (link, *vlans)))
+        return None
+
+    async def follow(self, report: Callable[[Reason | None], None]) -> None:
+        """Until cancelled: updates after each change of interfaces or addresses, and reports the result."""
+        import asyncio  # slow to import, and the first answers do not wait for it
+
+        with interfaces.changes() as changes:
+            while True:
+                report(await asyncio.to_thread(self.update))
+                with suppress(OSError):  # a timeout, or more changes than the socket holds
+                    await asyncio.wait_for(asyncio.get_running_loop().sock_recv(changes, 1), INTERVAL)
+                await asyncio.sleep(PAUSE)
+                with suppress(OSError):
+                    while changes.recv(1):
+                        pass
+
+
+def destinations(
+    link: Link, vlans: Iterable[Link], dns: Iterable[tuple[str, int]], own: Iterable[IPv4Address | IPv6Address]
+) -> list[XdpDestination]:
+    """Where the kernel would pass queries from this interface to the sockets at `dns`: at each of the machine's `own`
+    addresses that they cover, whichever interface has it, without a tag and in each of the interface's VLANs."""
+    reachable = [one for one in dict.fromkeys(own) if not (one.is_loopback or one.is_link_local or one.is_multicast)]
+    listening = [(ip_address(host), port) for host, port in dns]
+    return [
+        XdpDestination(way.hardware, way.vlan, str(address), port)
+        for way in (link, *(one for one in vlans if one.vlan))
+        for bound, port in listening
+        for address in reachable
+        if address == bound or (bound.is_unspecified and address.version == bound.version)
+    ]
+
+
+def _failure(error: OSError) -> Reason:
+    if isinstance(error, PermissionError):
+        return Reason("xdp_not_permitted", error=str(error))
+    return Reason("xdp_no_memory" if "lock the memory" in str(error) else "xdp_failed", error=str(error))

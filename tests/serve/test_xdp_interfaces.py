@@ -1,0 +1,81 @@
+"""Which queries AF_XDP is to take from an interface, and why it takes none."""
+
+from __future__ import annotations
+
+import struct
+from collections.abc import Iterator
+from ipaddress import ip_address
+
+import pytest
+from veth import SERVER, Pair
+
+import through_xdp
+from trunkline.engine import Engine
+from trunkline.serve import interfaces
+from trunkline.serve.interfaces import Link, read_link
+from trunkline.serve.xdp import XdpInterfaces, destinations
+
+ETHERNET = Link(2, "eth0", b"ether0", 1500)
+OWN = [ip_address(one) for one in ("127.0.0.1", "::1", "fe80::1", "192.0.2.1", "192.0.2.53", "2001:db8::1")]
+
+
+@pytest.mark.parametrize(
+    ("listen", "taken"),
+    [
+        ("0.0.0.0", ["192.0.2.1", "192.0.2.53"]),
+        ("::", ["2001:db8::1"]),
+        ("192.0.2.53", ["192.0.2.53"]),
+        ("192.0.2.54", []),  # the machine no longer has it
+        ("127.0.0.1", []),
+        ("::1", []),
+    ],
+)
+def test_only_own_addresses_that_other_machines_can_reach_are_taken(listen: str, taken: list[str]) -> None:
+    assert destinations(ETHERNET, [], [(listen, 53)], OWN) == [(b"ether0", 0, one, 53) for one in taken]
+
+
+def attribute(kind: int, *parts: bytes) -> bytes:
+    value = b"".join(parts)
+    return struct.pack("=HH", 4 + len(value), kind) + value + bytes(-len(value) % 4)
+
+
+@pytest.mark.parametrize(("protocol", "ways"), [(b"\x81\x00", [(b"vlan00", 100)]), (b"\x88\xa8", [])])
+def test_the_vlans_of_an_interface_are_taken_if_they_have_ordinary_tags(protocol: bytes, ways: list[object]) -> None:
+    details = attribute(1, b"vlan\0"), attribute(0x8002, attribute(5, protocol), attribute(1, struct.pack("=H", 100)))
+    described = [attribute(3, b"eth0.100\0"), attribute(1, b"vlan00"), attribute(5, struct.pack("=I", 2))]
+    vlan = read_link(struct.pack("=xxHI8x", 1, 7) + b"".join(described) + attribute(18, *details))
+    assert (vlan.index, vlan.name, vlan.parent) == (7, "eth0.100", 2)
+    found = destinations(ETHERNET, [vlan], [("192.0.2.1", 53)], OWN)
+    assert [one[:2] for one in found] == [(b"ether0", 0), *ways]
+
+
+@pytest.fixture
+def pair() -> Iterator[Pair]:
+    with through_xdp.network() as pair, pair.server.entered():
+        yield pair
+
+
+def opened(name: str = SERVER.interface, host: str = "0.0.0.0") -> XdpInterfaces:
+    xdp = XdpInterfaces(Engine(), [name], [(host, 53)])
+    xdp.open()
+    return xdp
+
+
+@pytest.mark.needs_root
+def test_each_cause_is_reported_with_a_remedy(pair: Pair, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert str(opened("eth9").update()) == (
+        "AF_XDP is not used on eth9, so queries are answered through sockets: this machine has no such interface "
+        "(give --dns-xdp one of server0)"
+    )
+    assert "not an Ethernet interface" in str(opened("lo").update())
+    assert "no address that other machines can reach (give --dns" in str(opened(host="127.0.0.1").update())
+    first = opened()
+    assert first.update() is None
+    assert "has an XDP program already" in str(opened().update())
+    (link,) = (one for one in interfaces.links() if one.name == SERVER.interface)
+    with monkeypatch.context() as patch:  # not every kernel has VLAN interfaces
+        patch.setattr(interfaces, "links", lambda: [link, Link(9, "vlan", b"vlan00", 1500, parent=link.index, vlan=7)])
+        assert "ethtool -K server0 rxvlan off" in str(first.update())
+    assert first.update() is None
+    pair.server.ip(f"link delete {SERVER.interface}")
+    assert "the interface or its filter was removed" in str(first.update())
