@@ -8,7 +8,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -50,20 +50,28 @@ def is_installed() -> bool:
 @contextmanager
 def knot(zones: Mapping[str, str]) -> Iterator[Address]:
     """Runs Knot with these zone files, by origin, on a free port and in a temporary folder."""
+    with knot_process(zones) as (address, _):
+        yield address
+
+
+@contextmanager
+def knot_process(zones: Mapping[str, str], signed: Collection[str] = ()) -> Iterator[tuple[Address, int]]:
+    """The same with its process id. It signs the answers of the `signed` zones online, with ECDSA P-256."""
     with socket.socket() as taker:
         taker.bind(("127.0.0.1", 0))
         port = taker.getsockname()[1]
     with tempfile.TemporaryDirectory() as folder:
         for origin, text in zones.items():
             Path(folder, f"{origin}zone").write_text(text)
-        listed = "".join(f"  - domain: {origin}\n    file: {origin}zone\n" for origin in zones)
+        modules = dict.fromkeys(signed, "    module: mod-onlinesign\n")
+        listed = "".join(f"  - domain: {one}\n    file: {one}zone\n{modules.get(one, '')}" for one in zones)
         config = Path(folder, "knot.conf")
         config.write_text(CONFIG.format(folder=folder, port=port) + listed)
         with subprocess.Popen(["knotd", "-c", str(config)]) as process:
             try:
                 for origin in zones:
                     wait_for(("127.0.0.1", port), origin)
-                yield "127.0.0.1", port
+                yield ("127.0.0.1", port), process.pid
             finally:
                 end(process)
 

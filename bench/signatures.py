@@ -1,7 +1,7 @@
-"""Measures answers from a signed zone, as ratios to those from the same zone without keys, and the time per signature.
+"""Measures answers from a signed zone and from the same zone without keys, beside Knot DNS signing online.
 
-An engine in this process answers on a loopback port with one thread. The figures are per second of CPU time, so that
-other processes affect them little.
+An engine in this process and knotd answer on loopback ports with one thread each. The figures are medians of CPU time,
+so that other processes affect them little.
 """
 
 from __future__ import annotations
@@ -10,16 +10,25 @@ import argparse
 import json
 import os
 import subprocess
+import sys
 import tempfile
 import time
-from collections.abc import Iterable
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from itertools import product
 from pathlib import Path
+from statistics import median
 
 import dns.dnssec
 import dns.flags
+import dns.message
 import dns.name
+import dns.query
+import dns.rdatatype
+import knot
 from cryptography.hazmat.primitives.asymmetric import ec
+from knot import Address
 from shared_zones import CLIENT_CLASSES, zone_of
 
 from node import print_row
@@ -27,6 +36,8 @@ from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Answer, Change, Draw, Group, Plan, Steered, ZoneKey
 
 NAMES, INVENTED, SIGNATURES = 1000, 200_000, 5000
+SLOW = 2000
+"""Queries a second at which the engine signs every response; above its limit it truncates them."""
 PLAIN, SIGNED = "plain.example", "signed.example"
 RECORDS = "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\n@ 600 NS ns1\nns1 600 A 127.0.0.1\n"
 
@@ -34,8 +45,11 @@ RECORDS = "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\n@ 600 NS ns1\nns1 600 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--load", type=Path, required=True, help="the load generator")
-    parser.add_argument("--seconds", type=float, default=3, help="duration of each measurement")
+    parser.add_argument("--seconds", type=float, default=1, help="duration of each measurement")
+    parser.add_argument("--rounds", type=int, default=5)
     options = parser.parse_args()
+    if not knot.is_installed():
+        sys.exit(knot.HOW_TO_INSTALL)
     engine = Engine()
     zones = [zone_of(PLAIN, RECORDS), replace(zone_of(SIGNED, RECORDS), keys=(_key(),))]
     steered = [_steered(f"n{number}.{zone}") for zone in (PLAIN, SIGNED) for number in range(NAMES)]
@@ -43,39 +57,62 @@ def main() -> None:
         Change(CLIENT_CLASSES, {zone.origin: zone for zone in zones}, steered={one.key: one for one in steered}),
         whole=True,
     )
-    ((host, port),) = engine.bind([("127.0.0.1", 0)])
+    (address,) = engine.bind([("127.0.0.1", 0)])
     engine.start()
+    text = RECORDS + "".join(f"n{number} 60 A 192.0.2.1\n" for number in range(NAMES))
     try:
-        _print_rates(options.load, f"{host}:{port}", options.seconds)
+        with knot.knot_process({f"{PLAIN}.": text, f"{SIGNED}.": text}, signed=[f"{SIGNED}."]) as other:
+            servers = {"trunkline": (address, os.getpid()), "knot": other}
+            for name, (address, _) in servers.items():
+                _require_signatures(name, address)
+            _print_costs(options.load, servers, options.rounds, options.seconds)
         print_row("time per signature", f"{_signature_time(engine) * 1e6:.0f} µs")
     finally:
         engine.stop()
 
 
-def _print_rates(load: Path, address: str, seconds: float) -> None:
+def _print_costs(load: Path, servers: Mapping[str, tuple[Address, int]], rounds: int, seconds: float) -> None:
+    """`servers` has the address and process id of each. They take turns in each round."""
     known, invented = [f"n{number}" for number in range(NAMES)], [f"x{number}" for number in range(INVENTED)]
-    for title, labels, flags in [
-        ("known names with DO", known, dns.flags.DO),
-        ("known names without DO", known, 0),
-        ("invented names with DO", invented, dns.flags.DO),
+    for title, labels, flags, rate in [
+        ("known names with DO", known, dns.flags.DO, None),
+        ("known names without DO", known, 0, None),
+        (f"invented names with DO, {SLOW:,} a second", invented, dns.flags.DO, SLOW),
+        ("invented names with DO", invented, dns.flags.DO, None),
     ]:
-        plain, signed = (
-            _blast(load, address, seconds, (_query(f"{label}.{zone}", flags) for label in labels))
-            for zone in (PLAIN, SIGNED)
-        )
-        print_row(title, f"{signed:,.0f} answers, {signed / plain:.2f} of unsigned")
+        found = defaultdict[tuple[str, str], list[tuple[float, float]]](list)
+        queries = {zone: [_query(f"{label}.{zone}", flags) for label in labels] for zone in (PLAIN, SIGNED)}
+        for number, (name, server), zone in product(range(rounds), servers.items(), queries):
+            first = number * len(labels) // rounds  # names that no earlier round has had signed
+            found[name, zone].append(
+                _blast(load, *server, seconds, rate, queries[zone][first:] + queries[zone][:first])
+            )
+        print(title)
+        for name in servers:
+            (plain, _), (signed, truncated) = (map(median, zip(*found[name, zone], strict=True)) for zone in queries)
+            print_row(f"  {name}", f"{signed:.1f} µs signed, {plain:.1f} µs unsigned; {truncated:.0%} truncated")
 
 
-def _blast(load: Path, address: str, seconds: float, queries: Iterable[bytes]) -> float:
-    """Answers per second of CPU time."""
+def _blast(
+    load: Path, address: Address, pid: int, seconds: float, rate: int | None, queries: Iterable[bytes]
+) -> tuple[float, float]:
+    """Microseconds of CPU time for each answer, and the share of truncated ones."""
     with tempfile.NamedTemporaryFile() as file:
         file.write(b"".join(len(query).to_bytes(2) + query for query in queries))
         file.flush()
-        command = [load, "blast", "--to", address, "--queries", file.name, "--seconds", f"{seconds}"]
-        command += ["--pids", f"{os.getpid()}"]
+        command = [load, "blast", "--to", f"{address[0]}:{address[1]}", "--queries", file.name, "--pids", f"{pid}"]
+        command += ["--seconds", f"{seconds}", *(["--rate", f"{rate}"] if rate else [])]
         done = subprocess.run(command, capture_output=True, text=True, check=True)
     found = json.loads(done.stdout.splitlines()[-1])
-    return float(found["answered"] / found["cpu"][0]["seconds"])
+    return found["cpu"][0]["seconds"] / found["answered"] * 1e6, found["truncated"] / found["answered"]
+
+
+def _require_signatures(name: str, address: Address) -> None:
+    for label in ("n0", "invented"):
+        query = dns.message.from_wire(_query(f"{label}.{SIGNED}", dns.flags.DO))
+        response = dns.query.udp(query, address[0], knot.TIMEOUT, address[1])
+        if not any(one.rdtype == dns.rdatatype.RRSIG for one in (*response.answer, *response.authority)):
+            sys.exit(f"{name} does not sign: {response}")
 
 
 def _signature_time(engine: Engine) -> float:
