@@ -8,17 +8,17 @@ BIN := $(VENV)/bin
 INSTALLED := $(VENV)/.installed
 PYTHON ?= $(shell for python in python3 python3.14 python3.13 python3.12 python3.11; do \
 	$$python -c 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 11))' 2>/dev/null && echo $$python && break; done)
-ENGINE_SOURCES := engine/Cargo.toml engine/Cargo.lock $(shell find engine/src -name '*.rs')
+ENGINE_SOURCES := engine/Cargo.toml engine/Cargo.lock engine/xdp/Cargo.toml $(shell find engine/src engine/xdp/src -name '*.rs')
 CARGO := cargo --config net.retry=5
 IN_ENGINE := cd engine && cargo
 IN_BENCHES := cd engine/benches && cargo
 # Tests and benchmarks start Python hundreds of times: without cached bytecode each would compile all modules again.
 unexport PYTHONDONTWRITEBYTECODE
 LOAD := bench/load/target/release/load
-LOAD_SOURCES := bench/load/Cargo.toml bench/load/Cargo.lock $(shell find bench/load/src -name '*.rs')
+LOAD_SOURCES := bench/load/Cargo.toml bench/load/Cargo.lock $(shell find bench/load/src engine/xdp/src -name '*.rs')
 IN_LOAD := cd bench/load && cargo
 
-.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade image test-image test test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots bench-scale bench-node bench-floods bench-signatures bench-zone bench-probing bench-checks bench-starved bench-cluster bench-writers bench-engine bench-lines bench-console bench-differential faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
+.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade image test-image test test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots bench-scale bench-node bench-floods bench-xdp bench-signatures bench-zone bench-probing bench-checks bench-starved bench-cluster bench-writers bench-engine bench-lines bench-console bench-differential faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 20
@@ -96,7 +96,7 @@ check: lint types ## run the checks that CI runs before the tests: format, lint,
 lint: lint-engine lint-benches lint-load lint-python ## check format and lint rules of Python and Rust, and the word list
 
 lint-engine: install
-	$(IN_ENGINE) fmt --check
+	$(IN_ENGINE) fmt --all --check
 	$(IN_ENGINE) clippy --locked --quiet --all-targets --features python -- -D warnings
 
 lint-benches: install
@@ -139,7 +139,10 @@ FLOOD_SECONDS ?= 10
 bench-floods: install $(LOAD) ## flood a local node for FLOOD_SECONDS each: answers to well-behaved clients, and memory
 	$(BIN)/python bench/floods.py --load $(LOAD) --seconds $(FLOOD_SECONDS)
 
-bench-signatures: install $(LOAD) ## measure answers from a signed zone, as ratios to those from an unsigned one
+bench-xdp: install $(LOAD) ## compare AF_XDP with an echo and Knot DNS over veth, and flood it (needs root); fails if a target is missed
+	PYTHONPATH=bench $(BIN)/python -m xdp --names $(NAMES) --rounds $(ROUNDS) --flood-seconds $(FLOOD_SECONDS)
+
+bench-signatures: install $(LOAD) ## measure answers from a signed zone and an unsigned one, beside Knot DNS (knotd) signing online
 	$(BIN)/python bench/signatures.py --load $(LOAD)
 
 RECORDS ?= 200000

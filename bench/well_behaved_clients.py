@@ -36,19 +36,23 @@ class QueryStats:
 
 @dataclass(frozen=True)
 class Clients:
-    """All clients. They query one name, over UDP and over TCP with a new connection for each query."""
+    """All clients. They query one name, over UDP and over TCP with a new connection for each query.
+
+    Their own addresses begin with `prefix`."""
 
     port: int
     name: str
     answer: str
+    host: str = "127.0.0.1"
+    prefix: str = "127.20"
     udp: QueryStats = field(default_factory=QueryStats)
     tcp: QueryStats = field(default_factory=QueryStats)
 
     async def run_for(self, seconds: float) -> None:
         """Sends queries for that many seconds."""
         end = time.monotonic() + seconds
-        clients = [self._query_udp(f"127.20.{number}.1", end) for number in range(UDP_CLIENTS)]
-        clients += [self._query_tcp(f"127.21.{number}.1", end) for number in range(TCP_CLIENTS)]
+        clients = [self._query_udp(f"{self.prefix}.{number}.1", end) for number in range(UDP_CLIENTS)]
+        clients += [self._query_tcp(f"{self.prefix}.{UDP_CLIENTS + number}.1", end) for number in range(TCP_CLIENTS)]
         await asyncio.gather(*clients)
 
     async def _query_udp(self, source: str, end: float) -> None:
@@ -56,7 +60,7 @@ class Clients:
         with socket.socket(type=socket.SOCK_DGRAM) as client:
             client.setblocking(False)
             client.bind((source, 0))
-            client.connect(("127.0.0.1", self.port))
+            client.connect((self.host, self.port))
             number = 0
             while time.monotonic() < end:
                 number = (number + 1) & 0xFFFF
@@ -76,7 +80,7 @@ class Clients:
             await asyncio.sleep(TCP_PAUSE)
 
     async def _exchange(self, source: str) -> bool:
-        reader, writer = await asyncio.open_connection("127.0.0.1", self.port, local_addr=(source, 0))
+        reader, writer = await asyncio.open_connection(self.host, self.port, local_addr=(source, 0))
         try:
             query = encode(1, self.name, source)
             writer.write(len(query).to_bytes(2, "big") + query)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from compare.queries import Reply, ask_all
+from compare.queries import HERE, Reply, ask_all
 from compare.workload import Question, Workload
 
 SAMPLE = 20_000
@@ -27,10 +27,10 @@ class Correctness:
     longer: int
 
 
-def check_answers(workload: Workload, sort: str, port: int, sample: int = SAMPLE) -> Correctness:
+def check_answers(workload: Workload, sort: str, port: int, sample: int = SAMPLE, host: str = HERE) -> Correctness:
     """Queries the server at that port."""
     questions = workload.questions(sort, sample)
-    return correctness_of(workload, questions, ask_all(port, questions), scoped=sort == "ecs")
+    return correctness_of(workload, questions, ask_all(port, questions, host), scoped=sort == "ecs")
 
 
 def correctness_of(

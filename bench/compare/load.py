@@ -40,7 +40,7 @@ class Blast:
 @dataclass(frozen=True, slots=True)
 class Load:
     """Parameters of a window: duration, queries a second (None: as many as are answered), the generator's core, whether
-    answers are checked, unanswered queries at once, and sockets."""
+    answers are checked, unanswered queries at once, sockets, the server's address, and further options."""
 
     seconds: float
     warm_up: float = 0.4
@@ -49,12 +49,14 @@ class Load:
     check_answers: bool = True
     outstanding: int = OUTSTANDING
     flows: int = 1
+    host: str = HERE
+    options: tuple[str, ...] = ()
 
 
 def blast(port: int, files: Files, load: Load, pids: Iterable[int] = ()) -> Blast:
     """Sends the queries repeatedly, checks every 16th answer, and measures the CPU time of the processes."""
-    command = [LOAD, "blast", "--to", f"{HERE}:{port}", "--seconds", load.seconds, "--warm-up", load.warm_up]
-    command += ["--queries", files.queries, "--outstanding", load.outstanding, "--flows", load.flows]
+    command = [LOAD, "blast", "--to", f"{load.host}:{port}", "--seconds", load.seconds, "--warm-up", load.warm_up]
+    command += ["--queries", files.queries, "--outstanding", load.outstanding, "--flows", load.flows, *load.options]
     command += ["--expected", files.expected, "--check-every", CHECK_EVERY] if load.check_answers else []
     command += ["--sources", files.sources] if files.sources else []
     command += ["--pids", ",".join(map(str, pids))] if pids else []

@@ -39,15 +39,15 @@ class Reply:
         return self.addresses[0] if self.code == "NOERROR" and len(self.addresses) == 1 else None
 
 
-def ask(port: int, question: Question, timeout: float = TIMEOUT) -> Reply | None:
+def ask(port: int, question: Question, timeout: float = TIMEOUT, host: str = HERE) -> Reply | None:
     """Sends one query from a new socket; None if there is no response within `timeout` seconds."""
     with _socket(timeout) as client:
-        _send(client, port, question, 0)
+        _send(client, (host, port), question, 0)
         found = next(_replies(client, time.monotonic() + timeout), None)
         return found[1] if found else None
 
 
-def ask_all(port: int, questions: Sequence[Question]) -> list[Reply | None]:
+def ask_all(port: int, questions: Sequence[Question], host: str = HERE) -> list[Reply | None]:
     """Sends all queries, a window at a time; None for those without a response after three tries."""
     found: list[Reply | None] = [None] * len(questions)
     with _socket(TIMEOUT) as client:
@@ -58,7 +58,7 @@ def ask_all(port: int, questions: Sequence[Question]) -> list[Reply | None]:
                 if not missing:
                     break
                 for number in missing:
-                    _send(client, port, questions[number], number)
+                    _send(client, (host, port), questions[number], number)
                 _collect(client, found, window)
     return found
 
@@ -117,10 +117,10 @@ def _socket(timeout: float) -> socket.socket:
     return client
 
 
-def _send(client: socket.socket, port: int, question: Question, id: int) -> None:
+def _send(client: socket.socket, server: tuple[str, int], question: Question, id: int) -> None:
     message = struct.pack(">H", id & 0xFFFF) + question.message[2:]
     if question.source is None:
-        client.sendto(message, (HERE, port))
+        client.sendto(message, server)
         return
     where = struct.pack("=I4s4s", 0, question.source.packed, bytes(4))
-    client.sendmsg([message], [(socket.IPPROTO_IP, IP_PKTINFO, where)], 0, (HERE, port))
+    client.sendmsg([message], [(socket.IPPROTO_IP, IP_PKTINFO, where)], 0, server)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from compare.load import LOAD
-from compare.queries import HERE
 from compare.servers.server import Server
 
 LONGEST = 3600
@@ -18,4 +17,4 @@ class Echo(Server):
 
     def command(self) -> list[str]:
         """Runs the load generator's echo command."""
-        return [str(LOAD), "echo", "--listen", f"{HERE}:{self.port}", "--seconds", str(LONGEST)]
+        return [str(LOAD), "echo", "--listen", f"{self.host}:{self.port}", "--seconds", str(LONGEST)]

@@ -11,7 +11,6 @@ from mmdb_writer import MMDBWriter
 from netaddr import IPNetwork, IPSet  # type: ignore[import-untyped]
 
 from compare.networks import LINES, Networks, cidr
-from compare.queries import HERE
 from compare.servers.server import FIRST, SPARE, ChangeMethod, Server, replace_once
 from compare.servers.zone_file import zone_file
 from compare.workload import SORTS, TTL, ZONE, address_of, addresses_of, domain_of, label_of
@@ -81,7 +80,7 @@ class KnotStatic(Server):
         return self.folder / "knot.conf"
 
     def _write(self, module: str, use: str) -> None:
-        filled = CONFIG.format(folder=self.folder, here=HERE, port=self.port, module=module, zone=ZONE)
+        filled = CONFIG.format(folder=self.folder, here=self.host, port=self.port, module=module, zone=ZONE)
         self.config.write_text(filled + use)
         records = ((label_of(name), f"{TTL} A {address_of(name, 0)}") for name in range(self.workload.names))
         (self.folder / "zone").write_text(zone_file(records))

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import ClassVar
 
 from compare.process import Process
-from compare.queries import ask, free_port
+from compare.queries import HERE, ask, free_port
 from compare.workload import SORTS, Workload, address_of, plain_question
 
 SPARE = IPv4Address("10.250.0.1")
@@ -61,6 +61,9 @@ class Server(ABC):
     has_answers: ClassVar[bool] = True
     """Whether it sends real answers, unlike the echo."""
 
+    host: ClassVar[str] = HERE
+    """The address that it listens on."""
+
     def __init__(self, workload: Workload, folder: Path) -> None:
         self.workload, self.folder = workload, folder
         self.port = free_port()
@@ -95,7 +98,7 @@ class Server(ABC):
     def ready(self) -> bool:
         """Whether it answers the last name correctly."""
         question = plain_question(self.workload.names - 1)
-        reply = ask(self.port, question, SHORT_TIMEOUT)
+        reply = ask(self.port, question, SHORT_TIMEOUT, self.host)
         return reply is not None and (not self.has_answers or reply.only == self.workload.answer(question))
 
     def stop(self) -> None:

@@ -55,7 +55,7 @@ class Trunkline(Server):
 
     def command(self) -> list[str]:
         """`trunkline serve`."""
-        listen = ["--dns", f"{HERE}:{self.port}", "--http", f"{HERE}:{self.http}"]
+        listen = ["--dns", f"{self.host}:{self.port}", "--http", f"{HERE}:{self.http}"]
         return [sys.executable, "-m", "trunkline", "serve", *listen, "--state", str(self.state), "--threads", "1"]
 
     def settle(self) -> None:

@@ -8,14 +8,16 @@ use anyhow::{bail, Context};
 use serde_json::Value;
 
 use crate::addresses::{connected, unconnected, AllowedAddresses};
+use crate::channel::Channel;
 use crate::cpu::CpuTime;
 use crate::outgoing::Outgoing;
 use crate::pace::{self, Pace};
 use crate::questions::{Files, Questions};
 use crate::response::head;
-use crate::syscalls::{pin, Incoming, BATCH};
+use crate::syscalls::{pin, BATCH};
 use crate::tally::Tally;
 use crate::window::{SentQuery, Window, MAX_OUTSTANDING};
+use crate::xdp::XdpOptions;
 
 /// A query without a response for this time is lost.
 const TIMEOUT: Duration = Duration::from_millis(250);
@@ -71,6 +73,8 @@ pub struct Blast {
     #[arg(long, default_value_t = BATCH as u16, value_parser = clap::value_parser!(u16).range(1..=BATCH as i64))]
     segments: u16,
     #[command(flatten)]
+    xdp: XdpOptions,
+    #[command(flatten)]
     allowed: AllowedAddresses,
 }
 
@@ -112,14 +116,11 @@ impl Blast {
 struct Sender<'q> {
     questions: &'q Questions,
     next: usize,
-    flows: Vec<UdpSocket>,
-    flow: usize,
+    channel: Channel,
     window: Window,
     /// The minimum number of queries to send at once, so that batches do not depend on the server's speed.
     min_batch: usize,
     rate: Option<f64>,
-    outgoing: Outgoing,
-    incoming: Incoming,
     check_every: u64,
     until_check: u64,
     tally: Tally,
@@ -140,17 +141,15 @@ impl<'q> Sender<'q> {
         let flows = (0..options.flows)
             .map(|_| flow())
             .collect::<anyhow::Result<Vec<UdpSocket>>>()?;
+        let outgoing = Outgoing::to(destination, options.segments.into());
         let outstanding = usize::from(options.outstanding);
         Ok(Self {
             questions,
             next: 0,
-            flow: 0,
-            flows,
+            channel: Channel::to(options.to, flows, outgoing, &options.xdp)?,
             window: Window::of(outstanding),
             min_batch: options.rate.map_or((outstanding / 4).clamp(1, BATCH), |_| 1),
             rate: options.rate,
-            outgoing: Outgoing::to(destination, options.segments.into()),
-            incoming: Incoming::of(BATCH),
             check_every: options.check_every,
             until_check: options.check_every,
             tally: Tally::new(0)?,
@@ -194,31 +193,25 @@ impl<'q> Sender<'q> {
             let question = self.next;
             if let Some(id) = self.window.open(SentQuery { question, at: now }) {
                 let source = self.questions.source(question);
-                self.outgoing.push(self.questions.message(question), id, source);
+                self.channel.push(self.questions.message(question), id, source);
             }
             self.next = (question + 1) % self.questions.count();
         }
-        self.outgoing.send(&self.flows[self.flow]);
-        self.flow = (self.flow + 1) % self.flows.len();
+        self.channel.send();
         pace.add(count);
         self.tally.sent(count);
         count
     }
 
     fn receive(&mut self) -> anyhow::Result<usize> {
-        (0..self.flows.len()).map(|flow| self.receive_from(flow)).sum()
-    }
-
-    fn receive_from(&mut self, flow: usize) -> anyhow::Result<usize> {
-        let count = self.incoming.receive(&self.flows[flow], false)?;
-        let now = Instant::now();
-        for message in self.incoming.each() {
+        let mut received_at = None;
+        self.channel.receive(|message| {
             let Some((head, sent_query)) =
                 head(message).and_then(|head| Some((head, self.window.close(head.id)?)))
             else {
-                self.tally.unmatched();
-                continue;
+                return self.tally.unmatched();
             };
+            let now = *received_at.get_or_insert_with(Instant::now);
             self.tally.answered(head, now - sent_query.at);
             self.until_check -= 1;
             if self.until_check == 0 {
@@ -227,7 +220,6 @@ impl<'q> Sender<'q> {
                     self.tally.checked(expected.mismatches(message));
                 }
             }
-        }
-        Ok(count)
+        })
     }
 }

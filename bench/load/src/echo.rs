@@ -10,6 +10,7 @@ use crate::addresses::{AllowedAddresses, RECEIVE_BUFFER};
 use crate::pace;
 use crate::response::set_response_flag;
 use crate::syscalls::{pin, set_receive_buffer, Incoming};
+use crate::xdp::XdpOptions;
 
 /// The same batch size as trunkline's, so that the costs can be compared.
 const BATCH: usize = 256;
@@ -30,6 +31,8 @@ pub struct Echo {
     #[arg(long)]
     cpu: Option<usize>,
     #[command(flatten)]
+    xdp: XdpOptions,
+    #[command(flatten)]
     allowed: AllowedAddresses,
 }
 
@@ -44,10 +47,15 @@ impl Echo {
             UdpSocket::bind(self.listen).with_context(|| format!("cannot listen on {}", self.listen))?;
         socket.set_read_timeout(Some(RECEIVE_TIMEOUT))?;
         set_receive_buffer(&socket, RECEIVE_BUFFER)?;
+        let mut xdp = self.xdp.listen(socket.local_addr()?)?;
         println!("{}", json!({"listening": socket.local_addr()?.to_string()}));
         let end = Instant::now() + self.seconds;
         let (mut incoming, mut echoed) = (Incoming::of(BATCH), 0);
         while Instant::now() < end {
+            if let Some(port) = &mut xdp {
+                echoed += port.echo(RECEIVE_TIMEOUT);
+                continue;
+            }
             echoed += incoming.receive(&socket, true)?;
             incoming.each().for_each(set_response_flag);
             incoming.send_back(&socket);

@@ -5,6 +5,7 @@
 
 mod addresses;
 mod blast;
+mod channel;
 mod cpu;
 mod echo;
 mod flood;
@@ -15,6 +16,7 @@ mod response;
 mod syscalls;
 mod tally;
 mod window;
+mod xdp;
 
 use std::process::ExitCode;
 

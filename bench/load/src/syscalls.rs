@@ -5,6 +5,7 @@
 
 #![allow(unsafe_code)]
 
+use std::ffi::CString;
 use std::io::{self, ErrorKind};
 use std::mem::{size_of, zeroed};
 use std::net::{Ipv4Addr, SocketAddrV4, UdpSocket};
@@ -38,6 +39,13 @@ pub fn pin(cpu: usize) -> io::Result<()> {
         libc::CPU_SET(cpu, &mut set);
         checked(libc::sched_setaffinity(0, size_of::<libc::cpu_set_t>(), &set)).map(drop)
     }
+}
+
+/// The index of a network interface, if it exists.
+pub fn interface_index(name: &str) -> Option<u32> {
+    let name = CString::new(name).ok()?;
+    // SAFETY: the name ends with a zero and lives through the call.
+    Some(unsafe { libc::if_nametoindex(name.as_ptr()) }).filter(|&index| index > 0)
 }
 
 /// How many ticks of the processor clock make a second in `/proc`.

@@ -1,16 +1,18 @@
 //! Sends queries at a fixed rate, independent of the responses.
 
-use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use serde_json::{json, Value};
 
 use crate::addresses::{connected, AllowedAddresses};
+use crate::channel::Channel;
 use crate::outgoing::Outgoing;
 use crate::pace::{self, Pace};
 use crate::response::head;
-use crate::syscalls::{Incoming, BATCH};
+use crate::syscalls::BATCH;
+use crate::xdp::XdpOptions;
 
 /// Pause between batches, which leaves CPU time to the server.
 const REST: Duration = Duration::from_micros(500);
@@ -31,6 +33,8 @@ pub struct Datagrams {
     #[arg(long, default_value = "10000", value_parser = pace::rate)]
     rate: f64,
     #[command(flatten)]
+    xdp: XdpOptions,
+    #[command(flatten)]
     pub allowed: AllowedAddresses,
 }
 
@@ -46,10 +50,10 @@ impl Datagrams {
     /// Sends the messages that `next` returns from one socket, with the source address `from` if given.
     pub fn send(&self, from: Option<IpAddr>, mut next: impl FnMut() -> Vec<u8>) -> anyhow::Result<Value> {
         self.allowed.check(self.to.ip())?;
-        let socket = connected(from, self.to)?;
+        let flows = vec![connected(from, self.to)?];
+        let mut channel = Channel::to(self.to, flows, Outgoing::to(None, 1), &self.xdp)?;
         let start = Instant::now();
         let mut pace = Pace::new(start, Some(self.rate));
-        let (mut outgoing, mut incoming) = (Outgoing::to(None, 1), Incoming::of(BATCH));
         let mut counts = Counts::default();
         let mut now = start;
         while now < start + self.seconds + TIMEOUT {
@@ -60,12 +64,12 @@ impl Datagrams {
                 0
             };
             for _ in 0..due {
-                outgoing.push(&next(), counts.sent as u16, None);
+                channel.push(&next(), counts.sent as u16, None);
                 counts.sent += 1;
             }
-            outgoing.send(&socket);
+            channel.send();
             pace.add(due);
-            counts.receive(&socket, &mut incoming)?;
+            while channel.receive(|message| counts.add(message))? > 0 {}
             if due < BATCH {
                 sleep(REST);
             }
@@ -76,15 +80,12 @@ impl Datagrams {
 }
 
 impl Counts {
-    fn receive(&mut self, socket: &UdpSocket, incoming: &mut Incoming) -> anyhow::Result<()> {
-        while incoming.receive(socket, false)? > 0 {
-            for head in incoming.each().filter_map(|message| head(message)) {
-                self.answered += 1;
-                self.refused += u64::from(head.rcode == REFUSED);
-                self.truncated += u64::from(head.truncated);
-            }
+    fn add(&mut self, message: &[u8]) {
+        if let Some(head) = head(message) {
+            self.answered += 1;
+            self.refused += u64::from(head.rcode == REFUSED);
+            self.truncated += u64::from(head.truncated);
         }
-        Ok(())
     }
 
     fn report(&self) -> Value {

@@ -1,0 +1,166 @@
+//! Sends and receives through AF_XDP, on an interface with one queue.
+
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use anyhow::{bail, ensure, Context};
+use trunkline_xdp::{Destination, Envelope, Filter, Frame, Rings, FRAMES, WAITING};
+
+use crate::response::set_response_flag;
+use crate::syscalls::interface_index;
+
+/// The same batch size as trunkline's, so that the costs can be compared.
+const BATCH: usize = 64;
+
+type Hardware = [u8; 6];
+
+/// The options for AF_XDP.
+#[derive(clap::Args)]
+pub struct XdpOptions {
+    /// Use AF_XDP on this interface instead of sockets; IPv4 only, and needs root
+    #[arg(long, value_name = "INTERFACE", requires = "hardware")]
+    xdp: Option<String>,
+    /// The Ethernet address of that interface
+    #[arg(long, value_name = "ADDRESS", value_parser = hardware, requires = "xdp")]
+    hardware: Option<Hardware>,
+    /// The Ethernet address of the server, for commands that send queries
+    #[arg(long, value_name = "ADDRESS", value_parser = hardware, requires = "xdp")]
+    server_hardware: Option<Hardware>,
+}
+
+impl XdpOptions {
+    /// Takes the messages to this address; nothing without `--xdp`.
+    pub fn listen(&self, address: SocketAddr) -> anyhow::Result<Option<Port>> {
+        self.open(address, 0)
+    }
+
+    /// The same for a client that sends queries to the server.
+    pub fn connect(&self, own: SocketAddr, server: SocketAddr) -> anyhow::Result<Option<Port>> {
+        let Some(mut port) = self.open(own, FRAMES - WAITING)? else {
+            return Ok(None);
+        };
+        let (SocketAddr::V4(own), SocketAddr::V4(server)) = (own, server) else {
+            bail!("--xdp needs an IPv4 address")
+        };
+        port.headers = [
+            &self.server_hardware.context("--xdp needs --server-hardware")?[..],
+            &self.hardware.unwrap_or_default(),
+            &[8, 0],
+            &[0; 12],
+            &own.ip().octets(),
+            &server.ip().octets(),
+            &own.port().to_be_bytes(),
+            &server.port().to_be_bytes(),
+            &[0; 4],
+        ]
+        .concat();
+        port.envelope = Envelope::of(&port.headers).context("the headers are incomplete")?;
+        Ok(Some(port))
+    }
+
+    fn open(&self, address: SocketAddr, spare: u32) -> anyhow::Result<Option<Port>> {
+        let (Some(name), Some(hardware)) = (&self.xdp, self.hardware) else {
+            return Ok(None);
+        };
+        let index = interface_index(name).with_context(|| format!("there is no interface {name}"))?;
+        let filter = Filter::attach(index, 1, true)?;
+        let (mut rings, spare) = Rings::open(index, 0, filter.is_native, spare)?;
+        ensure!(rings.take_turn(), "the queue is in use");
+        filter.set_destinations(&[Destination {
+            hardware,
+            vlan: 0,
+            address,
+        }])?;
+        filter.connect(rings.queue())?;
+        Ok(Some(Port {
+            _filter: filter,
+            rings,
+            spare,
+            received: Vec::with_capacity(BATCH),
+            headers: Vec::new(),
+            envelope: Envelope::default(),
+        }))
+    }
+}
+
+fn hardware(text: &str) -> Result<Hardware, &'static str> {
+    let bytes: Option<Vec<u8>> = text
+        .split(':')
+        .map(|part| u8::from_str_radix(part, 16).ok())
+        .collect();
+    bytes
+        .and_then(|bytes| bytes.try_into().ok())
+        .ok_or("write it like 02:00:00:00:00:01")
+}
+
+/// A UDP port that is served through AF_XDP.
+pub struct Port {
+    _filter: Filter,
+    rings: Rings,
+    /// Frames for queries.
+    spare: Vec<Frame>,
+    received: Vec<Frame>,
+    /// Those of each query, without lengths and checksums.
+    headers: Vec<u8>,
+    envelope: Envelope,
+}
+
+impl Port {
+    /// Adds a query. It is lost if all frames are in use.
+    pub fn push(&mut self, message: &[u8]) {
+        let Some(frame) = self.spare.pop() else { return };
+        let bytes = self.rings.bytes(&frame);
+        if bytes.len() < self.headers.len() + message.len() {
+            return self.spare.push(frame);
+        }
+        bytes[..self.headers.len()].copy_from_slice(&self.headers);
+        let length = self.envelope.seal(bytes, message, 0);
+        self.rings.send(frame, length);
+    }
+
+    /// Sends the queries.
+    pub fn send(&mut self) {
+        self.rings.flush();
+        self.rings.reclaim(|_, frame| self.spare.push(frame));
+    }
+
+    /// Passes the waiting messages to `each`, and returns the number of frames.
+    pub fn receive(&mut self, mut each: impl FnMut(&[u8])) -> usize {
+        self.rings.receive(BATCH, &mut self.received);
+        let count = self.received.len();
+        for frame in self.received.drain(..) {
+            let bytes = &self.rings.bytes(&frame)[..frame.length];
+            if let Some(message) = Envelope::of(bytes).and_then(|envelope| envelope.message(bytes)) {
+                each(message);
+            }
+            self.rings.free(frame);
+        }
+        if count > 0 {
+            self.send();
+        }
+        count
+    }
+
+    /// Returns the waiting messages to their senders, or waits for some. It does the least that is possible: it checks
+    /// nothing, and sends no UDP checksum.
+    pub fn echo(&mut self, timeout: Duration) -> usize {
+        self.rings.receive(BATCH, &mut self.received);
+        let count = self.received.len();
+        for frame in self.received.drain(..) {
+            let length = frame.length;
+            let bytes = &mut self.rings.bytes(&frame)[..length];
+            if let Some(envelope) = Envelope::of(bytes) {
+                envelope.turn(bytes);
+                bytes[envelope.message_at() - 2..][..2].fill(0);
+                set_response_flag(&mut bytes[envelope.message_at()..]);
+            }
+            self.rings.send(frame, length);
+        }
+        self.rings.reclaim(Rings::free);
+        self.rings.flush();
+        if count == 0 {
+            self.rings.wait(None, Some(timeout));
+        }
+        count
+    }
+}

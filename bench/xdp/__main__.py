@@ -1,0 +1,158 @@
+"""Compares servers over veth pairs, then floods trunkline. Fails if a target is missed. Needs root.
+
+Each server has a pair of its own. The load generator sends and receives through AF_XDP on another core.
+"""
+
+from __future__ import annotations
+
+import argparse
+import asyncio
+import json
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack
+from dataclasses import replace
+from pathlib import Path
+from statistics import median
+
+import veth
+from compare.correctness import check_answers
+from compare.load import LOAD, Blast, Load, blast
+from compare.process import cores
+from compare.servers.debian import install
+from compare.servers.server import NotServing, Server
+from compare.servers.trunkline import Trunkline
+from compare.workload import ZONE, Workload, domain_of, plain_question, write_questions
+from veth import CLIENT, CLIENTS_PREFIX, SERVER, Pair, veth_pair
+from well_behaved_clients import TIMEOUT, Clients
+
+from xdp.servers import SocketEcho, SocketKnot, SocketTrunkline, XdpEcho, XdpKnot, XdpTrunkline
+
+KINDS = (XdpEcho, XdpTrunkline, XdpKnot, SocketEcho, SocketTrunkline, SocketKnot)
+ADDRESSES = ("--hardware", CLIENT.hardware, "--server-hardware", SERVER.hardware)
+THROUGH_XDP = ("--any-address", "--xdp", CLIENT.interface, *ADDRESSES)
+MOST_OF_ECHO, LEAST_ANSWERED = 1.15, 0.95
+
+Rounds = Mapping[str, Sequence[Blast]]
+
+
+def main() -> None:
+    """Prints the figures, and the targets that are missed."""
+    options = _options()
+    if lack := veth.missing():
+        sys.exit(f"this benchmark {lack}")
+    install(XdpKnot.packages)
+    workload = Workload.of(options.names)
+    with tempfile.TemporaryDirectory() as folder, ExitStack() as stack:
+        running = dict(_start(workload, Path(folder), stack))
+        missed = [*_check_answers(running)]
+        missed += _compare(_rounds(running, workload, Path(folder), options))
+        for server, pair in running.items():
+            if isinstance(server, Trunkline):
+                missed += _flood(server, pair, options.flood_seconds)
+    if missed:
+        sys.exit("\n".join(f"MISSED: {one}" for one in missed))
+
+
+def _options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--names", type=int, default=1000)
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--seconds", type=float, default=2, help="duration of each measurement")
+    parser.add_argument("--flood-seconds", type=float, default=10)
+    return parser.parse_args()
+
+
+def _start(workload: Workload, folder: Path, stack: ExitStack) -> Iterator[tuple[Server, Pair]]:
+    for kind in KINDS:
+        pair = stack.enter_context(veth_pair())
+        try:
+            with pair.server.entered():
+                server = kind(workload, folder / kind.__name__)
+                stack.callback(server.stop)
+                server.prepare()
+                server.start(cores()[0])
+                server.settle()
+        except NotServing as error:
+            if kind is not XdpKnot:  # not every kernel accepts its filter
+                raise
+            print(f"NOT MEASURED: {error}\n")
+        else:
+            yield server, pair
+
+
+def _check_answers(running: Mapping[Server, Pair]) -> Iterator[str]:
+    for server, pair in running.items():
+        if server.has_answers:
+            with pair.client.entered():
+                found = check_answers(server.workload, "ecs", server.port, host=server.host)
+            print(f"{server.name}: {found.wrong} wrong and {found.silent} missing answers of {found.asked:,}")
+            if isinstance(server, Trunkline) and found.wrong + found.silent + found.unsafe:
+                yield f"{server.name} has wrong answers or scopes"
+
+
+def _rounds(running: Mapping[Server, Pair], workload: Workload, folder: Path, options: argparse.Namespace) -> Rounds:
+    files = write_questions(workload, "ecs", folder)
+    settings = Load(options.seconds, core=cores()[1], host=SERVER.ipv4, options=THROUGH_XDP)
+    found: dict[str, list[Blast]] = {server.name: [] for server in running}
+    for _ in range(options.rounds):
+        for server, pair in running.items():
+            load = replace(settings, check_answers=server.has_answers)
+            with pair.client.entered():
+                found[server.name].append(blast(server.port, files, load, server.pids))
+    return found
+
+
+def _compare(rounds: Rounds) -> Iterator[str]:
+    """Ratios are those within a round."""
+    costs = {name: [one.cpu / one.answered * 1e6 for one in found] for name, found in rounds.items()}
+
+    def ratios(name: str, other: str) -> list[float]:
+        return [one / base for one, base in zip(costs[name], costs[other], strict=True)]
+
+    print("\n| server | answers/s | CPU µs/query | user µs | × AF_XDP echo | × socket echo | lost | wrong/checked |")
+    for name, found in rounds.items():
+        user = [cost * one.user / (one.user + one.kernel) for cost, one in zip(costs[name], found, strict=True)]
+        spreads = map(_spread, (costs[name], user, ratios(name, XdpEcho.name), ratios(name, SocketEcho.name)))
+        lost, wrong, checked = (sum(getattr(one, part) for one in found) for part in ("lost", "wrong", "checked"))
+        rate = median(one.answered / one.seconds for one in found)
+        print(f"| {name} | {rate:,.0f} | {' | '.join(spreads)} | {lost:,} | {wrong:,}/{checked:,} |")
+    print()
+    if median(ratios(XdpTrunkline.name, XdpEcho.name)) > MOST_OF_ECHO:
+        yield f"at most {MOST_OF_ECHO} times the CPU time of the AF_XDP echo"
+    if XdpKnot.name not in rounds:
+        yield "less CPU time than Knot DNS with AF_XDP is not shown, because that did not start"
+    elif median(ratios(XdpTrunkline.name, XdpKnot.name)) >= 1:
+        yield "less CPU time than Knot DNS with AF_XDP"
+    if any(one.wrong for one in rounds[XdpTrunkline.name]):
+        yield "no wrong answer under load"
+
+
+def _spread(values: Sequence[float]) -> str:
+    return f"{median(values):.2f} ({min(values):.2f}..{max(values):.2f})"
+
+
+def _flood(server: Server, pair: Pair, seconds: float) -> Iterator[str]:
+    """Random names, as fast as a core can send them, and no rate limit."""
+    answer = server.workload.answer(plain_question(0))
+    clients = Clients(server.port, domain_of(0), str(answer), server.host, CLIENTS_PREFIX)
+    command = ["taskset", "--cpu-list", str(cores()[1]), str(LOAD), "flood", "random-names", "--zone", ZONE]
+    command += ["--to", f"{server.host}:{server.port}", "--rate", "10000000", "--seconds", f"{seconds}", *THROUGH_XDP]
+
+    async def run_clients() -> None:
+        await asyncio.sleep(TIMEOUT / 2)
+        await clients.run_for(seconds - 2 * TIMEOUT)
+
+    with pair.client.entered(), subprocess.Popen(command, stdout=subprocess.PIPE) as flood:
+        asyncio.run(run_clients())
+        counts = json.loads(flood.communicate()[0])
+    print(f"{server.name}: flood of {counts['sent'] / seconds:,.0f}/s, {counts['answered'] / seconds:,.0f}/s answered")
+    print(f"  well-behaved clients: UDP {clients.udp}; TCP {clients.tcp}")
+    if isinstance(server, XdpTrunkline) and len(clients.udp.waits) < LEAST_ANSWERED * clients.udp.sent:
+        yield f"{LEAST_ANSWERED:.0%} of the answers to well-behaved clients during a flood"
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,74 @@
+"""The servers of the comparison at the server's end of a veth pair, through sockets and through AF_XDP."""
+
+from __future__ import annotations
+
+from compare.servers.echo import Echo
+from compare.servers.knot import Knot
+from compare.servers.server import NotServing
+from compare.servers.trunkline import Trunkline
+from veth import SERVER
+
+
+class SocketEcho(Echo):
+    """The cost of the kernel's network stack."""
+
+    name, host = "echo, sockets", SERVER.ipv4
+
+    def command(self) -> list[str]:
+        """Its address is not on loopback."""
+        return [*super().command(), "--any-address"]
+
+
+class XdpEcho(SocketEcho):
+    """The cost of AF_XDP."""
+
+    name = "echo, AF_XDP"
+
+    def command(self) -> list[str]:
+        """With the interface."""
+        return [*super().command(), "--xdp", SERVER.interface, "--hardware", SERVER.hardware]
+
+    def ready(self) -> bool:
+        """It does not respond to queries from its own namespace."""
+        return "listening" in self.log_end()
+
+
+class SocketTrunkline(Trunkline):
+    """A node without --dns-xdp."""
+
+    name, host = "trunkline, sockets", SERVER.ipv4
+
+
+class XdpTrunkline(SocketTrunkline):
+    """A node with --dns-xdp."""
+
+    name = "trunkline, AF_XDP"
+
+    def command(self) -> list[str]:
+        """With the interface."""
+        return [*super().command(), "--dns-xdp", SERVER.interface]
+
+    def settle(self) -> None:
+        """Raises NotServing if it answers through sockets."""
+        super().settle()
+        with self.client() as client:
+            if not client.status().dns_xdp:
+                raise NotServing(f"{self.name} answers through sockets: {self.log_end()}")
+
+
+class SocketKnot(Knot):
+    """With the module geoip."""
+
+    name, host = "knot, sockets", SERVER.ipv4
+
+
+class XdpKnot(SocketKnot):
+    """It does not start if it cannot use AF_XDP."""
+
+    name = "knot, AF_XDP"
+
+    def prepare(self) -> None:
+        """Adds the interface to its configuration."""
+        super().prepare()
+        section = f"xdp:\n    listen: {SERVER.interface}@{self.port}\nlog:\n"
+        self.config.write_text(self.config.read_text().replace("log:\n", section, 1))
