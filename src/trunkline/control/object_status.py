@@ -14,7 +14,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.failover_time import domain_failover
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
-from trunkline.health.availability import Health, Status, domain_status, tasks_of
+from trunkline.health.availability import Health, Status, tasks_of
 from trunkline.health.observation import Task
 from trunkline.health.tally import UNKNOWN
 from trunkline.node.node import Node
@@ -62,7 +62,8 @@ def monitor(node: Node, name: str) -> MonitorStatus:
 def address(node: Node, name: str) -> AddressStatus:
     """An address with each of its health checks."""
     published = node.published
-    config, status = published.compiled.config, published.availability.addresses[name]
+    config = published.compiled.config
+    status = published.dead_ends.addresses.get(name) or published.availability.addresses[name]
     one, held = config.addresses[name], _held(node, name)
     reason = several([status.reason, held]) if held else status.reason
     return AddressStatus(
@@ -83,7 +84,8 @@ def address(node: Node, name: str) -> AddressStatus:
 def pool(node: Node, name: str) -> PoolStatus:
     """A pool and its status."""
     published = node.published
-    config, status = published.compiled.config, published.availability.pools[name]
+    config = published.compiled.config
+    status = published.dead_ends.pools.get(name) or published.availability.pools[name]
     one = config.pools[name]
     return PoolStatus(
         name=name,
@@ -105,11 +107,12 @@ def domain_dependencies(node: Node, key: str) -> tuple[object, ...] | None:
     unknown.
 
     Any change of its pools, their addresses and health or the line table creates new choices. Monitors decide how long
-    a failover takes.
+    a failover takes, and zones whether a CNAME record leads somewhere.
     """
     compiled = node.published.compiled
     choices, config = compiled.choices.get(key), compiled.config
-    return None if choices is None else (choices, config.access_domains[key], config.monitors)
+    dead_end = node.published.dead_ends.access_domains.get(key)
+    return None if choices is None else (choices, config.access_domains[key], config.monitors, dead_end)
 
 
 def access_domain(node: Node, key: str) -> DomainStatus:
@@ -117,7 +120,7 @@ def access_domain(node: Node, key: str) -> DomainStatus:
     published = node.published
     config = published.compiled.config
     domain = config.access_domains[key]
-    status = domain_status(domain, config, published.availability.pools)
+    status = published.domain_statuses[key]
     answers = dict.fromkeys(
         LineStatus(
             view[0] if view else "any", choice.answers, choice.rule, choice.rule_name, str(choice.reason), choice.reason

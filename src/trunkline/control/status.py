@@ -90,9 +90,9 @@ def statuses(node: Node, kind: str) -> Mapping[str, Status]:
     published = node.published
     match kind:
         case "address":
-            return published.availability.addresses
+            return {**published.availability.addresses, **published.dead_ends.addresses}
         case "pool":
-            return published.availability.pools
+            return {**published.availability.pools, **published.dead_ends.pools}
         case "monitor":
             return monitor_statuses(node)
     return published.domain_statuses

@@ -318,14 +318,14 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
 
 class DomainStatuses(Mapping[str, Status]):
     """The status of each access domain, by key. It is determined when someone asks, once for all that have the same
-    settings."""
+    settings. Some have a `given` one."""
 
-    def __init__(self, config: Config, pools: Mapping[str, Status]) -> None:
-        self._domains = config.access_domains
+    def __init__(self, config: Config, pools: Mapping[str, Status], given: Mapping[str, Status] | None = None) -> None:
+        self._domains, self._given = config.access_domains, given or {}
         self._status_of = cache(lambda settings: domain_status(settings, config, pools))
 
     def __getitem__(self, key: str) -> Status:
-        return self._status_of(self._domains[key].settings)
+        return self._given.get(key) or self._status_of(self._domains[key].settings)
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._domains)
@@ -335,7 +335,9 @@ class DomainStatuses(Mapping[str, Status]):
 
     def counted(self) -> Iterator[tuple[Status, int]]:
         """The statuses with the numbers of access domains that have them; the same status can occur several times."""
-        for settings, count in Counter(one.settings for one in self._domains.values()).items():
+        yield from ((one, 1) for one in self._given.values())
+        others = (one.settings for key, one in self._domains.items() if key not in self._given)
+        for settings, count in Counter(others).items():
             yield self._status_of(settings), count
 
 

@@ -29,6 +29,7 @@ from trunkline.runtime.logs import log
 from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
 from trunkline.snapshot.changes import FirstChanges, first_answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
+from trunkline.snapshot.dead_ends import DeadEnds, find_dead_ends
 from trunkline.snapshot.format import whole
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
 from trunkline.snapshot.snapshot import Snapshot, difference
@@ -57,7 +58,12 @@ class EngineState:
     @cached_property
     def domain_statuses(self) -> DomainStatuses:
         """The status of every access domain."""
-        return DomainStatuses(self.compiled.config, self.availability.pools)
+        return DomainStatuses(self.compiled.config, self.availability.pools, self.dead_ends.access_domains)
+
+    @cached_property
+    def dead_ends(self) -> DeadEnds:
+        """What is answered with a CNAME record that leads to no address."""
+        return find_dead_ends(self.compiled, self.availability)
 
 
 @dataclass(frozen=True, slots=True)

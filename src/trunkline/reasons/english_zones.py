@@ -5,6 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 ZONES: Mapping[str, str] = {
+    # CNAME records of access domains that lead nowhere
+    "cname_to_missing_name": "{name} does not exist in zone {zone}, so clients get NXDOMAIN | add a record for it, or "
+    "correct the address",
+    "cname_to_name_without_address": "{name} has no {types: or } record in zone {zone}, so clients get no address | "
+    "add one, or correct the address",
+    "same_pool": "this is the pool to replace | choose another one",
     # Signed zones: warnings about documents
     "dnssec_records_replaced": "trunkline signs the zone, so these DNSSEC records ({types:, }) are not served | delete "
     "them",

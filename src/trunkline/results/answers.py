@@ -59,7 +59,7 @@ class Incident:
 
     `kind` is address, pool or access_domain; `endpoint` is that of an address. `state` is
 
-    down         its health checks fail
+    down         its health checks fail, or it is a name of a hosted zone that has no address
     forced_down  an operator set it down
     drain        an operator drains it
     held         its health checks fail, but answers still contain it, because the brake limits how many may change

@@ -30,6 +30,7 @@ from trunkline.lines.catalogue import DEFAULT, ancestors
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerEffect, Incident, State
 from trunkline.snapshot.compile import AnswerKey, Choices, Compiled, answer_key
+from trunkline.snapshot.dead_ends import causes, find_dead_ends
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose_for_each
 
@@ -70,6 +71,12 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
     degraded = {name: cause for name, cause in _degraded(availability) if name not in addresses}
     of_addresses |= EffectFinder(compiled, availability, degraded.keys()).effects(())[0]
     addresses |= degraded
+    dead_ends = find_dead_ends(compiled, availability)
+    for name, reason in causes(dead_ends, compiled).items():
+        keys = dead_ends.users[name]
+        unavailable = sum(not dead_ends.access_domains[key].available for key in keys)
+        addresses[name] = _Cause("down", reason)
+        of_addresses[name] = Effect(len(keys), unavailable, nsmallest(MOST_EXAMPLES, keys))
     found = [
         *(_incident("address", name, cause, of_addresses[name], config) for name, cause in addresses.items()),
         *(_incident("pool", name, cause, of_pools[name], config) for name, cause in pools.items()),

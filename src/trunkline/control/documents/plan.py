@@ -18,6 +18,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_domains
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Address
+from trunkline.errors import Problem
 from trunkline.health.availability import Availability, Verdicts
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.node.node import Node
@@ -28,6 +29,7 @@ from trunkline.results.documents import Plan
 from trunkline.results.traffic import Loads
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
+from trunkline.snapshot.dead_ends import causes, find_dead_ends
 from trunkline.store.contract import Revision
 
 
@@ -69,7 +71,17 @@ async def _plan(node: Node, before: Config, published: EngineState, candidate: C
     counted = await asyncio.to_thread(node.recorder.meter.read)
     traffic = await asyncio.to_thread(changed_loads, counted, published, compiler, then)
     noted, _ = await asyncio.to_thread(with_notes, before, candidate, ())
-    return Plan(before.revision, changes, answers, await warnings(node, noted, changes), when_up, zones, traffic)
+    found = *await warnings(node, noted, changes), *await asyncio.to_thread(_new_dead_ends, published, then)
+    return Plan(before.revision, changes, answers, found, when_up, zones, traffic)
+
+
+def _new_dead_ends(published: EngineState, then: Compiled) -> list[Problem]:
+    """Warnings about addresses that will be answered with, although they lead nowhere."""
+    if not any(pool.type == "domain" for pool in then.config.pools.values()):
+        return []
+    found = causes(find_dead_ends(then, Availability.of(then.config, {})), then)
+    new = sorted(found.keys() - published.dead_ends.users.keys())
+    return [Problem(f"{Address.kind} {name}", "endpoint", found[name]) for name in new]
 
 
 def _answers(

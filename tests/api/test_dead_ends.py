@@ -1,0 +1,63 @@
+"""The status of access domains that answer with a name of a hosted zone."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from given import address, domain, pool, records, zone
+from trunkline.client import Client
+from trunkline.documents.document import Document
+from trunkline.results.status import AddressStatus, DomainStatus, PoolStatus
+
+BASE = [address("a"), pool("IP", ["a"]), address("cdn", "to.x.example.com"), pool("P", ["cdn"], type="domain")]
+WWW = domain("www.example.com", ["P"])
+IP = "192.0.2.1"
+
+
+def www(client: Client) -> DomainStatus:
+    (found,) = client.statuses(DomainStatus, contains="www")
+    return found
+
+
+@pytest.mark.parametrize(
+    ("sets", "others", "because"),
+    [
+        ([], [], "to.x.example.com does not exist"),
+        ([records("to.x", "A", IP)], [], ""),
+        ([records("*", "A", IP)], [], ""),
+        ([records("*", "A", IP), records("x", "TXT", "hides the wildcard")], [], "to.x.example.com does not exist"),
+        ([records("to.x", "AAAA", "2001:db8::1")], [], "to.x.example.com has no A record"),
+        ([records("to.x", "CNAME", "gone")], [], "gone.example.com does not exist"),
+        ([records("to.x", "CNAME", "example.org.")], [], ""),
+        ([records("x", "NS", "ns.example.org.")], [], ""),
+        ([records("x", "DNAME", "example.org.")], [], ""),
+        ([], [domain("to.x.example.com", ["IP"])], ""),
+        ([], [domain("*.x.example.com", ["IP"])], ""),
+        ([], [domain("to.x.example.com", ["IP"], enabled=False)], "to.x.example.com does not exist"),
+    ],
+)
+def test_an_access_domain_is_down_if_its_cname_leads_to_no_address(
+    gtm: Client, sets: list[dict[str, Any]], others: list[Document], because: str
+) -> None:
+    gtm.apply([zone("example.com", *sets), *BASE, WWW, *others])
+    found = www(gtm)
+    assert (found.health, found.available) == (("exceptional", False) if because else ("ok", True))
+    assert because in found.because
+    assert [one.name for one in gtm.incidents().incidents] == (["cdn"] if because else [])
+
+
+def test_lists_and_counts_agree_and_follow_the_zone(gtm: Client) -> None:
+    gtm.apply([zone(), *BASE, WWW, domain("half.example.com", ["P", "IP"], policy="weight")])
+    down = [
+        one.name
+        for shape in (AddressStatus, PoolStatus, DomainStatus)
+        for one in gtm.statuses(shape, health="exceptional")
+    ]
+    assert down == ["cdn", "P", "www.example.com"]
+    assert [one.name for one in gtm.statuses(DomainStatus, health="ok_alert")] == ["half.example.com"]
+    assert gtm.summary().status["access_domains"].available == 1
+    gtm.put(zone("example.com", records("to.x", "A", IP)))
+    assert www(gtm).health == "ok"
+    assert ["NXDOMAIN" in str(one) for one in gtm.plan([zone()]).warnings if one.place == "address cdn"] == [True]
