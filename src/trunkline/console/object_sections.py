@@ -10,8 +10,9 @@ from nicegui import ui
 
 from trunkline.client import Json, StatusPage
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus, row_key
-from trunkline.console.drafts.draft import USER_KINDS, Draft, changed_fields, members, parse_document, values_of
+from trunkline.console.drafts.draft import USER_KINDS, Draft, members, parse_document, values_of
 from trunkline.console.drafts.session import DraftSession, Update
+from trunkline.console.drafts.summary import past_fields
 from trunkline.console.forms.layout import LAYOUTS, Field, Values
 from trunkline.console.forms.related import RelatedDocuments, failover_time
 from trunkline.console.health import draw_checks, draw_health_history, draw_latencies, draw_monitor_checks
@@ -205,7 +206,7 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
     t = session.ctx.t
     change = next(one for one in row.changes if (one.kind, one.key) == id)
     before, after = change.before, change.after
-    names = ", ".join(changed_fields(before, after)) if before and after else t(change_kind(change))
+    names = past_fields(t, before, after) if before and after else t(change_kind(change))
     with ui.element("li"):
         MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {names}"))
         if row.why:

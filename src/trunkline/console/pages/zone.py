@@ -280,7 +280,8 @@ class _ZonePage:
     async def _delete(self) -> None:
         t, name = self._t, self._draft.name
         warning = t("Its names no longer resolve. You can restore the zone from the history.")
-        confirmed = await confirm_by_name(t, t("Delete zone"), warning, name, t("Delete"))
+        plan = await self._ctx.call(self._ctx.client.plan_deletion, "zone", name)
+        confirmed = await confirm_by_name(t, t("Delete zone"), warning, name, t("Delete"), plan)
         if confirmed and await self._ctx.try_call(self._ctx.client.delete, "zone", name, expected=self._draft.revision):
             self._stored.save(None)
             leave_page("/zones")

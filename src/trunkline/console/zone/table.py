@@ -79,7 +79,9 @@ class RecordRowView:
                 self._fields = Fields(self._t)
                 self._draw_field("name", ui.input(value=shown.name), self._t("Host"))
             with ui.element("td"):
-                self._draw_field("type", ui.input(value=shown.type).props("list=record-types"), self._t("Record type"))
+                self._draw_field("type", type_ := ui.input(value=shown.type), self._t("Record type"))
+                options = (html_tag("option", {"value": one}) for one in TYPES)
+                MarkupElement("datalist", *options).props(f"id={type_.html_id}-datalist")  # the input refers to it
             with ui.element("td"):
                 self._draw_field("ttl", ui.input(value=shown.ttl), self._t("TTL"))
             with ui.element("td"):
@@ -178,7 +180,6 @@ class RecordTable:
             self._body = ui.element("tbody")
         self._none = Text("p", t("No records found."), "quiet")
         self._pager = Pager(t, self._draw)
-        MarkupElement("datalist", *(html_tag("option", {"value": one}) for one in TYPES)).props("id=record-types")
 
     @property
     def editing(self) -> bool:
