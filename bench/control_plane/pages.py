@@ -11,13 +11,16 @@ from console.setup import log_in, opened, start_browser, start_console
 from playwright.sync_api import BrowserContext, TimeoutError
 
 from control_plane.workload import names_of
-from node import Node
+from node import Node, worked
 
 TIMES = 3
 """How often each page is opened; the median counts."""
 
 PAGES: Mapping[str, str] = {
     "Home": "/",
+    "Access domains": "/domains",
+    "Access domains, by queries": "/domains?order=queries",
+    "Access domains of a zone and a line": f"/domains?zone={names_of(0)[0].partition('.')[2]}&line=telecom",
     "an access domain": f"/domains/{names_of(0)[1]}/A",
     "Pools": "/pools",
     "a pool": "/pools/Global-0",
@@ -35,10 +38,16 @@ PAGES: Mapping[str, str] = {
 def measure_pages(node: Node) -> Iterator[tuple[str, float]]:
     """The figures by page. The first page waits for nothing that the others read."""
     with ExitStack() as stack:
-        _, url = start_console(stack, node)
+        console, url = start_console(stack, node)
         context = log_in(start_browser(stack, node.state.parent), url, node)
         for title, path in PAGES.items():
-            yield f"console, {title}, ms", statistics.median(_open(context, path) for _ in range(TIMES))
+            before = node.worked(), worked(console.pid)
+            took = [_open(context, path) for _ in range(TIMES)]
+            yield f"console, {title}, ms", statistics.median(took)
+            if path.partition("?")[0] == "/domains":  # the node keeps the result of a filter until something changes
+                yield f"console, {title}, the first time, ms", took[0]
+                yield f"console, {title}, CPU of the node, ms", 1000 * (node.worked() - before[0]) / TIMES
+                yield f"console, {title}, CPU of the console, ms", 1000 * (worked(console.pid) - before[1]) / TIMES
 
 
 def _open(context: BrowserContext, path: str) -> float:

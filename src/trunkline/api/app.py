@@ -12,6 +12,7 @@ from trunkline import __version__
 from trunkline.api import (
     activity,
     agents,
+    bulk,
     diagnostics,
     documents,
     health,
@@ -59,6 +60,7 @@ ROUTERS = (
     status.router,
     activity.router,
     documents.router,
+    bulk.router,
     diagnostics.router,
     line_table.router,
     operations.router,

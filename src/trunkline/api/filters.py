@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 from typing import Annotated, Any, Literal
@@ -10,15 +10,18 @@ from typing import Annotated, Any, Literal
 from fastapi import Query
 
 from trunkline.api.router import Contains
-from trunkline.documents.access_domain import AccessDomain, RecordType
+from trunkline.documents.access_domain import AccessDomain, RecordType, SharedSettings
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import normalize_name, unicode_name
 from trunkline.documents.document import Document
 from trunkline.documents.endpoint import EndpointType
 from trunkline.documents.index import REFERRER
+from trunkline.documents.line_names import code_of_line
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.health.availability import Health, Status
+from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
+from trunkline.steering.choose import configured_lines
 
 EQUAL = ("protocol", "type", "enabled", "state")
 USED = (Pool.kind, Address.kind, Monitor.kind)
@@ -96,9 +99,12 @@ class AccessDomainFilter(Filter):
     pool: Annotated[str | None, Query(description="only those that refer to this pool")] = None
     address: Annotated[str | None, Query(description="only those with a pool that has this address")] = None
     monitor: Annotated[str | None, Query(description="only those with an address that this monitor checks")] = None
+    line: Annotated[
+        str | None, Query(description="only those with a pool or an address for this line, or for a part of it")
+    ] = None
 
     def matches(self, document: AccessDomain, config: Config) -> bool:
-        """Whether the document matches."""
+        """Whether the document matches, apart from `line`."""
         if self.zone is not None:
             zone = config.zone_of(document.name)
             if zone is None or zone.name != _normal_zone(self.zone):
@@ -143,10 +149,26 @@ def matching_keys(config: Config, kind: str, matching: Filter) -> Iterator[str]:
         found = set.intersection(*(_users(config, kind, *one) for one in used.items()))
         keys = keys if len(found) == len(keys) else sorted(found)
     wanted = [(field, value) for field in EQUAL if (value := getattr(matching, field, None)) is not None]
-    for key in keys:
-        document = documents[kind, key]
-        if all(getattr(document, field) == value for field, value in wanted) and matching.matches(document, config):
-            yield key
+    for field, value in wanted:
+        keys = [key for key in keys if getattr(documents[kind, key], field) == value]
+    if isinstance(matching, AccessDomainFilter) and matching.line is not None:
+        keys = _with_line(config, keys, canonical(code_of_line(matching.line)))
+    if matching == type(matching)():
+        return iter(keys)
+    return (key for key in keys if matching.matches(documents[kind, key], config))
+
+
+def _with_line(config: Config, keys: Sequence[str], line: str) -> list[str]:
+    """Each line is a part of the default line, so that one counts only where it is named."""
+    domains, known = config.access_domains, dict[SharedSettings, bool]()
+
+    def has_line(domain: AccessDomain) -> bool:
+        if domain.settings not in known:
+            lines = configured_lines(domain, config)
+            known[domain.settings] = line in lines or (line != DEFAULT and any(line in ancestors(one) for one in lines))
+        return known[domain.settings]
+
+    return [key for key in keys if has_line(domains[key])]
 
 
 def _users(config: Config, wanted: str, kind: str, name: str) -> set[str]:
@@ -154,7 +176,7 @@ def _users(config: Config, wanted: str, kind: str, name: str) -> set[str]:
     given by its endpoint."""
     found = {name}
     if kind == Address.kind:
-        found |= {one.name for one in config.addresses.values() if one.endpoint == name}
+        found |= {one.name for one in config.addresses.values() if one.endpoint == name.lower()}
     while kind != wanted:
         found = {user for one in found for _, user in config.referrers(kind, one)}
         kind = REFERRER[kind]

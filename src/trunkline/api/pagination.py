@@ -77,6 +77,17 @@ class StatusPage(Page):
         return (keys.index(self.after) + 1 if self.after in keys else 0) + self.skip
 
 
+@dataclass(frozen=True, slots=True)
+class DomainPage(StatusPage):
+    """The same for access domains."""
+
+    order: Annotated[
+        Literal[Order, "queries"],
+        Query(description="severity: first those that are down, then degraded; queries: most in the last minute first"),
+    ] = "key"  # type: ignore[assignment]  # FastAPI reads the choices from the type
+    rates: Annotated[bool, Query(description="true: with `queries_per_second` of the last minute")] = False
+
+
 def list_of(row: type) -> dict[str, Any]:
     """The options of a route that returns a page with rows of this type."""
     return {"response_model": GenericAlias(list, (row,)), "responses": LIST_RESPONSES}

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import time
+from collections import Counter
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Annotated
 
 from fastapi import Depends, Query, Request, Response
@@ -13,10 +15,10 @@ from trunkline.api.access import ThisNode
 from trunkline.api.bodies import encode
 from trunkline.api.filters import FILTERS, Filter, StatusFilter, matching_keys
 from trunkline.api.mentions import Mentions, Search
-from trunkline.api.pagination import Order, Page, RowCache, SelectedKeys, StatusPage, list_of, page
+from trunkline.api.pagination import DomainPage, Order, Page, RowCache, SelectedKeys, StatusPage, list_of, page
 from trunkline.api.router import V1Router
 from trunkline.control import status
-from trunkline.control.object_status import STATUSES, domain_dependencies
+from trunkline.control.object_status import STATUSES, access_domain, domain_dependencies
 from trunkline.control.roles import ALL, VIEWERS
 from trunkline.control.secondary.announce import Announcements
 from trunkline.control.status import domains_by_zone, zone_status
@@ -30,7 +32,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.node.node import Node
 from trunkline.node.series_recorder import traffic
 from trunkline.results.answers import Traffic
-from trunkline.results.status import NodeStatus, Summary, ZoneStatus
+from trunkline.results.status import DomainStatus, NodeStatus, Summary, ZoneStatus
 from trunkline.results.traffic import Loads
 from trunkline.runtime.memory import Latest
 
@@ -95,13 +97,14 @@ def _add_list(model: type[Document]) -> None:
     kind, selected_filter = model.kind, Depends(FILTERS[model])
     shape, read_one = STATUSES[kind]
     summary = f"The status of every {kind.replace('_', ' ')}"
+    selected_page = Depends(DomainPage if model is AccessDomain else StatusPage)
 
     @router.add(f"GET /status/{SECTION_OF[kind]}", VIEWERS, summary, **list_of(shape))
     async def read_statuses(
         request: Request,
         node: ThisNode,
-        selection: Annotated[StatusPage, Depends()],
         status_filter: Annotated[StatusFilter, Depends()],
+        selection: StatusPage = selected_page,
         document_filter: Filter = selected_filter,
         mentions: Mentions = (),
     ) -> Response:
@@ -113,7 +116,10 @@ def _add_list(model: type[Document]) -> None:
             basis = domain_dependencies(node, key) if model is AccessDomain else None
             return rows.row(key, basis, lambda: encode(read_one(node, key), shape))
 
-        keys = await _keys(request, node, kind, document_filter, status_filter, selection.order, tuple(mentions))
+        order: Order = "severity" if selection.order == "severity" else "key"
+        keys = await selected_keys(request, node, kind, document_filter, status_filter, order, tuple(mentions))
+        if isinstance(selection, DomainPage) and (selection.rates or selection.order == "queries"):
+            return await _page_with_rates(request, node, selection, keys)
         return page(request, selection, keys, row)
 
 
@@ -121,14 +127,35 @@ for _model in (Monitor, Address, Pool, AccessDomain):
     _add_list(_model)
 
 
-async def _keys(
+async def _page_with_rates(request: Request, node: Node, selection: DomainPage, keys: Sequence[str]) -> Response:
+    """Rates change all the time, so neither their order nor these rows are kept."""
+    config, counted = node.compiled_config, await asyncio.to_thread(node.recorder.meter.read)
+
+    def count() -> tuple[Mapping[str, int], Sequence[str]]:
+        queries = Counter[str]()
+        for (key, _), by_line in counted.counts.items():
+            queries[key] += sum(by_line)
+        return queries, sorted(keys, key=lambda key: -queries.get(key, 0)) if selection.order == "queries" else keys
+
+    queries, ordered = await asyncio.to_thread(count)
+    if (present := node.compiled_config) is not config:
+        ordered = [key for key in ordered if key in present.access_domains]
+
+    def row(key: str) -> bytes:
+        rate = counted.rate(queries.get(key, 0)) if key in queries or not counted.left_out else None
+        return encode(replace(access_domain(node, key), queries_per_second=rate), DomainStatus)
+
+    return page(request, selection, ordered, row)
+
+
+async def selected_keys(
     request: Request,
     node: Node,
     kind: str,
     document_filter: Filter,
     status_filter: StatusFilter,
-    order: Order,
-    mentions: Mentions,
+    order: Order = "key",
+    mentions: Mentions = (),
 ) -> Sequence[str]:
     """The keys of the rows that match."""
     compiled = node.published.compiled
@@ -139,7 +166,7 @@ async def _keys(
 
     def search() -> Sequence[str]:
         statuses, matching = status.statuses(node, kind), matching_keys(config, kind, document_filter)
-        found = [key for key in matching if key in statuses and status_filter.matches(statuses[key])]
+        found = [key for key in matching if (one := statuses.get(key)) and status_filter.matches(one)]
         if mentions:
             words = Search(compiled, mentions)
             found = [key for key in found if words.matches(kind, key, statuses[key])]

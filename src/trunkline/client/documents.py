@@ -121,6 +121,14 @@ class DocumentClient(HttpConnection):
         """What `apply` would change, without a write."""
         return self.read(Plan, "POST", "/v1/plan", {"prune": prune}, **_json_content(sections_of(documents)))
 
+    def edit_many(self, edit: Mapping[str, Json], *, why: str = "", **filters: Json) -> ApplyResult:
+        """Changes many access domains, all or none. `edit` is a BulkEdit; `filters` are those of their statuses."""
+        return self.write(ApplyResult, "PATCH", "/v1/access_domains", {"why": why, **filters}, json=dict(edit))
+
+    def plan_edit(self, edit: Mapping[str, Json], **filters: Json) -> Plan:
+        """What `edit_many` would change, without a write."""
+        return self.read(Plan, "POST", "/v1/plan/access_domains", filters, json=dict(edit))
+
     def scenarios(self) -> tuple[Preset, ...]:
         """The preset scenarios: name, summary, and the JSON schema of the parameters."""
         return self.read(tuple[Preset, ...], "GET", "/v1/scenarios")

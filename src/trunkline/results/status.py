@@ -173,6 +173,9 @@ class DomainStatus:
 
     `on_duty` is the active pool of a sequence without preemption, None for other policies. `failover` says within how
     many seconds failures of its addresses are detected, and caches follow.
+
+    `queries_per_second` is the mean of the last minute at this node. It is None unless it is requested, and if the
+    name is not among the 10,000 with the most queries.
     """
 
     name: str
@@ -188,6 +191,7 @@ class DomainStatus:
     answers: tuple[LineStatus, ...]
     on_duty: str | None = None
     failover: Reason | None = None
+    queries_per_second: float | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,6 +10,7 @@ from typing import Literal
 from nicegui import ui
 
 from trunkline.console.console_state import STATUS_TYPES, DocumentId, ObjectStatus, row_key
+from trunkline.console.drafts.bulk import delete_used_pool
 from trunkline.console.drafts.draft import (
     REFERENCES,
     USER_KINDS,
@@ -129,6 +130,10 @@ class OperationButtons:
         t, ctx = self._t, self._session.ctx
         if kind := USER_KINDS.get(id[0]):
             users = await ctx.call(partial(ctx.client.status_page, STATUS_TYPES[kind], limit=MAX_USERS, **dict([id])))
+            if users.count and id[0] == "pool":
+                if await delete_used_pool(ctx, id[1], users.count):
+                    self._session.replace_draft(self._session.draft.without(id))
+                return
             if users.count:
                 await _show_users(t, id, [(kind, row_key(row)) for row in users.rows], users.count)
                 return

@@ -10,7 +10,7 @@ from nicegui import ui
 from trunkline.client import Json, StatusPage
 from trunkline.console.canvas.operations import OperationButtons
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus
-from trunkline.console.diagnostics.query_form import set_page_url
+from trunkline.console.diagnostics.query_form import page_url, set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import open_form
@@ -132,6 +132,9 @@ class ObjectPage:
             with ui.element("div").classes("row row-actions"):
                 ui.button(t("Edit …"), icon="edit", on_click=lambda: open_form(ctx, *id)).props("dense")
                 ui.button(t("Rename …"), on_click=lambda: rename_object(ctx, id)).props("outline dense")
+                if id[0] in ("pool", "address"):
+                    users = ui.button(t("Its access domains")).props("outline dense")
+                    users.props["href"] = page_url("/domains", dict([id]))
             return OperationButtons(self.session).draw(self._id)
 
 

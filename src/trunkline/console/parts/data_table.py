@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Hashable, Mapping, Sequence
+from functools import partial
 from typing import Generic, NamedTuple, TypeVar
 
 from nicegui import ui
@@ -221,7 +222,7 @@ class ListPager(Generic[T]):
 
 class StatusPager(RefreshTask, Generic[T]):
     """Reads the current page of the list with rows of the type `shape`, and calls `show` with it. `filters` returns
-    those of the API."""
+    those of the API. Unless it `is_shared` with other pages, it is read anew even if the node reports no change."""
 
     def __init__(
         self,
@@ -230,8 +231,11 @@ class StatusPager(RefreshTask, Generic[T]):
         show: Callable[[StatusPage[T]], None],
         filters: Callable[[], Mapping[str, Json]] = dict,
         rows: int = ROWS,
+        *,
+        is_shared: bool = True,
     ) -> None:
         super().__init__(self._read)
+        self._is_shared = is_shared
         self._ctx, self._shape, self._show, self._filters, self._rows = ctx, shape, show, filters, rows
         self._pager = Pager(ctx.t, self.request, rows)
 
@@ -244,6 +248,10 @@ class StatusPager(RefreshTask, Generic[T]):
         first = -1
         while first != self._pager.first:  # again if the list has become shorter
             first = self._pager.first
-            found = await self._ctx.statuses(self._shape, self._rows, skip=first, **self._filters())
+            ctx, query = self._ctx, {"skip": first, **self._filters()}
+            if self._is_shared:
+                found = await ctx.statuses(self._shape, self._rows, **query)
+            else:
+                found = await ctx.call(partial(ctx.client.status_page, self._shape, limit=self._rows, **query))
             self._pager.show(found.count)
         self._show(found)

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from trunkline.control.documents.apply import candidate_of, with_stored_parts, without_document
+from trunkline.control.documents.bulk import with_edit
 from trunkline.control.documents.changes import document_changes
 from trunkline.control.documents.commit import warnings, with_notes
 from trunkline.control.documents.record_changes import zone_changes
@@ -15,6 +16,7 @@ from trunkline.control.documents.rename import with_renamed
 from trunkline.control.documents.rollback import config_at, rolled_back
 from trunkline.control.traffic import changed_loads
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.bulk_edit import BulkEdit
 from trunkline.documents.config import Config, Key, affected_domains
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Address
@@ -62,6 +64,12 @@ async def plan_rename(node: Node, key: Key, new: str) -> Plan:
     before, published = node.config, node.published
     found = await _plan(node, before, published, await with_renamed(before, key, new))
     return replace(found, traffic=Loads())  # the same servers get the same queries
+
+
+async def plan_edit(node: Node, keys: Sequence[str], edit: BulkEdit) -> Plan:
+    """The plan of changing these access domains; raises as `with_edit` does."""
+    before, published = node.config, node.published
+    return await _plan(node, before, published, await with_edit(before, keys, edit))
 
 
 async def _plan(node: Node, before: Config, published: EngineState, candidate: Config) -> Plan:

@@ -1,0 +1,119 @@
+"""Dialogs that change many access domains in one write, each with a preview."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from nicegui import ui
+
+from trunkline.client import Json
+from trunkline.console.page import PageContext
+from trunkline.console.parts.confirm import confirm_write
+from trunkline.console.parts.fields import OFFERED, Fields, fill_in, follow_typing, read_number
+from trunkline.console.parts.markup import MarkupElement, html_tag
+from trunkline.console.parts.widgets import Text
+from trunkline.errors import DocumentError, Problem
+from trunkline.reasons.reason import Reason
+from trunkline.results.status import PoolStatus
+
+Work = Callable[[], Awaitable[bool | None]]
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """`count` access domains: those with these `keys`, or else all that match the `filters` apart from `without`."""
+
+    count: int
+    keys: Sequence[str] | None = None
+    without: Sequence[str] = ()
+    filters: Mapping[str, Json] = field(default_factory=dict)
+
+
+async def review_edit(ctx: PageContext, selection: Selection, **changes: Json) -> bool | None:
+    """Shows a preview, and writes the changes if the user agrees; returns None otherwise. Raises TrunklineError.
+
+    It changes the access domains in the preview, even if others match the filters by then.
+    """
+    chosen = {"keys": selection.keys, "without": selection.without}
+    plan = await ctx.call(ctx.client.plan_edit, chosen | changes, **selection.filters)
+    keys = [one.key for one in plan.documents if one.kind == "access_domain"]
+    return await confirm_write(ctx, plan, ctx.client.edit_many, {"keys": keys, **changes}) or None
+
+
+async def change_ttl(ctx: PageContext, selection: Selection) -> bool | None:
+    """Asks for a TTL. Returns whether it was written."""
+    t = ctx.t
+
+    def draw(fields: Fields) -> Work:
+        Text("p", t("Selected access domains: {count}", count=selection.count))
+        ttl = fields.text("ttl", t("New TTL (seconds)")).props("autofocus inputmode=numeric")
+        ttl.on("keydown.enter", fields.submit)
+        return lambda: review_edit(ctx, selection, ttl=read_number(ttl.value))
+
+    return await fill_in(ctx, t("Change TTL"), t("Preview"), draw)
+
+
+async def replace_pool(ctx: PageContext, selection: Selection, old: str) -> bool | None:
+    """Asks for a pool, at first `old`, and for the one in its place. Returns whether that was written."""
+    t = ctx.t
+
+    def draw(fields: Fields) -> Work:
+        Text("p", t("Selected access domains: {count}", count=selection.count))
+        first = _pool_input(ctx, fields, "pool.old", t("Pool to replace"), old)
+        second = _new_pool_input(ctx, fields)
+        (second if old else first).props("autofocus")
+        return lambda: _review_pool(ctx, selection, first.value.strip(), second.value.strip())
+
+    return await fill_in(ctx, t("Replace pool"), t("Preview"), draw)
+
+
+async def delete_used_pool(ctx: PageContext, name: str, users: int) -> bool | None:
+    """Asks what takes the place of a pool in the access domains that use it. Returns whether it was deleted."""
+    t = ctx.t
+
+    def draw(fields: Fields) -> Work:
+        Text("p", t("Access domains that use it: {count}. They are changed together with the deletion.", count=users))
+        new = _new_pool_input(ctx, fields).props("autofocus")
+        selection = Selection(users, filters={"pool": name})
+        return lambda: _review_pool(ctx, selection, name, new.value.strip(), delete=True)
+
+    return await fill_in(ctx, t("Delete {name}", name=name), t("Preview"), draw)
+
+
+async def _review_pool(
+    ctx: PageContext, selection: Selection, old: str, new: str, *, delete: bool = False
+) -> bool | None:
+    if old == new and old:
+        raise DocumentError([Problem("", "pool.new", Reason("same_pool"))])
+    return await review_edit(ctx, selection, pool={"old": old, "new": new or None, "delete": delete})
+
+
+def _new_pool_input(ctx: PageContext, fields: Fields) -> ui.input:
+    drawn = _pool_input(ctx, fields, "pool.new", ctx.t("Pool in its place"))
+    drawn.props["hint"] = ctx.t("It takes over position, weight and lines. Leave it empty to only remove the pool.")
+    return drawn.on("keydown.enter", fields.submit)
+
+
+def _pool_input(ctx: PageContext, fields: Fields, path: str, label: str, value: str = "") -> ui.input:
+    return suggest(fields.text(path, label, value=value), names_of(ctx, PoolStatus))
+
+
+def names_of(ctx: PageContext, shape: type[Json]) -> Callable[[str], Awaitable[Sequence[str]]]:
+    """Finds the names in the list of statuses of this type that contain a text."""
+
+    async def find(typed: str) -> Sequence[str]:
+        return [row.name for row in (await ctx.statuses(shape, OFFERED, order="", contains=typed)).rows]
+
+    return find
+
+
+def suggest(drawn: ui.input, find: Callable[[str], Awaitable[Sequence[str]]]) -> ui.input:
+    """The input, with the browser's list of suggestions for what is typed."""
+    options = MarkupElement("datalist").props(f"id={drawn.html_id}-datalist")  # the id that the input refers to
+
+    async def update(typed: str) -> None:
+        options.show(*(html_tag("option", {"value": one}) for one in await find(typed.strip())))
+
+    refresh = follow_typing(drawn, "update:value", update)
+    return drawn.props("autocomplete=off").on("focus", refresh.request, [])

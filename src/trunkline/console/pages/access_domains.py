@@ -1,0 +1,204 @@
+"""The list of access domains: filters, order, and changes of many at once. The node filters, sorts and pages."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from functools import partial
+
+from nicegui import ui
+
+from trunkline.client import Json, StatusPage
+from trunkline.console.console_state import row_key
+from trunkline.console.diagnostics.query_form import set_page_url
+from trunkline.console.drafts.bulk import Selection, change_ttl, names_of, replace_pool, review_edit, suggest
+from trunkline.console.forms.dialog import open_form
+from trunkline.console.page import Group, Page, PageContext
+from trunkline.console.pages.objects import POOL_STATES
+from trunkline.console.parts.data_table import Rows, StatusPager, draw_table
+from trunkline.console.parts.fields import OFFERED
+from trunkline.console.parts.formatting import MAX_LISTED, display_name, object_path, policy_name
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span
+from trunkline.console.parts.state import DISABLED, UP, chip, state_of
+from trunkline.console.parts.widgets import Text, focus, named, search_input
+from trunkline.results.status import DomainStatus, PoolStatus, ZoneStatus
+
+PATH = "/domains"
+
+EVERY = 5.0
+"""Seconds between two updates of the query rates."""
+
+
+async def build(ctx: PageContext) -> None:
+    """Builds the page. Later changes update it in place."""
+    with ui.element("section").classes("panel"):
+        table = _DomainTable(ctx)
+    await table.pages.follow(ctx)
+    ctx.run_every(EVERY, table.update_rates)
+
+
+class _Filters:
+    """The parameters of the page's URL are the first values."""
+
+    def __init__(self, ctx: PageContext, on_change: Callable[[], None]) -> None:
+        self._ctx, self._on_change, t = ctx, on_change, ctx.t
+        states = {code: t(label) for code, (label, _) in POOL_STATES.items()}
+        orders = {"": t("Problems first"), "queries": t("Most queries first"), "key": t("Name")}
+        with ui.element("div").classes("domain-filters").props("role=search"):
+            self._inputs: dict[str, ui.input | ui.select] = {
+                "search": self._text("search", t("Search")),
+                "state": self._select("state", t("State"), states),
+                "order": self._select("order", t("Sort by"), orders),
+                "zone": suggest(self._text("zone", t("Zone")), names_of(ctx, ZoneStatus)),
+                "pool": suggest(self._text("pool", t("Pool")), names_of(ctx, PoolStatus)),
+                "line": suggest(self._text("line", t("Line")), self._lines),
+                "address": self._text("address", t("IP address")),
+            }
+
+    def _text(self, name: str, label: str) -> ui.input:
+        return search_input(label, self._changed, self._ctx.query.get(name, ""))
+
+    def _select(self, name: str, label: str, options: dict[str, str]) -> ui.select:
+        given = self._ctx.query.get(name, "")
+        drawn = ui.select(options, label=label, value=given if given in options else "", on_change=self._changed)
+        return drawn.classes("search")
+
+    async def _lines(self, typed: str) -> Sequence[str]:
+        t, wanted = self._ctx.t, typed.casefold()
+        found = (code for code, one in t.lines.items() if wanted in f"{code} {one.name} {one.zh}".casefold())
+        return sorted(map(t.line, found), key=len)[:OFFERED]
+
+    def __getitem__(self, name: str) -> str:
+        return str(self._inputs[name].value or "").strip()
+
+    def _changed(self) -> None:
+        set_page_url(PATH, {name: self[name] for name in self._inputs})
+        self._on_change()
+
+    def of_api(self) -> dict[str, Json]:
+        """Those that are set."""
+        texts = {"contains": self["search"], **{name: self[name] for name in ("zone", "pool", "line", "address")}}
+        if texts["line"]:  # the node knows custom lines only by their codes
+            lines = self._ctx.t.lines
+            texts["line"] = next((code for code in lines if self._ctx.t.line(code) == self["line"]), self["line"])
+        return {name: text for name, text in texts.items() if text} | dict(POOL_STATES[self["state"]][1])
+
+
+class _DomainTable:
+    """Selected are the access domains in `_marked`; or, with `_is_all`, all others that match, also on other pages."""
+
+    def __init__(self, ctx: PageContext) -> None:
+        self._ctx, self._t, t = ctx, ctx.t, ctx.t
+        self._may_write = ctx.has_role("operator")
+        self._is_all, self._marked, self._count = False, set[str](), 0
+        self._requested: Mapping[str, Json] = {}
+        self._listed: Mapping[str, Json] = {}
+        """The filters of the rows that are shown."""
+        self._filters = _Filters(ctx, lambda: self.pages.restart())
+        self._draw_bar()
+        numbers = t("TTL"), t("Queries/s")
+        body = draw_table((t("Access domain"), t("State"), t("Pools"), *numbers), "objects selectable", numbers=numbers)
+        self._rows = Rows[str, DomainStatus](body, self._draw_row, t("No access domains found."))
+        self.pages = StatusPager(ctx, DomainStatus, self._show, self._query, is_shared=False)
+
+    def _draw_bar(self) -> None:
+        ctx, t = self._ctx, self._t
+        actions: dict[str, Callable[[Selection], Awaitable[bool | None]]] = {
+            t("Change TTL …"): partial(change_ttl, ctx),
+            t("Replace pool …"): lambda selection: replace_pool(ctx, selection, self._listed.get("pool", "")),
+            t("Enable"): partial(review_edit, ctx, enabled=True),
+            t("Disable"): partial(review_edit, ctx, enabled=False),
+        }
+        with ui.element("div").classes("row selection-bar"):
+            self._all = ui.checkbox(value=False).props("dense").set_visibility(self._may_write)
+            self._all.on("update:model-value", self._toggle_all, [])
+            self._status = Text("span", classes="quiet").props("role=status")
+            ui.space()
+            self._buttons = [
+                ui.button(label, on_click=partial(self._run, action)).props("outline dense")
+                for label, action in (actions.items() if self._may_write else ())
+            ]
+            if self._may_write:
+                new = ui.button(t("New access domain"), icon="add").props("dense")
+                new.on_click(lambda: open_form(ctx, "access_domain", None))
+
+    def _query(self) -> Mapping[str, Json]:
+        self._requested = self._filters.of_api()
+        return {**self._requested, "order": self._filters["order"] or "severity", "rates": True}
+
+    async def update_rates(self) -> None:
+        """Rows do not change places while the user selects among them."""
+        if not (self._marked and self._filters["order"] == "queries"):
+            self.pages.request()
+
+    def _show(self, page: StatusPage[DomainStatus]) -> None:
+        if self._requested != self._listed:  # nothing may be selected that the filters hide
+            self._is_all, self._marked, self._listed = False, set(), self._requested
+        self._count = page.count
+        self._rows.show({row_key(row): row for row in page.rows})
+        self._show_selection()
+
+    def _selection(self) -> Selection:
+        if self._is_all:
+            return Selection(max(self._count - len(self._marked), 0), None, [*self._marked], self._listed)
+        return Selection(len(self._marked), [*self._marked])
+
+    def _show_selection(self) -> None:
+        t, count = self._t, self._selection().count
+        self._all.set_text(t("Select all {count}", count=f"{self._count:,}"))
+        self._all.set_value(None if self._marked else self._is_all)
+        if not self._may_write:
+            self._status.set_text(t("Access domains: {count}", count=f"{self._count:,}"))
+        else:
+            self._status.set_text(t("{count} selected", count=f"{count:,}") if count else "")
+        for button in self._buttons:
+            button.set_enabled(count > 0)
+
+    def _select(self, *, is_all: bool, marked: set[str]) -> None:
+        self._is_all, self._marked = is_all, marked
+        self._rows.show(self._rows.current)
+        self._show_selection()
+
+    def _toggle_all(self) -> None:
+        self._select(is_all=bool(self._marked) or not self._is_all, marked=set())
+
+    async def _run(self, action: Callable[[Selection], Awaitable[bool | None]]) -> None:
+        if await action(self._selection()):
+            self._select(is_all=False, marked=set())
+            ui.notify(self._t("Applied as revision {revision}.", revision=self._ctx.state.revision), type="positive")
+            focus(self._all)
+
+    def _draw_row(self, key: str) -> Callable[[DomainStatus], None]:
+        t = self._t
+        with ui.element("tr"):
+            with ui.element("th").props("scope=row"), ui.element("div"):
+                box = self._draw_checkbox(key) if self._may_write else None
+                name = MarkupElement("div")
+            state, pools = MarkupElement("td"), MarkupElement("td", classes="pools")
+            ttl, rate = Text("td", classes="number"), Text("td", classes="number")
+
+        def show(row: DomainStatus) -> None:
+            link = html_tag("a", {"class": "name", "href": object_path("access_domain", key)}, row.name)
+            name.show(link, span(f"{row.type} · {policy_name(t, row.policy)}", "quiet block"))
+            found = state_of(row)
+            state.show(chip(t, found), span("" if found in (UP, DISABLED) else t.reason(row.reason), "quiet block why"))
+            pools.show(_pool_links(row.pools))
+            ttl.set_text(str(row.ttl))
+            queries = row.queries_per_second
+            rate.set_text("–" if queries is None else f"{queries:,.{2 if 0 < queries < 10 else 0}f}")
+            if box:
+                box.set_value(self._is_all != (key in self._marked))
+
+        return show
+
+    def _draw_checkbox(self, key: str) -> ui.checkbox:
+        box = named(ui.checkbox().props("dense"), self._t("Select {name}", name=display_name("access_domain", key)))
+        return box.on("update:model-value", lambda: self._select(is_all=self._is_all, marked=self._marked ^ {key}), [])
+
+
+def _pool_links(pools: Sequence[str]) -> Markup:
+    links = [html_tag("a", {"href": object_path("pool", name)}, name) for name in pools[:MAX_LISTED]]
+    more = [span(f"+{len(pools) - len(links)}", "quiet")] if len(pools) > len(links) else []
+    return join_markup(*[part for one in (*links, *more) for part in (", ", one)][1:]) or span("–", "quiet")
+
+
+PAGE = Page(PATH, "Access domains", "language", build, position=9, group=Group.OBJECTS)

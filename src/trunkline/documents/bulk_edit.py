@@ -1,0 +1,62 @@
+"""One change of many access domains."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache
+from typing import Annotated, Any
+
+from pydantic import Field, StrictBool
+
+from trunkline.documents.access_domain import AccessDomain, SharedSettings
+from trunkline.documents.document import Name, Part
+from trunkline.documents.reference import PoolReference
+from trunkline.policies import find_policy
+
+MAX_WEIGHT = 100
+
+
+class PoolReplacement(Part):
+    """The new pool takes the position, the weight and the lines of the old one."""
+
+    old: Name = Field(description="the pool to replace; access domains without it keep their pools")
+    new: Name | None = Field(description="the pool in its place; null: none")
+    delete: StrictBool = Field(False, description="true: the old pool is deleted in the same write")
+
+
+class BulkEdit(Part):
+    """Which access domains to change, and how. Fields that are not given stay as they are."""
+
+    keys: tuple[str, ...] | None = Field(description="such as www.example.com/A; null: all that match the filters")
+    without: tuple[str, ...] = Field((), description="keys that are left out")
+    ttl: Annotated[int, Field(strict=True, ge=1, le=86_400)] | None = Field(None, description="the new TTL in seconds")
+    enabled: StrictBool | None = Field(None, description="true enables them, false disables them")
+    pool: PoolReplacement | None = Field(None, description="a pool to replace or to remove")
+
+
+def edited(domains: Iterable[AccessDomain], edit: BulkEdit) -> Iterator[AccessDomain]:
+    """Those of the access domains that the edit changes, in their new form."""
+
+    @cache
+    def update(settings: SharedSettings) -> dict[str, Any]:
+        pools = _replaced(settings, edit.pool) if edit.pool else None
+        wanted = {"ttl": edit.ttl, "enabled": edit.enabled, "pools": pools}
+        return {name: value for name, value in wanted.items() if value not in (None, getattr(settings, name))}
+
+    return (one.model_copy(update=changed) for one in domains if (changed := update(one.settings)))
+
+
+def _replaced(settings: SharedSettings, pool: PoolReplacement) -> tuple[PoolReference, ...]:
+    """If the new pool is there already, both references become one."""
+    if pool.new is None or pool.old not in settings.pool_names:
+        return tuple(one for one in settings.pools if one.pool != pool.old)
+    both = [one for one in settings.pools if one.pool in (pool.old, pool.new)]
+    joined = _joined(both, pool.new, by_weight=find_policy(settings.policy).by_weight)
+    return tuple(joined if one is both[0] else one for one in settings.pools if one is both[0] or one not in both)
+
+
+def _joined(references: Sequence[PoolReference], pool: str, *, by_weight: bool) -> PoolReference:
+    first = min(references, key=lambda one: one.serial)
+    lines = tuple(dict.fromkeys(line for one in references for line in one.lines))
+    weight = min(sum(one.weight for one in references), MAX_WEIGHT) if by_weight else first.weight
+    return first.model_copy(update={"pool": pool, "lines": lines, "weight": weight})

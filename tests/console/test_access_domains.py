@@ -1,0 +1,161 @@
+"""The list of access domains: filters, order, and changes of many with few clicks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import Page, expect
+from processes import CLIENTS, MOBILE, TELECOM, UNICOM
+
+from console.conftest import Open
+from console.console_server import READY, TutorialConsole
+from console.test_zone_previews import CLIENT, agree, button, in_both_languages, preview
+from given import address, domain, pool, zone
+from trunkline.client import Client
+from trunkline.console.i18n import Translator
+from trunkline.results.status import DomainStatus
+
+EN = Translator()
+
+COUNT_CLICKS = "addEventListener('pointerdown', () => sessionStorage.clicks = +(sessionStorage.clicks ?? 0) + 1, true)"
+
+
+@pytest.fixture
+def client(console: TutorialConsole) -> Iterator[Client]:
+    """With 120 names that use the pool Old: 50 of the shop, and 70 others."""
+    names = [*(f"shop{number}" for number in range(50)), *(f"site{number}" for number in range(70))]
+    domains = [domain(f"{name}.example.com", ["Old"]) for name in names]
+    with console.tutorial.node.client() as found:
+        found.apply([pool("Old", ["server-mobile"]), *domains])
+        yield found
+
+
+def home_with_counter(open_page: Open) -> Page:
+    page = open_page("/")
+    page.context.add_init_script(COUNT_CLICKS)
+    page.evaluate(COUNT_CLICKS)
+    return page
+
+
+def follow(page: Page, link: str, path: str, within: str = "navigation") -> None:
+    page.get_by_role(within).get_by_role("link", name=link, exact=True).first.click()  # type: ignore[arg-type]
+    page.wait_for_url(f"**{path}")
+    page.wait_for_function(READY)
+
+
+def type_into(page: Page, label: str, text: str) -> None:
+    """A field that has the focus already needs no click."""
+    expect(page.get_by_label(label, exact=True)).to_be_focused()
+    page.keyboard.type(text)
+
+
+def select_all(page: Page, label: str, text: str, count: int) -> None:
+    follow(page, "Access domains", "/domains")
+    page.get_by_role("search").get_by_label(label, exact=True).click()
+    page.keyboard.type(text)
+    page.get_by_role("checkbox", name=f"Select all {count}", exact=True).click()
+
+
+def test_the_ttl_of_50_names_is_changed_in_six_clicks(
+    open_page: Open, client: Client, console: TutorialConsole
+) -> None:
+    page = home_with_counter(open_page)
+    select_all(page, "Search", "shop", 50)
+    button(page, "Change TTL …").click()
+    type_into(page, "New TTL (seconds)", "3O\n")
+    expect(page.get_by_role("dialog").get_by_role("alert").filter(has_text="3O")).to_be_visible()
+    page.keyboard.press("Backspace")
+    page.keyboard.type("0")
+    button(page, "Preview").click()
+    expect(preview(page, EN)).to_contain_text("50 access domains · changed")
+    expect(preview(page, EN)).to_contain_text("ttl 60 → 30")
+    agree(page, EN)
+    expect(page.get_by_text("Applied as revision")).to_be_visible()
+    assert page.evaluate("+sessionStorage.clicks") == 6
+    ttls = [console.tutorial.node.response(CLIENT, f"{name}.example.com").answer[0].ttl for name in ("shop49", "site1")]
+    assert (ttls, sum(one.ttl == 30 for one in client.statuses(DomainStatus))) == ([30, 60], 50)
+
+
+def test_a_pool_is_replaced_in_120_names_in_six_clicks(
+    open_page: Open, client: Client, console: TutorialConsole
+) -> None:
+    page = home_with_counter(open_page)
+    select_all(page, "Pool", "Old", 120)
+    button(page, "Replace pool …").click()
+    type_into(page, "Pool in its place", "Uni")
+    page.wait_for_function("[...document.activeElement.list.options].map((one) => one.value).join() === 'Unicom'")
+    page.keyboard.type("com")
+    button(page, "Preview").click()
+    expect(preview(page, EN).get_by_role("row").filter(has_text="120 access domains")).to_contain_text(UNICOM)
+    agree(page, EN)
+    expect(page.get_by_text("No access domains found.")).to_be_visible()
+    assert page.evaluate("+sessionStorage.clicks") == 6
+    assert console.tutorial.node.ask(CLIENT, "site69.example.com") == {UNICOM}
+    assert len(client.statuses(DomainStatus, pool="Unicom")) == 121
+
+
+def test_a_pool_that_120_names_use_is_deleted_in_one_change(open_page: Open, client: Client) -> None:
+    page = open_page("/pools/Old")
+    button(page, "Delete …").click()
+    type_into(page, "Pool in its place", "Telecom\n")
+    expect(preview(page, EN)).to_contain_text("Pool Old · deleted")
+    expect(preview(page, EN).get_by_role("row").filter(has_text="120 access domains")).to_contain_text(TELECOM)
+    agree(page, EN)
+    expect(page.get_by_text("There is no object of this name.")).to_be_visible()
+    assert len(client.history("pool", "Old", limit=1)) == 1
+    assert len(client.history(limit=1)[0].changes) >= 121
+
+
+def test_names_are_filtered_sorted_and_selected_one_by_one(
+    open_page: Open, client: Client, console: TutorialConsole
+) -> None:
+    for name, count in (("site7", 300), ("shop3", 200)):
+        for _ in range(count):
+            assert console.tutorial.node.ask(CLIENTS["mobile"], f"{name}.example.com") == {MOBILE}
+    page = open_page("/domains?order=queries&pool=Old")
+    names, filters = page.locator("tbody a.name"), page.get_by_role("search")
+    expect(names.nth(1)).to_have_text("shop3.example.com")
+    expect(names.first).to_have_text("site7.example.com")
+    for name in ("site7", "shop3"):
+        page.get_by_role("checkbox", name=f"Select {name}.example.com A").click()
+    expect(page.get_by_text("2 selected")).to_be_visible()
+    button(page, "Disable").click()
+    agree(page, EN)
+    expect(page.get_by_text("Applied as revision")).to_be_visible()
+    filters.get_by_role("combobox", name="State").click()
+    page.get_by_role("option", name="Disabled").click()
+    expect(names).to_have_count(2)
+    page.get_by_role("checkbox", name="Select all 2").click()
+    page.get_by_role("checkbox", name="Select shop3.example.com A").click()
+    expect(page.get_by_text("1 selected")).to_be_visible()
+    button(page, "Enable").click()
+    agree(page, EN)
+    expect(names).to_have_text(["shop3.example.com"])
+    console.go(page, "/domains?zone=example.com")
+    for label, text, count in (("Line", "China Telecom", 1), ("IP address", UNICOM, 1), ("Zone", "example.org", 0)):
+        filters.get_by_label(label, exact=True).fill(text)
+        expect(names).to_have_count(count)
+        filters.get_by_label(label, exact=True).fill("")
+        expect(names).to_have_count(25)
+
+
+def test_a_viewer_can_select_nothing(open_page: Open) -> None:
+    page = open_page("/domains", role="viewer")
+    expect(page.get_by_text("Access domains: 1")).to_be_visible()
+    expect(page.locator("main").get_by_role("checkbox").or_(button(page, "Disable"))).to_have_count(0)
+
+
+@in_both_languages
+def test_a_cname_to_a_missing_name_is_down(open_page: Open, console: TutorialConsole, t: Translator) -> None:
+    node = console.tutorial.node
+    with node.client() as client:
+        target = [address("cdn", "gone.example.net"), pool("CDN", ["cdn"], type="domain")]
+        client.apply([zone("example.net"), *target, domain("www.example.net", ["CDN"])])
+    assert node.response(CLIENT, "www.example.net").rcode().name == "NXDOMAIN"
+    page = open_page("/domains", locale=t.language)
+    row = page.get_by_role("row", name="www.example.net")
+    expect(row.locator(".chip")).to_contain_text(t("Down"))
+    expect(row).to_contain_text({"en": "gone.example.net does not exist", "zh": "不存在 gone.example.net"}[t.language])
+    console.go(page, "/")
+    expect(page.locator(".incidents")).to_contain_text("NXDOMAIN")
