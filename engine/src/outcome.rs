@@ -40,3 +40,24 @@ impl Outcome {
         !self.has_valid_cookie && (self.code != rcode::NOERROR || usize::from(self.counts_as) != QUESTION_AT)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn errors_and_unlisted_names_are_expendable_unless_the_client_has_a_valid_cookie() {
+        for (code, counts_as, expected) in [
+            (rcode::NOERROR, 12, false),
+            (rcode::NOERROR, 20, true),
+            (rcode::NXDOMAIN, 20, true),
+            (rcode::REFUSED, 12, true),
+        ] {
+            let mut outcome = Outcome::new(code);
+            outcome.counts_as = counts_as;
+            assert_eq!(outcome.is_expendable(), expected, "{code} {counts_as}");
+            outcome.has_valid_cookie = true;
+            assert!(!outcome.is_expendable());
+        }
+    }
+}
