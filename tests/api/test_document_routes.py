@@ -13,6 +13,7 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTION_OF, SECTIONS
 from trunkline.documents.line import CustomLine
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotFound
@@ -26,6 +27,7 @@ OF_EACH_KIND: list[Document] = [
     domain(pools=["Global pool"]),
     CustomLine(name="office", networks=("10.9.0.0/16",)),
     override("server", "down"),
+    Maintenance(name="server", reason="disks", starts="2999-01-01T02:00:00+08:00", ends="2999-01-01T04:00:00+08:00"),
     Location(name="here"),
     ContactGroup.model_validate({"name": "on-call", "channels": [{"url": "json://127.0.0.1:1/"}]}),
     Settings(),

@@ -26,6 +26,7 @@ from trunkline.control.roles import OPERATORS, VIEWERS, readers
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.secrets import without_secrets
 from trunkline.errors import Problem
 from trunkline.node.node import Node
@@ -74,7 +75,8 @@ def _encode_documents(config: Config, caller: Holder, *, secrets: bool) -> memor
     single buffer, because joining parts would take the memory of all documents several times."""
     body = bytearray(b"{")
     for section, model in SECTIONS.items():
-        if caller.role in readers(model.kind):
+        is_unused = model is Maintenance and not config.maintenance  # earlier versions refuse unknown sections
+        if caller.role in readers(model.kind) and not is_unused:
             body += b'%b"%b":[' % (b"," if len(body) > 1 else b"", section.encode())
             for number, key in enumerate(config.sorted_keys(model.kind)):
                 one = config.documents[model.kind, key]

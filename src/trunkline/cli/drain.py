@@ -14,10 +14,11 @@ from rich.text import Text
 
 from trunkline.cli.errors import print_error
 from trunkline.cli.kinds import full_key, names_of
-from trunkline.cli.options import DURATION_EXAMPLES, read_duration
+from trunkline.cli.options import DURATION_EXAMPLES, LATER_EXAMPLES, read_duration, read_later_time
 from trunkline.cli.output import Output, format_time
 from trunkline.cli.session import Session
 from trunkline.client import Client
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
 from trunkline.errors import Conflict, NotFound
@@ -41,14 +42,15 @@ COUNTDOWN_INTERVAL = 10.0
 
 
 def put_overrides(
-    client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None
+    client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None, *, alert: bool = False
 ) -> ApplyResult:
     """Writes the overrides of these addresses, all or none; raises NotFound for one that does not exist."""
     for name in addresses:
         _override_document(name, state, reason, duration, time.time())  # reports what is invalid
         require_address(client, name)
     now = client.node_time()  # known from its answers
-    return client.apply([_override_document(name, state, reason, duration, now) for name in addresses], why=reason)
+    overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
+    return client.apply([one.model_copy(update={"alert": alert}) for one in overrides], why=reason)
 
 
 def drain(
@@ -59,8 +61,12 @@ def drain(
     pools: Pools = None,
     duration: Duration = None,
     wait: Annotated[bool, typer.Option("--wait", help="Return when they have expired from all caches.")] = False,
+    at: Annotated[str | None, typer.Option("--at", help=f"Start later, with --for: {LATER_EXAMPLES}.")] = None,
+    alert: Annotated[bool, typer.Option("--alert", help="Send alerts about them during the drain.")] = False,
 ) -> None:
     """Take addresses out of the answers, and show when they have expired from all caches, so that work can begin.
+
+    It alerts nobody, unless access domains are left without a working server.
 
     A drained pool keeps its lines: with source_nearest, its clients get the pool on the line default.
     While it is disabled, they get the one on their next wider line. `trunkline explain` shows both.
@@ -68,7 +74,12 @@ def drain(
     For example: trunkline drain server-mobile --reason 'new disks' --for 2h --wait
     """
     names = chosen_addresses(session.client, addresses, pools)
-    put_overrides(session.client, names, "drain", reason, duration)
+    if at is not None:
+        if wait or duration is None:
+            raise typer.BadParameter("--at needs --for, and cannot wait: write --at 02:00 --for 2h")
+        _plan_maintenance(session, names, reason, (at, duration), alert)
+        return
+    put_overrides(session.client, names, "drain", reason, duration, alert=alert)
     drains = _drains(session.client, names)
     ahead = session.client.node_time() - time.time()
     while wait and (remaining := _drained_at(drains) - time.time() - ahead) > 0:
@@ -78,6 +89,25 @@ def drain(
     bodies = [{"address": name, **session.client.json_of(one)} for name, one in drains.items()]
     is_one = bool(addresses) and len(names) == 1 and not pools
     session.print(bodies[0] if is_one else bodies, _render(drains, time.time() + ahead))
+
+
+def _plan_maintenance(session: Session, names: Sequence[str], reason: str, when: tuple[str, str], alert: bool) -> None:
+    """`when` has the start and the duration, as they were typed."""
+    starts = round(read_later_time(when[0], time.time()))
+    ends = starts + read_duration(when[1])
+    fields = {"reason": reason, "starts": starts, "ends": ends, "alert": alert}
+    planned = []
+    for name in names:
+        require_address(session.client, name)
+        planned.append(read_document(Maintenance, {"name": name, **fields}, lambda path: Maintenance.kind))
+    result = session.client.apply(planned, why=reason)
+    lines = [Text(f"{_title(names)} will be drained from {format_time(starts)} until {format_time(ends)}")]
+    lines += (
+        Text(f"this replaces the maintenance that was planned for {one.key}", "yellow")
+        for one in result.documents
+        if one.what == "changed"
+    )
+    session.print(result, [*lines, Text(f"to cancel: trunkline delete maintenance {quote(names[0])}", "dim")])
 
 
 def _override_document(address: str, state: str, reason: str, duration: str | None, now: float) -> Override:

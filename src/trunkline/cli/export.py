@@ -32,7 +32,7 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
     For example: trunkline export > gtm.yaml
     """
     sections = session.client.documents(secrets=not without_secrets).body
-    if missing := [section for section in SECTIONS if section not in sections]:
+    if missing := [section for section in SECTIONS if section not in (*sections, "maintenance")]:
         names = ", ".join(missing)
         print_error(f"left out, because this token may not read them: {names} (apply --prune would delete them)")
     if session.as_json:

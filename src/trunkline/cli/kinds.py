@@ -22,8 +22,8 @@ from trunkline.errors import NotFound, TrunklineError
 CAN_BE_DISABLED = ("access_domain", "pool", "address")
 """The kinds that have the field `enabled`."""
 
-WITH_NAMES_OF_THEIR_OWN = tuple(kind for kind in SECTION_OF if kind not in ("override", "settings"))
-"""An override has the name of its address, and there is only one document with settings."""
+WITH_NAMES_OF_THEIR_OWN = tuple(kind for kind in SECTION_OF if kind not in ("override", "maintenance", "settings"))
+"""Overrides and maintenance have the name of their address, and there is only one document with settings."""
 
 _SPELLINGS = {
     **{kind: kind for kind in SECTION_OF},

@@ -44,6 +44,7 @@ UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86_400}
 
 DURATION_EXAMPLES = "90d, 12h, 30m or 45s"
 TIME_EXAMPLES = "10:05, 5m ago, or 2025-03-31T10:05"
+LATER_EXAMPLES = "02:00, 3h, or 2030-03-31T02:00"
 
 Since = Annotated[str | None, typer.Option("--since", help=f"Only from this time on: {TIME_EXAMPLES}.")]
 Until = Annotated[str | None, typer.Option("--until", help=f"Only up to this time: {TIME_EXAMPLES}.")]
@@ -70,6 +71,23 @@ def read_time(text: str, now: float) -> float:
         return datetime.fromisoformat(text).timestamp()
     except (ValueError, OverflowError):
         raise typer.BadParameter(f"{text!r} is not a time: write {TIME_EXAMPLES}") from None
+
+
+def read_later_time(text: str, now: float) -> float:
+    """A time to come: the next such time of day, a duration from now, or ISO 8601. Otherwise a usage error."""
+    text = text.strip()
+    try:
+        if re.fullmatch(r"\d{1,9}[smhd]", text):
+            found = datetime.fromtimestamp(now + read_duration(text))
+        elif re.fullmatch(r"\d{1,2}:\d{2}(:\d{2})?", text):
+            found = _time_of_day(text, datetime.fromtimestamp(now)) + timedelta(days=1)
+        else:
+            found = datetime.fromisoformat(text)
+        if found.timestamp() > now:
+            return found.timestamp()
+    except (ValueError, OverflowError):
+        raise typer.BadParameter(f"{text!r} is not a time: write {LATER_EXAMPLES}") from None
+    raise typer.BadParameter(f"{text} has passed: write a later time")
 
 
 def read_optional_time(text: str | None, now: float) -> float | None:

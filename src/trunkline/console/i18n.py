@@ -31,6 +31,7 @@ KINDS: Mapping[str, str] = {
     "access_domain": "Access domain",
     "line": "Line",
     "override": "Override",
+    "maintenance": "Maintenance",
     "place": "Location",
     "contact_group": "Contact group",
     "settings": "Settings",

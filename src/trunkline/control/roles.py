@@ -6,6 +6,7 @@ from collections.abc import Set
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.line import CustomLine
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
@@ -23,7 +24,7 @@ REPLICAS = ADMINS | {Role.REPLICA}
 ALL = VIEWERS | AGENTS | REPLICAS
 
 OPERATOR_KINDS = frozenset(
-    kind.kind for kind in (Zone, Monitor, Address, Pool, AccessDomain, CustomLine, Override, Location)
+    kind.kind for kind in (Zone, Monitor, Address, Pool, AccessDomain, CustomLine, Override, Maintenance, Location)
 )
 """Kinds that operators write. Settings affect the whole node, and contact groups contain secrets."""
 

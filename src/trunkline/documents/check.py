@@ -25,6 +25,7 @@ from trunkline.documents.field_problem import (
 from trunkline.documents.index import in_order
 from trunkline.documents.ip_text import is_address
 from trunkline.documents.line import CustomLine
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import MonitorReference, Share
@@ -124,7 +125,12 @@ def _problems_of(
             # `apply --prune` keeps overrides, so the address may have been deleted on purpose.
             alternative = Reason("or_clear_override", name=shlex.quote(document.name))
             yield missing("name", "address", document.name, config.addresses, alternative)
+        case Maintenance() if document.name not in config.addresses:
+            alternative = Reason("or_delete_maintenance", name=shlex.quote(document.name))
+            yield missing("name", "address", document.name, config.addresses, alternative)
         case Settings():
+            if (zone := document.alerts.time_zone) and not document.alerts.zone:
+                yield FieldProblem("alerts.time_zone", Reason("unknown_time_zone", name=zone))
             yield from _missing("alert_groups", "contact_group", document.alert_groups, config.contact_groups)
 
 

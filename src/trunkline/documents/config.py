@@ -22,6 +22,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.index import REFERRER, Index, Referrers
 from trunkline.documents.index import Key as Key
 from trunkline.documents.line import CustomLine
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
@@ -155,6 +156,7 @@ class Config:
     access_domains = _of_kind(AccessDomain)
     lines = _of_kind(CustomLine)
     overrides = _of_kind(Override)
+    maintenance = _of_kind(Maintenance)
     tokens = _of_kind(Token)
     contact_groups = _of_kind(ContactGroup)
     location_documents = _of_kind(Location)

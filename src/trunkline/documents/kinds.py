@@ -9,6 +9,7 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
@@ -24,6 +25,7 @@ SECTIONS: Mapping[str, type[Document]] = {
     "access_domains": AccessDomain,
     "lines": CustomLine,
     "overrides": Override,
+    "maintenance": Maintenance,
     "places": Location,
     "contact_groups": ContactGroup,
     "settings": Settings,

@@ -11,6 +11,7 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.line import CustomLine
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.node_documents import ActiveMember, FoundLines, LastGood, Ranking, list_name
 from trunkline.documents.pool import Address, Override, Pool
@@ -19,7 +20,12 @@ from trunkline.documents.settings import Settings
 from trunkline.documents.token import Token
 
 _REFERRERS: Mapping[str, Mapping[str, str]] = {
-    Address.kind: {Pool.kind: "addresses.address", LastGood.kind: "addresses", Override.kind: "name"},
+    Address.kind: {
+        Pool.kind: "addresses.address",
+        LastGood.kind: "addresses",
+        Override.kind: "name",
+        Maintenance.kind: "name",
+    },
     Pool.kind: {AccessDomain.kind: "pools.pool"},
     Monitor.kind: {Address.kind: "monitors.monitor"},
     Location.kind: {Monitor.kind: "places", Token.kind: "place", FoundLines.kind: "name"},

@@ -9,6 +9,7 @@ from collections.abc import Collection
 
 from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.node_documents import ActiveMember, KeptSerial, LastGood, Ranking, ZoneDeletion
 from trunkline.documents.pool import Override
 
@@ -21,7 +22,7 @@ def applies_later(config: Config, node: str) -> bool:
 
 def is_staged(kind: str) -> bool:
     """Whether changes of such documents wait. What nodes write themselves does not, nor do overrides and tokens."""
-    return kind in SECTION_OF and kind != Override.kind
+    return kind in SECTION_OF and kind not in (Override.kind, Maintenance.kind)
 
 
 def staged_changes(before: Config, after: Config) -> set[Key]:

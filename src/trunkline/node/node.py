@@ -346,6 +346,7 @@ class Node(NodeStatus):
             own.end_overrides,
             self.location_lines.run,
             self.rankings.run,
+            own.start_maintenance,
         )
 
     async def _log_queries(self) -> None:

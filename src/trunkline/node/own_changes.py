@@ -1,4 +1,4 @@
-"""Writes the documents that a node changes by itself: active members, last available addresses, expired overrides.
+"""Writes the documents that a node changes by itself: active members, last available addresses, overrides.
 
 Answers depend on them, so these changes take effect even if the store cannot be written.
 """
@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.errors import StoreUnreadable
 from trunkline.node.node_status import NodeStatus
@@ -34,7 +35,7 @@ class OwnChanges:
         self._node = node
         self.override_ends = OverrideEnds()
         self._recompiled: set[str] = set()
-        self._due, self._changed = asyncio.Event(), asyncio.Event()
+        self._due, self._changed, self._planned = asyncio.Event(), asyncio.Event(), asyncio.Event()
 
     def domains_recompiled(self, keys: Collection[str]) -> None:
         """Called with the access domains that a publication recompiled."""
@@ -44,6 +45,7 @@ class OwnChanges:
     def documents_changed(self) -> None:
         """Called when there are newer documents."""
         self._changed.set()
+        self._planned.set()
 
     async def store_active_members(self) -> None:
         """Writes new active members and last available addresses after each publication that changes them."""
@@ -81,6 +83,20 @@ class OwnChanges:
         delayed = self._node.staged.delayed([*((one.kind, one.key) for one in put), *deleted])
         put = [one for one in put if (one.kind, one.key) not in delayed]
         return await self._change(config, put, [key for key in deleted if key not in delayed], why)
+
+    async def start_maintenance(self) -> None:
+        """Replaces each maintenance by its drain when it starts, by the clock that is furthest behind."""
+        while True:
+            self._planned.clear()
+            config, now = self._node.config, self.override_ends.earliest() or time.time()
+            remaining = {one.name: one.starts.timestamp() - now for one in config.maintenance.values()}
+            due = [config.maintenance[name] for name, seconds in remaining.items() if seconds <= 0]
+            drains = [one.drain(config.overrides.get(one.name), now) for one in due if one.name in config.addresses]
+            started = [(Maintenance.kind, one.name) for one in due]
+            if due:
+                await self._change(config, [*filter(None, drains)], started, "planned maintenance starts")
+            waits = [CLOCK_INTERVAL, *(seconds for seconds in remaining.values() if seconds > 0)]
+            await is_set_within(self._planned, min(waits) if remaining else None)
 
     async def _change(self, config: Config, put: Sequence[Document], deleted: Sequence[Key], why: str) -> bool:
         """As `write_unless_changed`, but the change takes effect also if the store fails."""

@@ -43,6 +43,7 @@ WORDS = {
     "rollback to revision {n}": "回滚到配置版本 {n}",
     "Rolled back to revision {n}.": "已回滚到配置版本 {n}。",
     "Override": "强制状态",
+    "Maintenance": "计划维护",
     "Location": "探测点",
     "Active member": "当前成员",
     "Last available addresses": "最后可用地址",

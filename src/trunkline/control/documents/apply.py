@@ -30,6 +30,7 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.dns_name import normalize_name, parse_name
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.secrets import with_stored_secrets
 from trunkline.documents.zones.secondary_zone import unused_records, with_records, with_stored_records
@@ -196,6 +197,12 @@ def with_author(document: Document, config: Config, *, by: str, at: float) -> Do
     Writing an override again in the same state keeps both, so that applying the same file twice changes nothing. A new
     state begins `at` (seconds since the epoch). Raises DocumentError if the override has expired by then.
     """
+    if isinstance(document, Maintenance):
+        if document.ends.timestamp() <= at:
+            raise DocumentError([Problem(f"maintenance {document.name}", "ends", Reason("maintenance_over"))])
+        planned = config.maintenance.get(document.name)
+        is_same = planned and planned == document.model_copy(update={"by": planned.by})
+        return planned if planned and is_same else document.model_copy(update={"by": by})
     if not isinstance(document, Override):
         return document
     if document.expires is not None and document.expires <= at:
@@ -250,9 +257,9 @@ def _candidate(present: Config, put: Sequence[Document], *, prune: bool) -> tupl
 
 
 def is_declared(key: Key) -> bool:
-    """Whether a document belongs in a file. Overrides are operations, not configuration; tokens and what nodes store
-    for each other are in no file."""
-    return key[0] in SECTION_OF and key[0] != Override.kind
+    """Whether a document belongs in a file. Overrides and maintenance are operations, not configuration; tokens and
+    what nodes store for each other are in no file."""
+    return key[0] in SECTION_OF and key[0] not in (Override.kind, Maintenance.kind)
 
 
 def _edits(documents: Iterable[Document], before: Config, candidate: Config) -> list[Edit]:

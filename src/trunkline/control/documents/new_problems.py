@@ -17,6 +17,7 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.line import CustomLine
+from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reading.text_length import texts_too_long
@@ -31,7 +32,9 @@ from trunkline.store.contract import Edit, Revision, StoredChange
 from trunkline.store.document_codec import document_of
 from trunkline.store.edits import require_document_revision
 
-WHOLE = frozenset(one.kind for one in (Address, Pool, AccessDomain, CustomLine, Location, Override, Settings))
+WHOLE = frozenset(
+    one.kind for one in (Address, Pool, AccessDomain, CustomLine, Location, Override, Maintenance, Settings)
+)
 """Kinds whose documents are written as they were sent. Others keep parts of the stored document, such as secrets."""
 
 

@@ -1,0 +1,47 @@
+"""Maintenance that is planned ahead, and the drain that it becomes."""
+
+from __future__ import annotations
+
+from typing import Annotated, ClassVar, Self
+
+from pydantic import AwareDatetime, Field, StringConstraints, model_validator
+
+from trunkline.documents.document import Document
+from trunkline.documents.pool import Override
+from trunkline.documents.reading.text_length import REASON, SHORT
+from trunkline.reasons.reason import Reason
+
+
+class Maintenance(Document):
+    """Has the name of its address. When it starts, it is replaced by an override that drains the address until it
+    ends."""
+
+    kind: ClassVar[str] = "maintenance"
+
+    reason: Annotated[str, StringConstraints(min_length=1), REASON] = Field(
+        description="the reason of the drain; at most 4,000 characters"
+    )
+    starts: AwareDatetime = Field(description="with its time zone, such as 2030-03-01T02:00:00+08:00")
+    ends: AwareDatetime = Field(description="with its time zone, such as 2030-03-01T04:00:00+08:00")
+    alert: bool = Field(False, description="as in an override")
+    by: Annotated[str, SHORT] = Field("", description="the author, always set from the token; at most 500 characters")
+
+    @model_validator(mode="after")
+    def _ends_after_start(self) -> Self:
+        if self.ends <= self.starts:
+            raise ValueError(Reason("ends_before_start"))
+        return self
+
+    def drain(self, present: Override | None, now: float) -> Override | None:
+        """The override that begins now. None if the maintenance is over, or the `present` one keeps the address out
+        for longer: its end must not bring back a server that somebody took out for another reason."""
+        ends = min(self.ends.timestamp(), LAST_SECOND)
+        if ends <= now or (present and present.state != "up" and (present.expires or ends) >= ends):
+            return None
+        return Override(
+            name=self.name, state="drain", reason=self.reason, by=self.by, since=now, expires=ends, alert=self.alert
+        )
+
+
+LAST_SECOND = 253_402_300_799
+"""Of the year 9999 in UTC, the latest end of an override."""
