@@ -18,7 +18,7 @@ from console.console_server import TutorialConsole
 from trunkline.client import Client
 from trunkline.console.contacts import SERVICES, USUAL, channel_of
 from trunkline.console.i18n import CHINESE, Translator
-from trunkline.console.pages.alerts import DELIVERED, NOBODY, NOT_DELIVERED, PENDING, alert_rows
+from trunkline.console.pages.contacts import DELIVERED, NOBODY, NOT_DELIVERED, PENDING, alert_rows
 from trunkline.documents.contact_group import Channel
 from trunkline.reasons.reason import text
 from trunkline.results.logs import LoggedAlert, LoggedDelivery
