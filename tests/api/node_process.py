@@ -41,6 +41,8 @@ class NodeProcess:
             return
         for override in client.list("override").body:
             client.delete("override", override["name"])
+        for planned in client.list("maintenance").body:
+            client.delete("maintenance", planned["name"])
         client.apply(documents or [LAST], prune=True)
         if not documents:
             client.delete(LAST.kind, LAST.name)

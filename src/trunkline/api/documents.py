@@ -19,9 +19,10 @@ from trunkline.api.resources import shown_to
 from trunkline.api.router import JSON, Revision, V1Router, schema_reference
 from trunkline.control.documents.apply import apply, with_author
 from trunkline.control.documents.exclusive import prepared
-from trunkline.control.documents.plan import plan, plan_deletion, plan_rename, plan_rollback
+from trunkline.control.documents.plan import plan, plan_deletion, plan_rename, plan_rollback, plan_undo
 from trunkline.control.documents.rename import rename
 from trunkline.control.documents.rollback import rollback
+from trunkline.control.documents.undo import undo
 from trunkline.control.roles import OPERATORS, VIEWERS, readers
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
@@ -49,6 +50,7 @@ _BODY = {JSON: schema_reference(Documents)}
 
 Expected = Annotated[int | None, Query(ge=0, le=2**53 - 1, description="the revision that the store must be at")]
 To = Annotated[Revision, Query(alias="revision", description="the revision to restore")]
+Undone = Annotated[Revision, Query(description="the revision whose changes are taken back")]
 
 Secrets = Annotated[
     bool, Query(description="false: placeholders in place of secrets; an apply leaves the stored secrets unchanged")
@@ -160,6 +162,21 @@ async def roll_back(sent: Sent, to: To, expected: Expected = None) -> Response:
     """Makes a new write; objects created since are deleted. Overrides and tokens stay as they are."""
     why = sent.why or f"rollback to revision {to}"
     applied = await rollback(sent.node, to, by=sent.caller, why=why, expected=expected, token=sent.token)
+    return respond(applied, etag=applied.revision)
+
+
+@router.add("GET /undo", VIEWERS, "Plan an undo: the changed objects and answers", response_model=Plan)
+async def plan_taking_back(node: ThisNode, revision: Undone) -> Response:
+    """Nothing is written. The ETag is the revision that the plan was compared with."""
+    found = await plan_undo(node, revision)
+    return respond(found, etag=found.revision)
+
+
+@router.add("POST /undo", OPERATORS, "Take back the changes of one revision, all or none", response_model=ApplyResult)
+async def take_back(sent: Sent, revision: Undone, expected: Expected = None) -> Response:
+    """Makes a new write. Later changes stay; it is refused if they changed the same fields, or need what it deletes."""
+    why = sent.why or f"undo of revision {revision}"
+    applied = await undo(sent.node, revision, by=sent.caller, why=why, expected=expected, token=sent.token)
     return respond(applied, etag=applied.revision)
 
 

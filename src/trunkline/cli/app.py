@@ -34,6 +34,7 @@ COMMANDS: Groups = {
         "rename": Entry("Rename an object, and all references to it", "trunkline.cli.change:rename"),
         "delete": Entry("Delete an object", "trunkline.cli.change:delete"),
         "rollback": Entry("Restore the configuration of an earlier revision", "trunkline.cli.change:rollback"),
+        "undo": Entry("Take back one revision, and keep the later ones", "trunkline.cli.change:undo"),
     },
     "Operate": {
         "drain": Entry("Take an address out of the answers, for maintenance", "trunkline.cli.drain:drain"),

@@ -187,3 +187,21 @@ def rollback(
         print_plan(session, session.client.plan_rollback(revision))
     else:
         print_change(session, session.client.rollback(revision, why=reason, expected=if_revision), wait)
+
+
+def undo(
+    session: Session,
+    revision: Annotated[int, typer.Argument(min=1, help="A revision in `trunkline history`.")],
+    dry_run: DryRun = False,
+    if_revision: IfRevision = None,
+    reason: Reason = "",
+    wait: AllNodes = False,
+) -> None:
+    """Take back the changes of one revision. Later changes stay; if they conflict with this, nothing is changed.
+
+    For example: trunkline undo 41 --dry-run
+    """
+    if dry_run:
+        print_plan(session, session.client.plan_undo(revision))
+    else:
+        print_change(session, session.client.undo(revision, why=reason, expected=if_revision), wait)

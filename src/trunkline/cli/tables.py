@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from datetime import datetime
 from functools import partial
 from typing import Any
 
@@ -121,6 +122,7 @@ FORMATS: Mapping[str, Callable[[Any], str | Text]] = {
     "state": output.state_text,
     "since": output.format_time,
     "expires": lambda at: output.format_time(at) if at else "",
+    **dict.fromkeys(("starts", "ends"), lambda at: output.format_time(datetime.fromisoformat(at).timestamp())),
     "channels": _channel_titles,
 }
 """How fields of documents are formatted, if not as text."""
@@ -145,6 +147,7 @@ COLUMNS: Mapping[str, Mapping[str, str]] = {
         "by": "by",
         "reason": "reason",
     },
+    "maintenance": {"address": "name", "starts": "starts", "ends": "ends", "by": "by", "reason": "reason"},
     "contact_group": {"contact group": "name", "channels": "channels", "remark": "remark"},
 }
 """The titles of a table of documents, each with a field."""

@@ -93,6 +93,14 @@ class DocumentClient(HttpConnection):
         """What a rollback would change, without a write."""
         return self.read(Plan, "GET", "/v1/rollback", {"revision": revision})
 
+    def undo(self, revision: int, *, why: str = "", expected: int | None = None) -> ApplyResult:
+        """Takes back the changes of that revision, and keeps later ones; `expected` is the revision of the store."""
+        return self.write(ApplyResult, "POST", "/v1/undo", {"revision": revision, "why": why, "expected": expected})
+
+    def plan_undo(self, revision: int) -> Plan:
+        """What `undo` would change, without a write. Raises DocumentError if later changes conflict with it."""
+        return self.read(Plan, "GET", "/v1/undo", {"revision": revision})
+
     def plan_deletion(self, kind: str, key: str) -> Plan:
         """What the deletion of a document would change, without a write. Raises the errors of `delete`."""
         return self.read(Plan, "GET", "/v1/deletion", {"kind": kind, "key": key})

@@ -35,6 +35,13 @@ ALERTS = {
     "ends_before_start": "it must end after it starts",
     "maintenance_over": "this time has passed | write a later one, or remove the maintenance from the file",
     "or_delete_maintenance": "or cancel the maintenance: `trunkline delete maintenance {name}`",
+    "date_and_time": "enter a date and a time",
+    "already_planned": "maintenance is already planned for this address | cancel that first",
+    "not_in_history": "the history has no revision {revision} | `trunkline history` lists those that it has",
+    "nothing_to_undo": "revision {revision} is already undone, or changed only what cannot be undone, such as tokens",
+    "changed_later": "it was changed again later[, last in revision {revision}] | undo that first, or edit it",
+    "deleted_later": "it was deleted later | undo the deletion first",
+    "undo_breaks": "this would follow from the undo: {cause}",
     "unknown_time_zone": "there is no time zone {name} | write its IANA name, such as Asia/Shanghai or UTC",
     "not_a_console_url": "this is not the URL of a console | write one such as https://gtm.example.com:8443",
 }

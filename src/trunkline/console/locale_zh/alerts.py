@@ -44,6 +44,13 @@ ALERT_REASONS = {
     "ends_before_start": "结束时间必须晚于开始时间",
     "maintenance_over": "该时间已过 | 请填写更晚的时间，或从文件中删除这项维护",
     "or_delete_maintenance": "或取消维护：`trunkline delete maintenance {name}`",
+    "date_and_time": "请填写日期和时间",
+    "already_planned": "该地址已有计划维护 | 请先取消",
+    "not_in_history": "变更历史中没有配置版本 {revision} | 可用 `trunkline history` 查看现有的配置版本",
+    "nothing_to_undo": "配置版本 {revision} 已被撤销，或只修改了令牌等无法撤销的内容",
+    "changed_later": "之后又被修改过[，最近一次是配置版本 {revision}] | 请先撤销后来的变更，或直接编辑",
+    "deleted_later": "之后已被删除 | 请先撤销删除",
+    "undo_breaks": "撤销会导致以下问题：{cause}",
     "unknown_time_zone": "没有时区 {name} | 请填写 IANA 时区名称，例如 Asia/Shanghai 或 UTC",
     "not_a_console_url": "这不是控制台的 URL | 请填写形如 https://gtm.example.com:8443 的地址",
 }

@@ -14,6 +14,7 @@ from trunkline.control.documents.commit import warnings, with_notes
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import with_renamed
 from trunkline.control.documents.rollback import config_at, rolled_back
+from trunkline.control.documents.undo import undone
 from trunkline.control.traffic import changed_loads
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.bulk_edit import BulkEdit
@@ -51,6 +52,13 @@ async def plan_rollback(node: Node, revision: Revision) -> Plan:
     """The plan of a rollback to that revision; raises as `rollback` does."""
     before, published = node.config, node.published
     return await _plan(node, before, published, await rolled_back(before, await config_at(node, revision)))
+
+
+async def plan_undo(node: Node, revision: Revision) -> Plan:
+    """The plan of taking back that revision; raises as `undone` does."""
+    before, published = node.config, node.published
+    candidate, _ = await undone(node, before, revision)
+    return await _plan(node, before, published, candidate)
 
 
 async def plan_deletion(node: Node, kind: str, key: str) -> Plan:

@@ -1,0 +1,134 @@
+"""Takes back one write of the history, and keeps those that followed it."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from trunkline.control.documents.apply import with_author
+from trunkline.control.documents.commit import commit, require_revision
+from trunkline.control.documents.exclusive import change
+from trunkline.control.documents.new_problems import find_new_problems
+from trunkline.documents.config import Config, Key
+from trunkline.documents.document import Document
+from trunkline.documents.kinds import KINDS, SECTION_OF
+from trunkline.documents.reading.read import read_document
+from trunkline.documents.zones.secondary_zone import with_stored_records
+from trunkline.errors import DocumentError, NotFound, Problem
+from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason
+from trunkline.results.documents import ApplyResult
+from trunkline.results.security import Holder
+from trunkline.store.contract import ClientToken, Edit, Revision, StoredChange, Write
+from trunkline.store.document_codec import body_of, document_of, edit_of
+from trunkline.store.json_object import encode, fields_of
+
+Fields = Mapping[str, Any]
+
+
+async def undo(
+    node: Node,
+    revision: Revision,
+    *,
+    by: Holder,
+    why: str,
+    expected: Revision | None = None,
+    token: ClientToken | None = None,
+) -> ApplyResult:
+    """Writes what `undone` returns. `expected` is the revision of the store. Raises as `undone` does, or Conflict."""
+
+    async def attempt() -> ApplyResult:
+        present = node.config
+        require_revision(present, expected)
+        candidate, keys = await undone(node, present, revision, by.name)
+        edits = await asyncio.to_thread(_edits, candidate, keys)
+        return await commit(node, (present, candidate), edits, by=by, why=why, token=token, expected=expected)
+
+    return await change(node, token, attempt, lambda config: expected in (None, config.revision), of_all=True)
+
+
+async def undone(node: Node, present: Config, revision: Revision, by: str = "") -> tuple[Config, list[Key]]:
+    """The documents without the changes of that write, and the keys of those that differ from the present ones.
+
+    Later changes of other fields, and of other records of a zone, stay. Raises NotFound, or DocumentError if later
+    writes changed the same fields or need what it created, or if nothing is left to undo.
+    """
+    found = await node.store.history(before=revision + 1, limit=1)
+    if not found or found[0].revision != revision:
+        raise NotFound(Reason("not_in_history", revision=revision))
+    return await asyncio.to_thread(_without, found[0], present, by)
+
+
+def _without(write: Write, present: Config, by: str) -> tuple[Config, list[Key]]:
+    restored: dict[Key, Document | None] = {}
+    problems: list[Problem] = []
+    for one in (one for one in write.changes if one.kind in SECTION_OF):
+        try:
+            restored[one.kind, one.key] = _restored(one, present, by)
+        except DocumentError as error:
+            problems += error.problems
+    kept = with_stored_records(filter(None, restored.values()), present)
+    put = [one for one in kept if one != present.documents.get((one.kind, one.key))]
+    deleted = [key for key, one in restored.items() if one is None and key in present.documents]
+    keys = [*((one.kind, one.key) for one in put), *deleted]
+    candidate = present.changed(put, deleted, present.revision)
+    problems = problems or [*map(_as_consequence, find_new_problems(present, candidate, None, put))]
+    if problems or not keys:
+        raise DocumentError(problems or [Problem("", "", Reason("nothing_to_undo", revision=write.revision))])
+    return candidate, keys
+
+
+def _as_consequence(problem: Problem) -> Problem:
+    return Problem(problem.place, problem.field, Reason("undo_breaks", cause=problem.reason))
+
+
+def _restored(one: StoredChange, present: Config, by: str) -> Document | None:
+    """The document after the undo, None if it is deleted. Raises DocumentError."""
+    place, now = f"{one.kind} {one.key}", present.documents.get((one.kind, one.key))
+    before, after = (body and document_of(one.kind, one.key, body, present) for body in (one.before, one.after))
+    if now == before:
+        return now
+    if now == after:
+        return with_author(before, present, by=by, at=time.time()) if isinstance(before, Document) else None
+    later = Reason("changed_later", revision=present.revisions.get((one.kind, one.key)))
+    if not (now and isinstance(before, Document) and isinstance(after, Document)):
+        raise DocumentError([Problem(place, "", later if now else Reason("deleted_later"))])
+    old, new, fields = (dict(fields_of(body_of(document))) for document in (before, after, now))
+    if conflicts := [*_take_back(old, new, fields)]:
+        raise DocumentError([Problem(place, field, later) for field in conflicts])
+    return read_document(KINDS[one.kind], fields, lambda path: place)
+
+
+def _take_back(old: Fields, new: Fields, fields: dict[str, Any]) -> Iterator[str]:
+    """Sets the fields that differ between `old` and `new` back, and yields those that have a third value."""
+    for name in {**old, **new}:
+        before, after, now = old.get(name), new.get(name), fields.get(name)
+        if before in (after, now):
+            continue
+        if now == after:
+            fields.pop(name, None)
+            fields |= {name: before} if name in old else {}
+        elif name == "records" and (records := _records(before or (), after or (), now or ())) is not None:
+            fields[name] = records
+        else:
+            yield name
+
+
+def _records(*versions: Sequence[Fields]) -> list[Fields] | None:
+    """The records from before and after the write, and now, merged in the same way; None if that is not possible."""
+    old, new, now = ({encode(one): one for one in records} for records in versions)
+    added, removed = new.keys() - old.keys(), [one for text, one in old.items() if text not in new and text not in now]
+    kept = [one for text, one in now.items() if text not in added]
+    touched = {(one.get("name"), one.get("type")) for one in (*removed, *(new[text] for text in added))}
+    is_changed = any(
+        (one.get("name"), one.get("type")) in touched
+        for text, one in now.items()
+        if text not in new and text not in old
+    )
+    return None if is_changed or (removed and not added <= now.keys()) else [*kept, *removed]
+
+
+def _edits(candidate: Config, keys: Sequence[Key]) -> list[Edit]:
+    return [edit_of(candidate.documents[key]) if key in candidate.documents else Edit(*key, None) for key in keys]

@@ -1,0 +1,73 @@
+"""Undo takes back one revision, keeps later ones, and refuses what conflicts with them."""
+
+from __future__ import annotations
+
+import pytest
+
+from given import address, override, pool, records, zone
+from trunkline.client import Client
+from trunkline.documents.settings import Settings
+from trunkline.errors import DocumentError, Forbidden, NotFound
+
+
+def refusal(gtm: Client, revision: int) -> str:
+    before = gtm.documents()
+    with pytest.raises(DocumentError) as planned:
+        gtm.plan_undo(revision)
+    with pytest.raises(DocumentError) as written:
+        gtm.undo(revision)
+    assert (str(planned.value), gtm.documents()) == (str(written.value), before)
+    return str(written.value)
+
+
+def test_creations_changes_deletions_and_drains_are_taken_back(gtm: Client) -> None:
+    gtm.apply([address("a"), address("b", "192.0.2.2")])
+    before = gtm.documents().body
+    revision = gtm.apply(
+        [address("a", "192.0.2.9"), address("c", "192.0.2.3"), override("a", "drain")], prune=True
+    ).revision
+    assert len(gtm.plan_undo(revision).documents) == 4
+    gtm.undo(revision)
+    assert gtm.documents().body == before
+    assert "already undone" in refusal(gtm, revision)
+
+
+def test_later_changes_of_other_fields_stay_and_those_of_the_same_field_are_named(gtm: Client) -> None:
+    gtm.put(address("a"))
+    disabled = gtm.patch("address", "a", {"enabled": False}).revision
+    moved, again = (gtm.patch("address", "a", {"endpoint": one}).revision for one in ("192.0.2.8", "192.0.2.9"))
+    assert f"endpoint: it was changed again later, last in revision {again}" in refusal(gtm, moved)
+    gtm.undo(disabled)
+    body = gtm.get("address", "a").body
+    assert (body["enabled"], body["endpoint"]) == (True, "192.0.2.9")
+    gtm.delete("address", "a")
+    assert "deleted later" in refusal(gtm, again)
+
+
+def test_what_a_later_change_needs_is_not_deleted(gtm: Client) -> None:
+    created = gtm.put(address("a")).revision
+    gtm.put(pool("P", ["a"]))
+    assert "pool P" in refusal(gtm, created)
+    with pytest.raises(NotFound, match="the history has no revision"):
+        gtm.undo(created + 1000)
+
+
+def test_later_changes_of_other_records_stay(gtm: Client) -> None:
+    def write(**hosts: int) -> int:
+        return gtm.put(zone("example.com", *(records(name, "A", f"192.0.2.{n}") for name, n in hosts.items()))).revision
+
+    write(www=1, old=5)
+    first, second = write(www=2, new=6), write(www=2, new=6, mail=3)
+    write(www=2, new=6, mail=4)
+    assert "records: it was changed again later" in refusal(gtm, second)
+    gtm.undo(first)
+    found = {one["name"]: one["data"] for one in gtm.get("zone", "example.com").body["records"] if one["type"] == "A"}
+    assert (found["www"], found["old"], found["mail"]) == (["192.0.2.1"], ["192.0.2.5"], ["192.0.2.4"])
+    assert "new" not in found
+
+
+def test_an_operator_cannot_undo_what_only_admins_change(gtm: Client) -> None:
+    revision = gtm.put(Settings(tie="keep")).revision
+    with Client(gtm.url, gtm.create_token("undoer", role="operator").secret) as operator, pytest.raises(Forbidden):
+        operator.undo(revision)
+    gtm.revoke_token("undoer")
