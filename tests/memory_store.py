@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import count, islice, takewhile
 
 from trunkline.errors import StoreUnreadable
@@ -163,6 +163,7 @@ class MemoryStore:
         until: float | None = None,
         by: str | None = None,
         changes: int | None = None,
+        contains: str | None = None,
     ) -> tuple[Write, ...]:
         """See Store.history."""
         self._refuse_if_closed()
@@ -174,6 +175,9 @@ class MemoryStore:
             and (until is None or write.at <= until)
             and by in (None, write.by)
         )
+        if contains is not None:
+            text = contains.lower()
+            wanted = (replace(one, changes=tuple(c for c in one.changes if text in c.key.lower())) for one in wanted)
         found = (written.with_first(changes) for written in wanted if written.changes)
         return tuple(islice(found, max(limit, 0)))
 

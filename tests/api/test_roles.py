@@ -75,6 +75,7 @@ PERMISSIONS: list[tuple[str, str, Any, set[Role]]] = [
     ("GET", "/v1/tokens", None, READERS),
     ("GET", "/v1/logs/deliveries", None, READERS),
     ("POST", "/v1/plan", {"addresses": [{"name": "a", "endpoint": "192.0.2.1"}]}, READERS),
+    ("POST", "/v1/undo?revision=1", None, WRITERS),
     ("POST", "/v1/scenarios/active_standby?dry_run=true", {}, READERS),
     ("POST", "/v1/line_table/test", None, READERS),
     ("PUT", "/v1/addresses/a", {"endpoint": "192.0.2.1"}, WRITERS),
@@ -159,6 +160,7 @@ def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[R
     gtm.test_contact_group("on-call")
     open_to = [one.split()[1] for one, may in roles_by_route().items() if one.startswith("GET") and Role.VIEWER in may]
     requests = {**{path: {} for path in open_to if "{" not in path}, **PARAMETERS, "/rollback": {"revision": str(made)}}
+    requests["/undo"] = {"revision": str(made + 1)}
     for role in (Role.VIEWER, Role.OPERATOR):
         responses = {path: clients[role].get(f"/v1{path}", params=parameters) for path, parameters in requests.items()}
         assert {path: found.status_code for path, found in responses.items() if found.status_code != 200} == {}

@@ -42,6 +42,7 @@ TYPED = [
     "nodes list",
     "simulate --line telecom",
     "rollback 1 --dry-run",
+    "undo LAST --dry-run",
     "show pools --contains mobile",
     "log alerts",
     "log notifications",
@@ -101,7 +102,7 @@ def run_json(run: Run, tutorial: None) -> Any:
 @pytest.mark.parametrize("typed", [typed for typed in TYPED if not typed.startswith(("token", "log", "lines"))])
 def test_a_command_prints_json(run_json: Any, gtm: Client, typed: str) -> None:
     gtm.put(NOBODY)
-    assert run_json(typed)
+    assert run_json(typed.replace("LAST", str(gtm.documents().revision)))
 
 
 @pytest.mark.parametrize("typed", [typed for typed in TYPED if typed.startswith("log")])

@@ -1,4 +1,4 @@
-"""The page Alerts: from a pasted URL to a delivered alert."""
+"""The page Alert contacts: from a pasted URL to a delivered alert."""
 
 from __future__ import annotations
 
@@ -17,11 +17,8 @@ from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.client import Client
 from trunkline.console.contacts import SERVICES, USUAL, channel_of
-from trunkline.console.i18n import CHINESE, Translator
-from trunkline.console.pages.contacts import DELIVERED, NOBODY, NOT_DELIVERED, PENDING, alert_rows
+from trunkline.console.i18n import CHINESE
 from trunkline.documents.contact_group import Channel
-from trunkline.reasons.reason import text
-from trunkline.results.logs import LoggedAlert, LoggedDelivery
 
 KEPT = {"title": "chat", "url": "json://127.0.0.1/secret"}
 
@@ -44,29 +41,10 @@ def test_all_services_are_described_in_both_languages() -> None:
     assert [text for text in texts if text not in CHINESE] == []
 
 
-def delivery(alert: int, group: str, channel: str, ok: bool) -> LoggedDelivery:
-    return LoggedDelivery(0, 1.0, "pool", "p", alert, group, channel, ok, 1, "it answered 404")
-
-
-def test_each_alert_is_shown_with_its_deliveries() -> None:
-    down = text("pool is down")
-    alerts = [
-        LoggedAlert(number, 1.0, "pool", "p", "addr_pool_unavailable", str(down), "", groups, down, down)
-        for number, groups in ((3, ("ops", "night")), (2, ("ops",)), (1, ()))
-    ]
-    deliveries = [delivery(2, "ops", "mail", True), delivery(3, "ops", "chat", False), delivery(3, "ops", "mail", True)]
-    rows = alert_rows(Translator(), alerts, deliveries)
-    assert [row.deliveries for row in rows] == [
-        ((DELIVERED, "ops"), (NOT_DELIVERED, "ops · chat: it answered 404"), (PENDING, "night")),
-        ((DELIVERED, "ops"),),
-        ((NOBODY, ""),),
-    ]
-
-
 def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, console: TutorialConsole) -> None:
     with webhook() as (port, got):
         page = open_page("/")
-        page.get_by_role("link", name="Alerts", exact=True).click()
+        page.get_by_role("link", name="Alert contacts", exact=True).click()
         url = page.get_by_label("URL", exact=True)
         url.fill("https://hooks.slack.com/services/T1/B2")
         expect(page.get_by_role("radio", name="Slack")).to_be_checked()
@@ -79,13 +57,24 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
         assert got.get(timeout=5)["title"] == "trunkline: a test"
         page.get_by_role("button", name="Save contact").click()
         contact = page.get_by_role("row").filter(has_text=f"http://127.0.0.1:{port}/…")
-        expect(contact.get_by_role("switch", name="Webhook receives all alerts")).to_be_checked()
+        expect(contact.get_by_role("switch", name="Webhook receives alerts for all access domains")).to_be_checked()
         expect(url).to_have_value("")  # the row may be shown before the form is cleared
         assert "s3cret-path" not in page.content()
+        with console.tutorial.node.client() as admin:  # other tests have made this server flap
+            admin.patch("settings", "global", {"alerts": {"flapping_seconds": 0}})
         console.tutorial.servers["unicom"].kill()
+        console.go(page, "/alerts")
         alert = page.get_by_role("listitem").filter(has_text="server-unicom is down").first
-        expect(alert).to_contain_text("Delivered")
+        expect(alert).to_contain_text("Delivered to Webhook (json)")
         assert "server-unicom" in got.get(timeout=5)["title"]
+        console.go(page, "/contacts")
+        page.get_by_role("button", name="Edit Webhook").click()
+        dialog = page.get_by_role("dialog")
+        dialog.get_by_role("combobox", name="Severity").click()
+        page.get_by_role("option", name="Only critical alerts").click()
+        dialog.get_by_role("button", name="Preview").click()
+        page.get_by_role("button", name="Apply").click()
+        expect(contact).to_contain_text("Only critical alerts")
         page.get_by_role("button", name="Delete Webhook").click()
         page.get_by_label("Type Webhook to confirm").fill("Webhook")
         page.get_by_role("alertdialog").get_by_role("button", name="Delete").click()
@@ -94,9 +83,9 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
         assert admin.list("contact_group").body == []
 
 
-def test_others_than_admins_see_alerts_without_contacts(open_page: Open) -> None:
+def test_others_than_admins_see_no_contacts(open_page: Open) -> None:
     page = open_page("/settings?part=channels", role="operator")
-    expect(page.get_by_role("heading", name="Recent alerts")).to_be_visible()
+    expect(page.get_by_role("link", name="Recent alerts")).to_be_visible()
     expect(page.get_by_role("button", name="Save contact")).to_have_count(0)
 
 

@@ -1,53 +1,129 @@
-"""The events page: the timeline after a failover, and changes of writes."""
+"""The page Events in both languages: what it says after a failure or a drain, its search, and its times."""
 
 from __future__ import annotations
 
-from typing import Any
+import re
+from datetime import datetime
+from zoneinfo import ZoneInfo
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Locator, Page, expect
+from processes import eventually
 
+from console.accessibility import findings, findings_in_both_themes
 from console.conftest import Open
 from console.console_server import TutorialConsole
-from trunkline.console.i18n import Translator
-from trunkline.console.pages.events import differences
-from trunkline.results.documents import RecordedChange
+from given import domain, monitor, override
+from ports import free_port
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.settings import AlertSettings, Settings
+from trunkline.results.logs import LoggedAlert
+
+EVERY_CHANGE = Settings(alerts=AlertSettings(flapping_seconds=0))
+"""Other tests let the same servers fail."""
+
+SHANGHAI = ZoneInfo("Asia/Shanghai")
 
 
-@pytest.mark.parametrize(
-    ("before", "after", "lines"),
-    [
-        (None, {"ttl": 5}, ["+ Pool p"]),
-        ({"ttl": 5}, None, ["- Pool p"]),
-        ({}, {}, ["~ Pool p"]),
-        ({"ttl": 5, "x": 1}, {"ttl": 6, "x": 1}, ["~ Pool p ttl 5 → 6"]),
-        ({"a": "x" * 200}, {}, ["~ Pool p a " + "x" * 120 + "… → none"]),
-    ],
-)
-def test_a_change_is_shown_by_its_changed_fields(before: Any, after: Any, lines: list[str]) -> None:
-    assert [*differences(Translator(), RecordedChange("pool", "p", before, after))] == lines
+@pytest.fixture
+def pages(open_page: Open) -> tuple[Page, Page]:
+    """In English and in Chinese."""
+    english, chinese = (open_page("/events", locale=one, timezone_id=SHANGHAI.key) for one in ("en-US", "zh-CN"))
+    return english, chinese
 
 
-def test_the_failover_of_a_killed_server_appears_and_can_be_filtered(open_page: Open, console: TutorialConsole) -> None:
-    page = open_page("/events")
-    expect(page.get_by_role("cell").filter(has_text="· China Unicom").first).to_be_visible()
-    console.tutorial.servers["unicom"].kill()
-    moved = page.get_by_role("row").filter(has_text="127.3.3.3 → 127.1.1.1")
-    expect(moved.first).to_contain_text("gtm.example.com/A · China Unicom")
-    page.get_by_label("Search the log").focus()
-    page.keyboard.type("of nobody")
-    expect(page.get_by_text("No events yet.")).to_be_visible()
-    console.go(page, "/events?log=standings")
-    expect(page.get_by_role("row").filter(has_text="server-unicom").first).to_contain_text("refused")
-    page.get_by_label("Kind", exact=True).click()
-    page.get_by_role("option", name="Pool").click()
-    expect(page.get_by_role("cell", name="Address server-unicom")).to_have_count(0)
-    expect(page.get_by_role("cell", name="Pool Unicom").first).to_be_visible()
-    page.get_by_label("Until").fill("2001-02-03T04:05:06")
-    expect(page.get_by_text("No events yet.")).to_be_visible()
-    console.go(page, "/events?log=alerts&sought=server-unicom")
-    expect(page.get_by_role("row").filter(has_text="server-unicom is down").first).to_contain_text("gtm.example.com/A")
+def entry(page: Page, text: str) -> Locator:
+    return page.locator(".timeline > li").filter(has_text=text).first
+
+
+def search(page: Page, text: str) -> None:
+    page.get_by_label(re.compile("Search events|搜索事件")).fill(text)
+
+
+def test_home_and_events_count_the_same_access_domains(pages: tuple[Page, Page], console: TutorialConsole) -> None:
     with console.tutorial.node.client() as client:
-        client.patch("pool", "Unicom", {"remark": "two servers soon"})
-    console.go(page, "/events?log=writes")
-    expect(page.get_by_role("row").filter(has_text="Pool Unicom").first).to_contain_text("two servers soon")
+        gtm = client.get("access_domain", "gtm.example.com/A").body
+        names = [domain(**{**gtm, "name": f"n{number}.example.com"}) for number in range(119)]
+        client.apply([*names, EVERY_CHANGE], why="many names")
+    console.tutorial.servers["mobile"].kill()  # changes two lines of each
+    for page, alert, affected, changed in (
+        (pages[0], "server-mobile is down", "120 access domains affected", "120 access domains · China Mobile"),
+        (pages[1], "server-mobile 异常", "影响 120 个接入域名", "120 个接入域名 · 中国移动"),
+    ):
+        expect(entry(page, alert)).to_contain_text(affected)
+        expect(entry(page, changed)).to_contain_text("127.1.1.1 → 127.2.2.2")
+        search(page, "n99.example.com")  # not among those that are listed of its revision
+        expect(entry(page, "many names")).to_contain_text("n99.example.com/A")
+        expect(entry(page, changed)).to_contain_text("n99.example.com/A")
+        console.go(page, "/")
+        expect(page.locator(".incidents")).to_contain_text(affected)
+        expect(page.locator(".recent")).to_contain_text(changed)
+
+
+def test_a_drain_alerts_nobody_and_is_found_later_by_its_words_and_local_time(
+    pages: tuple[Page, Page], console: TutorialConsole
+) -> None:
+    with console.tutorial.node.client() as client:
+        client.put(override("server-telecom", "drain"), why="new disks")
+        since = client.get("override", "server-telecom").body["since"]
+        (alert,) = eventually(lambda: client.log(LoggedAlert, key="Telecom", since=since))
+        expect(entry(pages[0], "pool Telecom is no longer")).to_contain_text("Not sent: planned maintenance")
+        expect(entry(pages[1], "地址池 Telecom 不再可用")).to_contain_text("未发送：计划内维护")
+        for number in range(35):
+            client.put(Location(name="filler", city=str(number)), why=f"filler {number}")
+    local = f"{datetime.fromtimestamp(alert.at, SHANGHAI):%Y-%m-%d %H:%M:%S}"
+    for page, line in zip(pages, ("China Telecom", "中国电信"), strict=True):
+        console.go(page, "/events")
+        expect(entry(page, "filler 34")).to_be_visible()
+        expect(entry(page, line)).to_have_count(0)
+        for text, shown in (("China Telecom", line), ("排空", "new disks"), ("中国电信", line), (local, local)):
+            search(page, "of nobody")
+            expect(page.locator(".timeline > li")).to_have_count(0)
+            search(page, text)
+            expect(entry(page, shown)).to_be_visible()
+        assert "UTC" not in (entry(page, line).text_content() or "")
+        search(page, "")
+        page.get_by_label(re.compile("^(Until|结束时间)$")).fill("2001-02-03T04:05:06")
+        expect(page.get_by_text(re.compile("No events found|没有找到事件"))).to_be_visible()
+
+
+def test_a_server_that_fails_one_of_two_monitors_causes_an_alert(
+    pages: tuple[Page, Page], console: TutorialConsole
+) -> None:
+    fast = {"interval": 1, "timeout": 1, "evaluation_count": 1}
+    checks = [
+        monitor("port", protocol="tcp", port=console.tutorial.port, **fast),
+        monitor("shop", protocol="http", port=free_port(), **fast),
+    ]
+    with console.tutorial.node.client() as client:
+        client.apply([*checks, EVERY_CHANGE])
+        client.patch("address", "server-telecom", {"monitors": ["port", "shop"]})
+    expect(entry(pages[0], "server-telecom is degraded")).to_contain_text("Clients still get it")
+    expect(entry(pages[1], "server-telecom 部分异常")).to_contain_text("用户仍会解析到该地址")
+    console.go(pages[0], "/events?log=standings&sought=server-telecom")
+    expect(entry(pages[0], "Degraded")).to_contain_text("shop: refused")
+
+
+def test_maintenance_is_planned_in_local_time_and_cancelled(open_page: Open, console: TutorialConsole) -> None:
+    page = open_page("/events", role="operator", timezone_id=SHANGHAI.key)
+    console.go(page, "/events")  # with the time zone, which the first page has sent
+    page.get_by_role("button", name="Plan maintenance").click()
+    form = page.get_by_role("dialog")
+    form.get_by_role("combobox", name="Address").click()
+    page.get_by_role("option", name="server-unicom").click()
+    form.get_by_label("From").fill("2999-03-01T02:00")
+    form.get_by_label("Reason").fill("new disks")
+    form.get_by_role("button", name="Save").click()
+    expect(form).to_contain_text("enter a date and a time")
+    assert findings(page, "[role=dialog]") == []
+    form.get_by_label("Until").fill("2999-03-01T04:00")
+    form.get_by_role("button", name="Save").click()
+    expect(page.locator(".planned")).to_contain_text("server-unicom · 2999-03-01 02:00 – 2999-03-01 04:00 · new disks")
+    expect(entry(page, "Maintenance server-unicom")).to_contain_text("starts: 2999-03-01 02:00:00")
+    expect(form).to_have_count(0)
+    assert findings_in_both_themes(page) == []
+    with console.tutorial.node.client() as client:
+        assert client.get("maintenance", "server-unicom").body["starts"] == "2999-03-01T02:00:00+08:00"
+        page.get_by_role("button", name="Cancel the maintenance of server-unicom").click()
+        expect(page.locator(".planned")).to_be_hidden()
+        assert client.list("maintenance").body == []

@@ -45,7 +45,6 @@ SHOWN = {
     },
     "/addresses/server-mobile": {"en": ["HTTP 200", "Latency"], "zh": ["HTTP 200", "延迟"]},
     "/monitors/web": {"en": ["2 of 3 addresses up"], "zh": ["3 个地址中 2 个正常"]},
-    "/alerts": {"en": ["Recent alerts", "pool Unicom"], "zh": ["最近告警", "Unicom"]},
 }
 """Texts of pages, by language."""
 

@@ -1,4 +1,4 @@
-"""The history page: changes of each write, and rollbacks."""
+"""The configuration on the page Events: changes of each write, undo and rollback."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from playwright.sync_api import expect
 from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.client import Client
+from trunkline.console.event_markup import SIGNS, differences
 from trunkline.console.i18n import CHINESE, KINDS
-from trunkline.console.pages.history import SIGNS, TIME_SPANS, differences
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.documents import RecordedChange
@@ -45,7 +45,7 @@ def test_differences_are_listed_by_field(kind: str, before: Any, after: Any, fou
 
 def test_every_kind_of_document_has_a_name_in_both_languages() -> None:
     assert set(KINDS) == {*SECTION_OF, "token"}
-    assert [text for text in (*KINDS.values(), *TIME_SPANS.values(), *SIGNS) if text not in CHINESE] == []
+    assert [text for text in (*KINDS.values(), *SIGNS) if text not in CHINESE] == []
 
 
 def test_a_revision_is_restored_unless_someone_wrote_meanwhile(open_page: Open, console: TutorialConsole) -> None:
@@ -56,14 +56,14 @@ def test_a_revision_is_restored_unless_someone_wrote_meanwhile(open_page: Open, 
         page = open_page("/history")
         write = page.get_by_role("listitem").filter(has_text="where it is")
         write.get_by_text("Location one").click()
-        expect(write.get_by_role("row", name="city")).to_contain_text("北京")
+        expect(write.get_by_text("none → 北京")).to_be_visible()
         back = page.get_by_role("button", name=f"Roll back to revision {wanted}", exact=True)
         back.click()
         expect(page.get_by_role("heading", name="Location one")).to_be_visible()
         admin.put(Location(name="two"), why="meanwhile")
         page.get_by_role("button", name="Apply").click()
         expect(page.get_by_text(re.compile("Another user changed this"))).to_be_visible()
-        expect(write.get_by_role("row", name="city")).to_be_visible()
+        expect(write.get_by_text("none → 北京")).to_be_visible()
         assert admin.get("place", "one").body["city"] == "北京"
         expect(page.get_by_role("dialog")).to_have_count(0)
         page.get_by_role("button", name="Close").first.click()  # a slow node leads to a second message
@@ -81,10 +81,27 @@ def test_a_viewer_can_filter_the_history_but_not_roll_back(open_page: Open, cons
         page = open_page("/history", role="viewer")
         expect(page.get_by_role("listitem").filter(has_text="a location to search for")).to_be_visible()
         expect(page.get_by_role("listitem").filter(has_text="token created").first).to_be_visible()
-        expect(page.get_by_role("button", name="Roll back to this revision")).to_have_count(0)
-        page.get_by_role("combobox", name="Kind").click()
-        page.get_by_role("option", name="Location").click()
+        expect(page.get_by_role("button", name=re.compile("Roll back|Undo"))).to_have_count(0)
+        page.get_by_label("Search events").fill("location somewhere")
         expect(page.get_by_role("listitem").filter(has_text="token created")).to_have_count(0)
-        page.get_by_label("Full name").fill("nowhere")
-        expect(page.get_by_text("No changes found.")).to_be_visible()
+        page.get_by_label("Search events").fill("nowhere")
+        expect(page.get_by_text("No events found.")).to_be_visible()
         admin.delete("place", "somewhere")
+
+
+def test_one_change_is_undone_after_a_preview_unless_a_later_one_conflicts(
+    open_page: Open, console: TutorialConsole
+) -> None:
+    with console.tutorial.node.client() as admin:
+        first, second = (admin.patch("access_domain", "gtm.example.com/A", {"ttl": ttl}).revision for ttl in (7, 8))
+        admin.patch("access_domain", "gtm.example.com/A", {"remark": "stays"})
+        page = open_page("/events")
+        page.get_by_role("button", name=f"Undo revision {first}", exact=True).click()
+        expect(page.get_by_role("alertdialog")).to_contain_text("ttl: it was changed again later")
+        page.get_by_role("alertdialog").get_by_role("button", name="Close").click()
+        page.get_by_role("button", name=f"Undo revision {second}", exact=True).click()
+        expect(page.get_by_role("dialog")).to_contain_text("8 → 7")
+        page.get_by_role("button", name="Apply").click()
+        expect(page.get_by_role("listitem").filter(has_text=f"undo of revision {second}")).to_be_visible()
+        body = admin.get("access_domain", "gtm.example.com/A").body
+        assert (body["ttl"], body["remark"]) == (7, "stays")

@@ -11,9 +11,8 @@ import pytest
 from trunkline.client import Client
 from trunkline.console.readers import RecentActivity, RecentActivityReader
 from trunkline.errors import Unreachable
-from trunkline.reasons.reason import text
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.logs import LoggedSwitch
+from trunkline.results.logs import LoggedMoment
 
 
 class _Node:
@@ -23,11 +22,11 @@ class _Node:
         self.switches = self.writes = 0
         self.is_away = False
 
-    def log(self, shape: type[LoggedSwitch], **sought: Any) -> tuple[LoggedSwitch, ...]:
+    def log(self, shape: type[LoggedMoment], **sought: Any) -> tuple[LoggedMoment, ...]:
         if self.is_away:
             raise Unreachable("nobody there")
         self.switches += 1
-        return (LoggedSwitch(self.switches, 1.0, "", "", "any", (), (), "", text("")),)
+        return (LoggedMoment(self.switches, 1.0, "", "", 0, True, (), 0),)
 
     def history(self, **sought: Any) -> tuple[HistoryEntry, ...]:
         self.writes += 1
@@ -67,4 +66,4 @@ def test_recent_changes_are_read_after_the_node_has_logged_them(monkeypatch: pyt
 
 
 def _rows(found: RecentActivity) -> tuple[Any, Any]:
-    return [group.row.number for group in found.switches], [write.revision for write in found.writes]
+    return [one.number for one in found.switches], [write.revision for write in found.writes]

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 from in_process_node import DOWN, NodeHarness, healthy
-from local_servers import Webhook
 
+from alerts.local_servers import Webhook
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
@@ -47,7 +47,7 @@ def test_maintenance_shortens_no_override_and_does_not_start_after_its_end(
     assert bool(planned(100, 200).drain(present, now)) == drains
 
 
-async def test_a_webhook_is_told_what_clients_get(tmp_path: Path) -> None:
+async def test_a_webhook_learns_what_clients_get(tmp_path: Path) -> None:
     async with Webhook().serving() as hook, healthy(NodeHarness(tmp_path)) as harness:
         alerts = AlertSettings(console_url="https://gtm.example.com/", time_zone="Asia/Shanghai")
         group = ContactGroup(name="ops", channels=(Channel(url=hook.url),))

@@ -16,6 +16,7 @@ from trunkline.health.availability import Availability
 from trunkline.health.events import (
     Impact,
     StatusChange,
+    SubjectKey,
     alert_message,
     dependents,
     is_degraded,
@@ -72,7 +73,7 @@ def node_alert(event: Event, node: str, key: str, problem: Reason, config: Confi
     return Alert.of(next(_numbers), at, event, NODE, key, node_message(event, node, problem), groups, severity)
 
 
-Events = Mapping[tuple[str, str], Event]
+Events = Mapping[SubjectKey, Event]
 """The events of one moment, by kind and name."""
 
 

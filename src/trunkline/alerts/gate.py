@@ -89,7 +89,8 @@ class Gate:
         within `window` seconds after a recovery, and until it has not changed for as long."""
         sent, at = self._sent.setdefault(change.subject, _Sent()), change.status.at
         is_problem, is_critical = change.event in BAD, severity is Severity.CRITICAL
-        if change.is_stable:
+        if change.is_stable or not window:
+            self._flapping.pop(change.subject, None)
             sent.is_flapping, sent.recovered = False, -math.inf
         if change.is_planned and not is_critical and (is_problem or sent.severity is None):
             self._flapping.pop(change.subject, None)

@@ -10,10 +10,18 @@ from fastapi import Depends, Query
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.router import Contains, Seconds, V1Router
-from trunkline.control.logs import history, read_log
+from trunkline.control.logs import history, read_log, read_moments
 from trunkline.control.roles import VIEWERS
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.logs import Logged, LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable
+from trunkline.results.logs import (
+    Logged,
+    LoggedAlert,
+    LoggedDelivery,
+    LoggedMoment,
+    LoggedStatus,
+    LoggedSwitch,
+    LoggedTable,
+)
 
 router = V1Router("logs")
 
@@ -43,6 +51,7 @@ async def read_history(
     caller: Caller,
     kind: Annotated[str | None, Query(description="only changes of this kind")] = None,
     key: Annotated[str | None, Query(description="only changes of this object")] = None,
+    contains: Annotated[Contains, Query(description="only changes of objects with this text in the name")] = None,
     by: Annotated[str | None, Query(description="only changes made with the token of this name")] = None,
     since: Since = None,
     until: Until = None,
@@ -56,7 +65,20 @@ async def read_history(
     """Newest first; with `kind` and `key` only changes of such objects. `before` and `after` are empty for objects
     that the token may not read."""
     wanted = {"kind": kind, "key": key, "by": by, "since": since, "until": until, "limit": limit, "before": before}
-    return await history(node, reader=caller.role, changes=changes, **wanted)
+    return await history(node, reader=caller.role, changes=changes, contains=contains, **wanted)
+
+
+@router.add("GET /logs/moments", VIEWERS, "Changed answers, counted for each time at which some changed")
+async def read_changed_answers(
+    node: ThisNode,
+    since: Since = None,
+    until: Until = None,
+    first: Annotated[Contains, Query(description="list access domains with this text in the name first")] = None,
+    limit: Limit = 100,
+    before: Annotated[int | None, Query(ge=1, le=2**53 - 1, description="only entries numbered below this")] = None,
+) -> tuple[LoggedMoment, ...]:
+    """Newest first. `/logs/switches` has the same changes one by one."""
+    return await read_moments(node, first=first, limit=limit, since=since, until=until, before=before)
 
 
 def _add_log(name: str, entry: type[Logged], summary: str) -> None:

@@ -66,7 +66,7 @@ def drain(
 ) -> None:
     """Take addresses out of the answers, and show when they have expired from all caches, so that work can begin.
 
-    It alerts nobody, unless access domains are left without a working server.
+    It causes no alert, unless access domains are left without a working server.
 
     A drained pool keeps its lines: with source_nearest, its clients get the pool on the line default.
     While it is disabled, they get the one on their next wider line. `trunkline explain` shows both.

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Iterator
+from collections.abc import Hashable, Iterable
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.causes import causes_in
 from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Fallback, LostLine
 from trunkline.results.logs import LoggedSwitch
@@ -73,18 +73,4 @@ def _key(row: AnswerChange | Fallback | LostLine | LoggedSwitch) -> Hashable:
     line = None if isinstance(row, Fallback) else row.line
     before = row.before if isinstance(row, AnswerChange | LoggedSwitch) else ()
     ttls = (row.ttl_before, row.ttl_after) if isinstance(row, AnswerChange) else ()
-    return line, before, row.after, ttls, frozenset(_causes(row.reason))
-
-
-def _causes(reason: Reason, *, is_cause: bool = False) -> Iterator[Reason | str]:
-    """What failed, without the pools through which it has an effect: each access domain may have its own. If nothing
-    did, the codes of the reason."""
-    parameters = dict(reason.parameters)
-    is_cause = is_cause or "cause" in parameters
-    values = (parameters["cause"],) if "cause" in parameters else parameters.values()
-    inner = [one for value in values for one in (value if isinstance(value, tuple) else (value,))]
-    nested = [one for one in inner if isinstance(one, Reason)]
-    for one in nested:
-        yield from _causes(one, is_cause=is_cause)
-    if not nested:
-        yield reason if is_cause or reason.code == "text" else reason.code
+    return line, before, row.after, ttls, frozenset(causes_in(row.reason))

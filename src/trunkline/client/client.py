@@ -18,7 +18,15 @@ from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatu
 from trunkline.results.diagnostics import Delegation, Explanation, ParentDs, ProbeRow, Simulation
 from trunkline.results.documents import ApplyResult, Released, Retransferred, Rolled
 from trunkline.results.line_table import CatalogueLine, ClientLines, TableCoverage, TableStatus, TestedResolver
-from trunkline.results.logs import DeliveryResult, LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable
+from trunkline.results.logs import (
+    DeliveryResult,
+    LoggedAlert,
+    LoggedDelivery,
+    LoggedMoment,
+    LoggedStatus,
+    LoggedSwitch,
+    LoggedTable,
+)
 from trunkline.results.nodes import Member, Promoted, RemovedNode
 from trunkline.results.security import CookieStatus, Holder, KeyAdded, MadeToken, Retired, TokenInfo, ZoneSigningStatus
 from trunkline.results.series import DEFAULT_RANGE, Day
@@ -66,6 +74,7 @@ LOGS: Mapping[Any, str] = {
     LoggedAlert: "alerts",
     LoggedDelivery: "deliveries",
     LoggedSwitch: "switches",
+    LoggedMoment: "moments",
     LoggedStatus: "standings",
     LoggedTable: "tables",
 }

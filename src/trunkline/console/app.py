@@ -51,6 +51,8 @@ def create_console(url: str, cookie_secret: str) -> ASGIApp:
         pages_app.add_static_file(local_file=ASSETS / name, url_path=f"/assets/{name}", max_cache_age=DAY)
     pages_app.include_router(login_routes(url))
     pages_app.get("/health")(_redirect_health)
+    pages_app.get("/history")(lambda: RedirectResponse("/events?log=writes"))  # pages of earlier versions
+    pages_app.get("/alerts")(lambda: RedirectResponse("/events?log=alerts"))
     pages_app.exception_handler(404)(show_not_found)
     logging.getLogger("nicegui").addFilter(is_internal)
     for page in pages:

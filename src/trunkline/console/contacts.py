@@ -23,8 +23,9 @@ from trunkline.console.parts.fields import Fields, edit_document
 from trunkline.console.parts.markup import Markup, MarkupElement, facts, html_tag, item, span, with_note
 from trunkline.console.parts.state import State, chip
 from trunkline.console.parts.widgets import Text, named, on_page, row_button, title_row
+from trunkline.console.server_options import EVENTS
 from trunkline.documents.alert_services import CHATS, MAIL, WEBHOOK, channel_url, describe
-from trunkline.documents.contact_group import Channel, ContactGroup
+from trunkline.documents.contact_group import Channel, ContactGroup, Severity
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.settings import Settings
 from trunkline.errors import Conflict
@@ -49,14 +50,14 @@ class Contacts:
             with title_row(t("Contacts")):
                 new = ui.button(t("New contact group"), on_click=lambda: edit_group(ctx)).props("flat")
                 new.tooltip(t("For several channels, or a URL in an environment variable of the node"))
-            titles = t("Name"), t("Sent to"), t("Receives all alerts"), ""
+            titles = t("Name"), t("Sent to"), t("For all access domains"), ""
             none = t("No contacts yet. Add one below to receive alerts.")
             self._rows = DataTable(titles, self._cells, none, self._draw_inputs)
             self._results = SendResults(t)
         ctx.on_update(lambda state: self._rows.show(state.of_kind(ContactGroup)))
 
     def _cells(self, group: ContactGroup) -> tuple[str | Cell, ...]:
-        channels = "\n".join(channel_text(self._t, channel) for channel in group.channels)
+        channels = "\n".join(channel_text(self._t, channel) + _wanted(self._t, channel) for channel in group.channels)
         return with_note(span(group.name, "name"), group.remark), Cell(channels, "channels")
 
     def _is_alerted(self, name: str) -> bool:
@@ -65,9 +66,9 @@ class Contacts:
     def _draw_inputs(self, name: str) -> Callable[[ContactGroup], object]:
         t = self._t
         with ui.element("td").classes("receives") as receives:
-            receives.props["data-title"] = t("Receives all alerts")
+            receives.props["data-title"] = t("For all access domains")
             switch = ui.switch(on_change=on_page(lambda event: self._switch(name, event.value))).props("dense")
-            named(switch, t("{name} receives all alerts", name=name))
+            named(switch, t("{name} receives alerts for all access domains", name=name))
         with ui.element("td").classes("number"):
             row_button(t("Test {name}", name=name), partial(self._test, name), t("Test"))
             row_button(t("Edit {name}", name=name), partial(edit_group, self._ctx, name), t("Edit"))
@@ -112,6 +113,8 @@ class _Channel:
     title: ui.input
     way: ui.select
     where: ui.input
+    severity: ui.select
+    events: ui.select
 
 
 class _Channels:
@@ -129,7 +132,9 @@ class _Channels:
         for index, one in enumerate(self._channels):
             self._fields.add(f"channels.{index}", one.where)
         return [
-            channel_of(one.saved, one.title.value or "", one.way.value, one.where.value or "") for one in self._channels
+            channel_of(one.saved, one.title.value or "", one.way.value, one.where.value or "")
+            | {"severity": one.severity.value, "events": one.events.value or []}
+            for one in self._channels
         ]
 
     def _add(self, saved: Channel) -> None:
@@ -144,13 +149,23 @@ class _Channels:
                 where.props["hint"] = t("The saved URL is not shown. Enter a new one to replace it.")
                 where.props["placeholder"] = f"{saved.url.partition('://')[0]}://…"
                 where.props("stack-label")
-            channel = _Channel(saved, box, title, way, where)
+            severity, names = severity_select(t, saved.severity), {event: t(name) for event, name in EVENTS.items()}
+            events = ui.select(names, label=t("Only these events"), value=[*map(str, saved.events)], multiple=True)
+            channel = _Channel(saved, box, title, way, where, severity, events.classes("wide"))
             self._channels.append(channel)
             ui.button(t("Remove channel"), on_click=lambda: self._remove(channel)).props("flat dense")
 
     def _remove(self, channel: _Channel) -> None:
         self._channels.remove(channel)
         channel.box.set_visibility(False)
+
+
+def severity_select(t: Translator, value: Severity) -> ui.select:
+    """Draws the input for the least severity of a channel."""
+    choices = {"warning": t("Warnings and critical alerts"), "critical": t("Only critical alerts")}
+    drawn = ui.select(choices, label=t("Severity"), value=str(value)).classes("wide")
+    drawn.props["hint"] = t("Critical: access domains have no working server, or a node has an urgent problem.")
+    return drawn
 
 
 def channel_of(saved: Channel, title: str, way: str, typed: str) -> Json:
@@ -218,6 +233,12 @@ def channel_text(t: Translator, channel: Channel) -> str:
     service, shown = describe(channel.url)
     name = CHATS["lark"].name if service == "lark" else t(SERVICES[service].name) if service in SERVICES else ""
     return f"{name}: {shown}" if name else shown
+
+
+def _wanted(t: Translator, channel: Channel) -> str:
+    """Which alerts it receives; empty if all."""
+    severity = [t("Only critical alerts")] if channel.severity is Severity.CRITICAL else []
+    return "".join(f" · {text}" for text in (*severity, *(t(EVENTS[event]) for event in channel.events)))
 
 
 class SendResults(MarkupElement):

@@ -23,7 +23,7 @@ from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.readers import Meter, NodeReader, RecentActivityReader
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.line import CustomLine
-from trunkline.errors import Forbidden, TrunklineError, Unauthorized
+from trunkline.errors import Forbidden, NotFound, TrunklineError, Unauthorized
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.checks import LocationStatus
 from trunkline.results.line_table import CatalogueLine
@@ -62,7 +62,7 @@ SECOND_READ = 10.0
 """Seconds after a change until everything is read once more: the text of a check's last result and the time of a
 location's last report change without being reported as changes."""
 
-FEW = ("line", "place", "contact_group", "settings")
+FEW = ("line", "place", "contact_group", "settings", "maintenance")
 """Kinds with few documents. All of them are always in the state."""
 
 STAT = Path("/proc/stat")
@@ -225,7 +225,7 @@ class Feed:
     def _few_documents(self) -> Iterator[tuple[str, Json]]:
         """The sections with few documents, as far as the user may read them."""
         for kind in FEW:
-            with suppress(Forbidden):
+            with suppress(Forbidden, NotFound):  # earlier versions have no maintenance
                 yield SECTION_OF[kind], self._timer.received(self.client.list(kind)).body
 
     def _publish(self, state: ConsoleState) -> None:

@@ -45,7 +45,6 @@ class Group(StrEnum):
     NONE = ""
     OBJECTS = "Objects"
     DIAGNOSTICS = "Diagnostics"
-    HISTORY = "History and alerts"
     ADMINISTRATION = "Administration"
 
 

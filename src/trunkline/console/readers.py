@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping
 from concurrent.futures import Future
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -11,7 +11,6 @@ from threading import Lock
 from typing import Any, TypeVar
 
 from trunkline.client import Client, Json, StatusPage
-from trunkline.client.answer_groups import AnswerGroup, group_answers
 from trunkline.console.console_state import (
     STATUS_TYPES,
     ConsoleState,
@@ -22,7 +21,7 @@ from trunkline.console.console_state import (
 )
 from trunkline.results.answers import Traffic
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.logs import LoggedSwitch
+from trunkline.results.logs import LoggedMoment
 from trunkline.results.status import StatusRows
 
 T = TypeVar("T")
@@ -45,9 +44,6 @@ MAX_CHANGES = 3
 
 LOG_DELAY = 0.3
 """Seconds until the node has logged a change that it already answers with."""
-
-SIZES = (100, 1000)
-"""Entries that are read: the larger number if the smaller one is not enough for the groups."""
 
 
 class NodeReader:
@@ -177,7 +173,7 @@ class RecentActivity:
     """Changed answers in groups, and writes, the newest first. Compared by identity, so that results computed from them
     can be cached."""
 
-    switches: tuple[AnswerGroup[LoggedSwitch], ...] = ()
+    switches: tuple[LoggedMoment, ...] = ()
     writes: tuple[HistoryEntry, ...] = ()
 
 
@@ -203,25 +199,8 @@ class RecentActivityReader:
             if revision != self._revision:
                 writes = self._client.history(limit=MAX_ENTRIES, changes=MAX_CHANGES)
             if seen != self._seen:
-                switches, _ = read_groups(lambda size: self._client.log(LoggedSwitch, limit=size), MAX_ENTRIES)
+                switches = tuple(self._client.log(LoggedMoment, limit=MAX_ENTRIES))
             self._revision, self._seen = revision, seen if is_logged else -1.0
             if (switches, writes) != (self._recent.switches, self._recent.writes):
                 self._recent = RecentActivity(switches, writes)
             return self._recent
-
-
-def read_groups(
-    read: Callable[[int], Sequence[LoggedSwitch]], most: int
-) -> tuple[tuple[AnswerGroup[LoggedSwitch], ...], int | None]:
-    """The newest groups, and the number of the entry at which the next page ends, None if this is the last one. `read`
-    returns as many entries as it is given, the newest first."""
-    for size in SIZES:
-        entries = read(size)
-        found = group_answers(entries, most)
-        if found.following:
-            return found.groups, found.following.number + 1
-        if len(entries) < size:
-            return found.groups, None
-    # The entries end within a moment, which the next page then has as a whole.
-    whole = [one for one in entries if one.at != entries[-1].at] or entries
-    return group_answers(whole, most).groups, whole[-1].number

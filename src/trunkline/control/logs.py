@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+import asyncio
+import math
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, TypeVar
 
 from pydantic import TypeAdapter
@@ -11,14 +14,29 @@ from trunkline.control.roles import readers, reads_secrets
 from trunkline.documents.kinds import KINDS, SECTION_OF
 from trunkline.documents.secrets import body_without_secrets
 from trunkline.documents.token import Role
+from trunkline.node.moments import moment_entry
 from trunkline.node.node import Node
+from trunkline.node.publisher import MAX_CHANGES
 from trunkline.reasons.reason import read_reason
+from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import HistoryEntry, RecordedChange
-from trunkline.results.logs import Logged, LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch, LoggedTable
-from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, TABLE, StoredChange, Write
+from trunkline.results.logs import (
+    ChangedAnswers,
+    Logged,
+    LoggedAlert,
+    LoggedDelivery,
+    LoggedMoment,
+    LoggedStatus,
+    LoggedSwitch,
+    LoggedTable,
+)
+from trunkline.store.contract import ALERT, DELIVERY, MOMENT, STATUS, SWITCH, TABLE, LogEntry, StoredChange, Write
 from trunkline.store.json_object import fields_of
 
 T = TypeVar("T", bound=Logged)
+
+MOST_NAMES = 500
+"""Access domains that are listed for a moment, in equal parts for its changes."""
 
 _LOGS: Mapping[type[Logged], tuple[str, TypeAdapter[Any], Mapping[str, str]]] = {
     LoggedAlert: (ALERT, TypeAdapter(tuple[LoggedAlert, ...]), {"title_reason": "title", "reason": "body"}),
@@ -42,6 +60,44 @@ async def read_log(node: Node, entry: type[T], **wanted: Any) -> tuple[T, ...]:
         rows.append({**one.body, **reasons, "number": one.number, "at": one.at, "kind": one.kind, "key": one.key})
     found: tuple[T, ...] = reader.validate_python(rows)
     return found
+
+
+async def read_moments(node: Node, *, first: str | None, limit: int, **wanted: Any) -> tuple[LoggedMoment, ...]:
+    """The changed answers by time, newest first. Access domains with the text `first` in their name are listed first.
+
+    What earlier releases logged has no such entries, so these are made from the single changes.
+    """
+    store = node.store
+    found = list(await store.read_log(MOMENT, limit=limit, **wanted))
+    earlier = wanted | ({"until": math.nextafter(found[-1].at, 0)} if found else {})
+    while len(found) < limit and (last := await store.read_log(SWITCH, limit=1, **earlier)):
+        at = last[0].at
+        earlier["until"] = math.nextafter(at, 0)
+        if not await store.read_log(MOMENT, since=at, until=at, limit=1):  # otherwise it was on the previous page
+            entries = await store.read_log(SWITCH, since=at, until=at, limit=MAX_CHANGES)
+            found.append(replace(await asyncio.to_thread(_summed_up, entries), number=entries[-1].number))
+    return await asyncio.to_thread(lambda: tuple(_moment(one, (first or "").casefold()) for one in found))
+
+
+def _summed_up(switches: Sequence[LogEntry]) -> LogEntry:
+    def change(key: str, body: Mapping[str, Any]) -> AnswerChange:
+        reason = read_reason(body.get("reason"), body["because"])
+        return AnswerChange(key, body["line"], tuple(body["before"]), tuple(body["after"]), body["because"], reason)
+
+    return moment_entry(switches[0].at, [change(one.key, one.body) for one in switches])
+
+
+def _moment(entry: LogEntry, first: str) -> LoggedMoment:
+    def changed(group: Mapping[str, Any]) -> ChangedAnswers:
+        names, reason = group["access_domains"], read_reason(group["reason"], group["because"])
+        listed = sorted(names, key=lambda name: first not in name) if first else names
+        answers = group["line"], tuple(group["before"]), tuple(group["after"])
+        return ChangedAnswers(*answers, group["because"], reason, len(names), tuple(listed[:most]))
+
+    body = entry.body
+    most = MOST_NAMES // len(body["changes"])
+    counted = body["count"], body["is_complete"], tuple(map(changed, body["changes"])), body["left_out"]
+    return LoggedMoment(entry.number, entry.at, entry.kind, entry.key, *counted)
 
 
 async def history(node: Node, *, reader: Role, changes: int | None = None, **wanted: Any) -> tuple[HistoryEntry, ...]:

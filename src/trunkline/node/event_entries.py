@@ -14,6 +14,7 @@ from trunkline.alerts.text import Alert
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.contact_group import ContactGroup, Event, Severity
 from trunkline.health.events import StatusRecord, Subject, SubjectKey
+from trunkline.node.moments import moment_entry
 from trunkline.node.saved_state import read_status, status_json
 from trunkline.node.status_tracker import Statuses, not_logged
 from trunkline.results.answers import AnswerChange
@@ -99,6 +100,7 @@ def entries_of(events: Sequence[PendingEvents], logged: Statuses) -> tuple[list[
         written |= new
         entries += (status_entry(subject, status) for subject, status in new.items())
         entries += (switch_entry(one.at, change) for change in one.switches)
+        entries += [moment_entry(one.at, one.switches)] if one.switches else []
     return entries, written
 
 

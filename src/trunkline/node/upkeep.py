@@ -19,7 +19,7 @@ from trunkline.errors import Conflict
 from trunkline.node.node_status import NodeStatus
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import is_set_within, off_loop
-from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, TABLE, Edit, Store
+from trunkline.store.contract import ALERT, DELIVERY, MOMENT, STATUS, SWITCH, TABLE, Edit, Store
 from trunkline.store.document_codec import edit_of
 
 TRIM_EVERY = 3600.0
@@ -66,7 +66,8 @@ class Upkeep:
         large."""
         while True:
             kept, now = self._node.config.settings.retention, time.time()
-            days = dict.fromkeys((ALERT, DELIVERY), kept.alert_days) | dict.fromkeys((SWITCH, STATUS), kept.switch_days)
+            days = dict.fromkeys((ALERT, DELIVERY), kept.alert_days)
+            days |= dict.fromkeys((SWITCH, MOMENT, STATUS), kept.switch_days)
             for name, most in (days | {TABLE: kept.history_days}).items():
                 await store.prune(name, now - most * DAY)
             await store.limit_logs(kept.log_megabytes * 1_000_000)

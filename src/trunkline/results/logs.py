@@ -61,6 +61,33 @@ class LoggedSwitch(Logged):
 
 
 @dataclass(frozen=True, slots=True)
+class ChangedAnswers:
+    """The same change on one line of `count` access domains; `access_domains` are the first of them."""
+
+    line: str
+    before: tuple[str, ...]
+    after: tuple[str, ...]
+    because: str
+    reason: Reason
+    count: int
+    access_domains: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class LoggedMoment(Logged):
+    """All answers that changed at one time, of `count` access domains.
+
+    `left_out` is the number of further, rarer `changes`. Unless it `is_complete`, more answers changed than the log
+    keeps, and all counts are lower bounds.
+    """
+
+    count: int
+    is_complete: bool
+    changes: tuple[ChangedAnswers, ...]
+    left_out: int
+
+
+@dataclass(frozen=True, slots=True)
 class LoggedStatus(Logged):
     """The status of an address or a pool since then, by its checks. `held`: the brake kept the answers as they were."""
 

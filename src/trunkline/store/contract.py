@@ -138,7 +138,10 @@ STATUS, SWITCH, ALERT, DELIVERY, TABLE = "standing", "switch", "alert", "deliver
 """The logs: changed status of addresses and pools, changed answers of each line (set of client networks), alerts, their
 delivery, and changes of the table that has the lines of each network."""
 
-LIMITED = (SWITCH, ALERT, DELIVERY, STATUS)
+MOMENT = "moment"
+"""The log with one entry for all changed answers of the same time."""
+
+LIMITED = (SWITCH, MOMENT, ALERT, DELIVERY, STATUS)
 """Logs that grow even if nobody changes anything."""
 
 
@@ -241,11 +244,13 @@ class Store(Protocol):
         until: float | None = None,
         by: str | None = None,
         changes: int | None = None,
+        contains: str | None = None,
     ) -> tuple[Write, ...]:
         """The last `limit` writes, newest first; with `before` only those older than that revision.
 
         `since` and `until` are inclusive times; `by` is the author. With `kind` or `key` only writes that changed such
-        documents, and only these changes. With `changes` only the first so many of each write.
+        documents, and only these changes; `contains` is a part of the key, in any case of ASCII letters. With `changes`
+        only the first so many of each write.
         """
         ...
 

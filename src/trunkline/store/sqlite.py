@@ -249,10 +249,11 @@ class SqliteStore:
         until: float | None = None,
         by: str | None = None,
         changes: int | None = None,
+        contains: str | None = None,
     ) -> tuple[contract.Write, ...]:
         """See Store.history."""
         of_writes = {"revision < ?": before, "at >= ?": since, "at <= ?": until, "by = ?": by}
-        of_changes = {"kind = ?": kind, "key = ?": key}
+        of_changes = {"kind = ?": kind, "key = ?": key, "instr(lower(key), lower(?))": contains}
         return await self._run(lambda: sqlite_history.newest(self._connection, of_writes, of_changes, limit, changes))
 
     async def written_with(self, token: contract.ClientToken) -> contract.Write | None:

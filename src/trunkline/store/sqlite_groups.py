@@ -17,11 +17,11 @@ from hashlib import blake2b
 from typing import Any, NamedTuple
 
 from trunkline.errors import EntryUnreadable
-from trunkline.store.contract import ALERT, SWITCH, LogEntry
+from trunkline.store.contract import ALERT, MOMENT, SWITCH, LogEntry
 from trunkline.store.json_object import decode, encode
 
-GROUPED = frozenset({SWITCH, ALERT})
-"""Logs in which one change makes many entries that are much alike."""
+GROUPED = frozenset({SWITCH, ALERT, MOMENT})
+"""Logs in which one change makes many entries that are much alike, or a large one that is often repeated."""
 
 MAX_MEMBERS = 1000
 """Entries in a group: reading one reads them all."""

@@ -1,185 +1,174 @@
-"""The page Events: changed answers, health, alerts, notifications and changes of documents, one log at a time."""
+"""The page Events: alerts, changed answers, health and changes of the configuration in one list, with undo."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+import asyncio
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
 from functools import partial
-from typing import Any
 
 from nicegui import ui
 
-from trunkline.client.answer_groups import AnswerGroup
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.i18n import KINDS, Translator
-from trunkline.console.page import Group, Page, PageContext
-from trunkline.console.parts.data_table import Cell, Rows, draw_row, draw_titles
-from trunkline.console.parts.formatting import document_title, domain_list, kind_name
-from trunkline.console.parts.markup import html_tag, join_markup
+from trunkline.console.maintenance import draw_planned, plan_maintenance
+from trunkline.console.page import Page, PageContext
+from trunkline.console.parts.confirm import confirm_write, draw_rest, draw_warning
+from trunkline.console.parts.data_table import Rows
+from trunkline.console.parts.markup import Markup, MarkupElement
 from trunkline.console.parts.refresh import RefreshTask
-from trunkline.console.parts.relative_time import format_time, parse_time
-from trunkline.console.parts.state import state_of
-from trunkline.console.parts.widgets import section_links, title_row
-from trunkline.console.readers import read_groups
-from trunkline.documents.differences import body_changes, change_text
-from trunkline.results.documents import HistoryEntry, RecordedChange
-from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedStatus, LoggedSwitch
+from trunkline.console.parts.relative_time import parse_time, time_zone_name
+from trunkline.console.parts.widgets import Text, dialog_result, row_button, search_input, section_links, titled_dialog
+from trunkline.console.timeline import Entry, Query, read_timeline
+from trunkline.errors import DocumentError
 
 ROWS = 25
-"""Entries per page."""
+"""Entries that are shown at first, and added on request."""
 
-MAX_LINES = 8
-"""Changed fields that are listed for each write; of the others only the number is shown."""
+MAX_SEARCH, MAX_PROBLEMS = 200, 10
+"""Characters of a search, and conflicts of an undo that are listed."""
 
-Entry = LoggedAlert | LoggedDelivery | LoggedStatus
+LOG_DELAY = 1.0
+"""Seconds after a change until the logs are read once more: the node answers first, and then logs."""
 
-LOGS: Mapping[str, type[Entry]] = {"standings": LoggedStatus, "alerts": LoggedAlert, "deliveries": LoggedDelivery}
-"""Name of the log → type of its entries. `switches` is read in groups, and `writes` is the history."""
+RECENT = 900.0
+"""Seconds of the logs that a search reads again after a change: deliveries of alerts are tried for so long."""
 
-ABOUT = {"standings": ("address", "pool"), "alerts": ("address", "pool", "node"), "writes": tuple(KINDS)}
-"""Log → kinds of documents that its entries can be about, if there are several."""
+SECTIONS = {"": "Overview", "alerts": "Alerts", "switches": "Answers", "standings": "Health", "writes": "Configuration"}
+"""By the name of the log."""
+
+OVERVIEW = ("alerts", "switches", "writes")
+"""Without health: the alerts have its important changes."""
+
+Row = tuple[Entry, Markup]
 
 
 async def build(ctx: PageContext) -> None:
-    """`?log=` selects the log, `?sought=` is a search text. The first page is updated live."""
-    titles = {
-        "switches": ctx.t("Answers"),
-        "standings": ctx.t("Health"),
-        "alerts": ctx.t("Alerts"),
-        "deliveries": ctx.t("Notifications"),
-        "writes": ctx.t("Configuration"),
-    }
-    log = ctx.query.get("log", "")
-    log = log if log in titles else "switches"
-    section_links(ctx.t("Kinds of events"), "/events?log=", titles, log)
-    ctx.on_update(_Stream(ctx, log, titles[log]).update)
+    """`?log=` selects the log, `?sought=` is a search text. New entries appear live."""
+    t, log = ctx.t, ctx.query.get("log", "").replace("deliveries", "alerts")
+    log = log if log in SECTIONS else ""
+    draw_planned(ctx)
+    with ui.element("div").classes("row between event-sections"):
+        section_links(t("Kinds of events"), "/events?log=", {name: t(title) for name, title in SECTIONS.items()}, log)
+        with ui.element("div").classes("row"):
+            if ctx.has_role("admin"):
+                ui.link(t("Alert contacts"), "/contacts")
+            if ctx.has_role("operator"):
+                ui.button(t("Plan maintenance …"), on_click=partial(plan_maintenance, ctx)).props("outline")
+    await _Timeline(ctx, (log,) if log else OVERVIEW).follow()
 
 
-class _Stream:
-    def __init__(self, ctx: PageContext, log: str, title: str) -> None:
-        self._ctx, self._t, self._log = ctx, ctx.t, log
-        self._before: int | None = None
-        self._next: int | None = None
-        """Where the next page begins, None after the last one."""
-        self._refresh = RefreshTask(self._read)
-        t = self._t
+class _Timeline:
+    def __init__(self, ctx: PageContext, logs: tuple[str, ...]) -> None:
+        self._ctx, self._t, self._logs, t = ctx, ctx.t, logs, ctx.t
+        self._most, self._refresh = ROWS, RefreshTask(self._read)
+        self._last: tuple[tuple[Query, int], float, list[Row]] | None = None
+        """What was read last, when, and the result."""
+        self._again: asyncio.TimerHandle | None = None
         with ui.element("section").classes("panel"):
-            with title_row(title), ui.element("div").classes("row").props("role=search"):
-                self._draw_filters(ctx.query.get("sought", ""))
-            about = t("User") if log == "writes" else t("Object")
-            with ui.element("div").classes("scroll").props("tabindex=0"), ui.element("table").classes("plain events"):
-                draw_titles((t("Time"), about, t("Change"), t("Reason")))
-                body = ui.element("tbody")
-            self._rows = Rows[EventRow, EventRow](body, self._draw, t("No events yet."))
-            with ui.element("div").classes("row pager"):
-                self._up = ui.button(t("Newest events"), on_click=lambda: self._show_page(None)).props("flat")
-                self._down = ui.button(t("Older events"), on_click=lambda: self._show_page(self._next)).props("flat")
+            with ui.element("div").classes("event-filters").props("role=search"):
+                self._search = search_input(t("Search events"), self._restart, ctx.query.get("sought", ""))
+                self._period = [ui.input(label, on_change=self._restart) for label in (t("From"), t("Until"))]
+                for one in self._period:
+                    one.props("type=datetime-local stack-label step=1 debounce=100")
+            self._status = Text("p", "", "quiet").props("aria-live=polite")
+            self._rows = Rows[tuple[str, int], Row](ui.element("ol").classes("timeline"), self._draw)
+            with ui.element("div").classes("row between"):
+                Text("span", t("Times are in {zone}.", zone=time_zone_name(t)), "quiet")
+                self._more = ui.button(t("Older events"), on_click=self._show_more).props("flat").set_visibility(False)
 
-    def _draw_filters(self, search_text: str) -> None:
-        t = self._t
-        kinds = {"": t("All kinds"), **{kind: kind_name(t, kind) for kind in ABOUT.get(self._log, ())}}
-        self._kind = ui.select(kinds, label=t("Kind"), value="").classes("event-filter")
-        self._kind.set_visibility(len(kinds) > 1)
-        self._from, self._until = (ui.input(label).classes("event-time") for label in (t("From"), t("Until")))
-        for moment_field in (self._from, self._until):
-            moment_field.props("type=datetime-local stack-label step=1")
-        self._search = ui.input(t("Search the log"), value=search_text).props("type=search").classes("event-filter")
-        self._search.set_visibility(self._log != "writes")
-        for field in (self._kind, self._from, self._until, self._search):
-            field.props("dense outlined clearable debounce=100").on_value_change(lambda: self._show_page(None))
-        self._kind.props(remove="clearable")
+    async def follow(self) -> None:
+        """Reads the first entries before the page is sent, unless a search may take long."""
+        if not self._search.value:
+            await self._refresh.now()
+        self._ctx.on_update(self._update)
 
-    def update(self, state: ConsoleState) -> None:
-        """Updates the first page only: older entries do not change."""
-        if self._before is None:
+    def _update(self, state: ConsoleState) -> None:
+        if self._search.value or self._again:
             self._refresh.request()
+        if self._again:
+            self._again.cancel()
+        self._again = asyncio.get_running_loop().call_later(LOG_DELAY, self._refresh.request)
 
-    def _show_page(self, before: int | None) -> None:
-        self._before = before
+    def _restart(self) -> None:
+        self._most = ROWS
         self._refresh.request()
 
+    def _show_more(self) -> None:
+        self._most += ROWS
+        self._refresh.request()
+
+    def _wanted(self) -> tuple[Query, int]:
+        since, until = map(self._time, self._period)
+        return Query(self._logs, (self._search.value or "").strip()[:MAX_SEARCH], since, until), self._most
+
+    def _time(self, field: ui.input) -> float | None:
+        """None while it is incomplete. Browsers report years such as 0002 while they are typed."""
+        with suppress(ValueError, OverflowError):
+            return max(0.0, parse_time(self._t, field.value or ""))
+        return None
+
     async def _read(self) -> None:
-        filters = self._filters()
-        rows, following = await self._ctx.call(self._ask, filters)
-        if filters == self._filters():  # else the filters changed, and another run follows
-            self._next = following
-            self._down.set_visibility(following is not None)
-            self._up.set_visibility(self._before is not None)
-            self._rows.show({row: row for row in rows})
+        wanted, began, page = self._wanted(), time.time(), ui.context.client
+        (query, most), older = wanted, list[Row]()
+        if query.text and self._last and self._last[0] == wanted:
+            since = max(query.since or 0.0, self._last[1] - RECENT)
+            query, older = replace(query, since=since), [row for row in self._last[2] if row[0].at < since]
+        elif query.text:
+            self._status.set_text(self._t("Searching …"))
 
-    def _filters(self) -> dict[str, Any]:
-        """The current filters, as parameters of the API."""
-        since, until = (parse_time(self._t, one.value) if one.value else None for one in (self._from, self._until))
-        named = {} if self._log == "writes" else {"contains": self._search.value or None}
-        return {"kind": self._kind.value or None, "since": since, "until": until, "before": self._before, **named}
+        def is_wanted() -> bool:
+            return wanted == self._wanted() and not page.is_deleted
 
-    def _ask(self, filters: dict[str, Any]) -> tuple[Sequence[EventRow], int | None]:
-        """The entries of a page, and where the next one begins."""
-        client = self._ctx.client
-        if self._log == "switches":
-            groups, before = read_groups(lambda size: client.log(LoggedSwitch, limit=size, **filters), ROWS)
-            return [answer_change(self._t, one) for one in groups], before
-        read = partial(client.log, LOGS[self._log]) if self._log in LOGS else client.history
-        rows = [_event(self._t, entry) for entry in read(limit=ROWS + 1, **filters)]
-        return rows[:ROWS], rows[ROWS - 1].number if len(rows) > ROWS else None
+        rows = await self._ctx.call(read_timeline, self._ctx.client, self._t, query, most + 1, is_wanted) + older
+        if is_wanted():  # otherwise another run follows
+            self._last = wanted, began, rows
+            is_filtered = wanted[0] != Query(self._logs)
+            self._status.set_text("" if rows else self._t("No events found." if is_filtered else "No events yet."))
+            self._more.set_visibility(len(rows) > most)
+            self._rows.show({(entry.log, entry.number): (entry, markup) for entry, markup in rows[:most]})
 
-    def _draw(self, row: EventRow) -> None:
-        at, about = Cell(format_time(self._t, row.at), "number moment"), html_tag("div", {}, row.about)
-        what = join_markup(*(html_tag("div", {"class": "answer"}, line) for line in row.what))
-        draw_row(at, about, what, Cell(row.why, "quiet"))
+    def _draw(self, key: tuple[str, int]) -> Callable[[Row], None]:
+        t, (entry, _), n = self._t, self._rows.current[key], key[1]
+        back = None
+        with ui.element("li"):
+            content = MarkupElement("div", classes="event")
+            if entry.log == "writes" and self._ctx.has_role("operator"):
+                with ui.element("div").classes("event-actions"):
+                    if entry.can_undo:
+                        row_button(t("Undo revision {n}", n=n), partial(self._undo, n), t("Undo"))
+                    label = t("Roll back to revision {n}", n=n)
+                    back = row_button(label, partial(self._roll_back, n), t("Roll back to this"))
 
+        def fill(row: Row) -> None:
+            content.show(row[1])
+            if back:
+                back.set_visibility(n < self._ctx.state.revision)
 
-@dataclass(frozen=True, slots=True)
-class EventRow:
-    """`number` increases within a log; `at` is Unix time. `about` can be markup."""
+        return fill
 
-    number: int
-    at: float
-    about: str
-    what: tuple[str, ...]
-    why: str
+    async def _undo(self, revision: int) -> None:
+        t, client = self._t, self._ctx.client
+        try:
+            plan = await self._ctx.call(client.plan_undo, revision)
+        except DocumentError as error:
+            with titled_dialog(t("Revision {n} cannot be undone", n=revision), role="alertdialog") as dialog:
+                for problem in error.problems[:MAX_PROBLEMS]:
+                    draw_warning(t.located_problem(problem))
+                draw_rest(t, len(error.problems) - MAX_PROBLEMS)
+                with ui.element("div").classes("actions"):
+                    ui.button(t("Close"), on_click=dialog.close).props("autofocus")
+            await dialog_result(dialog)
+            return
+        why = t("undo of revision {n}", n=revision)
+        await confirm_write(self._ctx, plan, client.undo, revision, reason=why, expected=plan.revision)
 
-
-def answer_change(t: Translator, group: AnswerGroup[LoggedSwitch]) -> EventRow:
-    """A changed answer of a line, perhaps of several access domains."""
-    row, line = group.row, f" · {t.line(group.row.line)}" if group.row.line else ""
-    change = f"{_list(row.before)} → {_list(row.after)}"
-    return EventRow(row.number, row.at, domain_list(t, group.access_domains, line), (change,), t.reason(row.reason))
-
-
-def _event(t: Translator, row: Entry | HistoryEntry) -> EventRow:
-    """A changed status, an alert with its contact groups, its delivery on a channel, or a write with its changes."""
-    match row:
-        case LoggedStatus():
-            texts = [t(state_of(row).label), t("available") if row.available else t("not available")]
-            texts += [t("held by the brake")] if row.held else []
-            about = document_title(t, row.kind, row.key)
-            return EventRow(row.number, row.at, about, (", ".join(texts),), t.reason(row.reason))
-        case LoggedAlert():
-            what = t.reason(row.title_reason), f"→ {_list(row.groups)}"
-            return EventRow(row.number, row.at, document_title(t, row.kind, row.key), what, t.reason(row.reason))
-        case LoggedDelivery():
-            text = t("delivered, attempts: {count}" if row.ok else "failed, attempts: {count}", count=row.tries)
-            return EventRow(row.number, row.at, f"{row.group} · {row.channel}", (text,), row.detail)
-    lines = [line for change in row.changes for line in differences(t, change)]
-    more = (f"+{len(lines) - MAX_LINES}",) if len(lines) > MAX_LINES else ()
-    return EventRow(row.revision, row.at, row.by, (*lines[:MAX_LINES], *more), t.change_reason(row.why))
+    async def _roll_back(self, revision: int) -> None:
+        t, client = self._t, self._ctx.client
+        plan, why = await self._ctx.call(client.plan_rollback, revision), t("rollback to revision {n}", n=revision)
+        if await confirm_write(self._ctx, plan, client.rollback, revision, reason=why, expected=plan.revision):
+            ui.notify(t("Rolled back to revision {n}.", n=revision), type="positive")
 
 
-def differences(t: Translator, change: RecordedChange) -> Iterator[str]:
-    """The changed fields of a document; only its name if it was created or deleted, or if its content is secret."""
-    name, before, after = document_title(t, change.kind, change.key), change.before, change.after
-    if before is None or after is None:
-        yield f"{'+' if before is None else '-'} {name}"
-        return
-    found = body_changes(change.kind, before, after)
-    yield from (f"~ {name} {change_text(one.field, one.before, one.after)}" for one in found)
-    if not found:
-        yield f"~ {name}"
-
-
-def _list(names: Sequence[str]) -> str:
-    return ", ".join(names) or "–"
-
-
-PAGE = Page("/events", "Events", "event_note", build, position=30, group=Group.HISTORY)
+PAGE = Page("/events", "Events", "event_note", build, position=1)

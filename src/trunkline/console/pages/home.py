@@ -11,10 +11,10 @@ from urllib.parse import quote, unquote
 from nicegui import ui
 
 from trunkline.client import Client, Json, StatusPage
-from trunkline.client.answer_groups import AnswerGroup
 from trunkline.console.canvas.operations import drain_address, put_back
 from trunkline.console.console_state import CACHED_STATES, DocumentId, row_key
 from trunkline.console.drafts.kept import draft_paths
+from trunkline.console.event_markup import changed_answers
 from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Page, PageContext
@@ -42,7 +42,7 @@ from trunkline.console.series_panels import draw_queries_by_line
 from trunkline.errors import TrunklineError
 from trunkline.results.answers import AnswerEffect, Incident
 from trunkline.results.documents import HistoryEntry
-from trunkline.results.logs import LoggedSwitch
+from trunkline.results.logs import LoggedMoment
 from trunkline.results.status import DomainStatus, LineStatus, StatusCount
 
 LINES = 6
@@ -134,7 +134,7 @@ class _Figures(RefreshTask):
                 "pools": _figure(t("Pools available"), formatting.OBJECT_PATHS["pool"]),
                 "addresses": _figure(t("Addresses available"), formatting.OBJECT_PATHS["address"]),
             }
-            self._revision = _figure(t("Revision"), "/history")
+            self._revision = _figure(t("Revision"), "/events?log=writes")
         self.rate.set_text("0")
 
     async def _read(self) -> None:
@@ -250,7 +250,7 @@ def _draw_changes(ctx: PageContext) -> Callable[[RecentActivity], None]:
 @lru_cache(CACHED_STATES)
 def _recent_rows(t: Translator, found: RecentActivity, now: int) -> tuple[Markup, ...]:
     """Cached for all pages that are updated in the same second."""
-    rows = [*map(partial(_switch, t), found.switches), *map(partial(_write, t), found.writes)]
+    rows = [*_switches(t, found.switches), *map(partial(_write, t), found.writes)]
     newest = sorted(rows, reverse=True)[:MAX_ENTRIES]
     events = tuple(_event(ago(t, at, now), what, because) for at, what, because in newest)
     return events or (item(t("No events yet."), classes="quiet"),)
@@ -260,11 +260,9 @@ def _event(when: Markup, what: str, because: str) -> Markup:
     return item(span(when, "quiet"), html_tag("div", {}, what), span(because, "quiet because", title=because))
 
 
-def _switch(t: Translator, group: AnswerGroup[LoggedSwitch]) -> tuple[float, str, str]:
-    row = group.row
-    before, after = formatting.shorten_list(row.before) or "–", formatting.shorten_list(row.after) or "–"
-    line = f" · {t.line(row.line)}" if row.line else ""
-    return row.at, formatting.domain_list(t, group.access_domains, f"{line}: {before} → {after}"), t.reason(row.reason)
+def _switches(t: Translator, moments: Sequence[LoggedMoment]) -> list[tuple[float, str, str]]:
+    found = ((moment, one) for moment in moments for one in moment.changes[:MAX_ENTRIES])
+    return [(moment.at, changed_answers(t, one, moment), t.reason(one.reason)) for moment, one in found]
 
 
 def _write(t: Translator, row: HistoryEntry) -> tuple[float, str, str]:
@@ -319,7 +317,7 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
             back = ui.button(t("Put back …"), on_click=on_page(partial(put_back, ctx, name))).props("outline dense")
             edit = ui.button(t("Edit …"), on_click=on_page(partial(open_form, ctx, *id))).props("outline dense")
             events = ui.button(t("Events")).props("outline dense")
-            events.props["href"] = f"/events?log=standings&sought={quote(name, safe='')}"
+            events.props["href"] = f"/events?sought={quote(name, safe='')}"
 
     def show(row: Incident) -> None:
         endpoint = f" ({row.endpoint})" if row.endpoint else ""

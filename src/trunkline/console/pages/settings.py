@@ -46,7 +46,7 @@ async def build(ctx: PageContext) -> None:
     """Shows the section in the URL, or the first one."""
     t, chosen = ctx.t, ctx.query.get("part", "")
     if chosen == "channels":  # contact groups have a page of their own
-        ui.navigate.to("/alerts")
+        ui.navigate.to("/contacts")
         return
     titles = {
         "own": t("Preferences"),

@@ -81,14 +81,16 @@ MAX_NAMES = 500
 """Names in the list; of the others only the number is shown."""
 
 
-def domain_list(t: Translator, names: Sequence[str], suffix: str = "") -> Markup:
-    """A single name as text. `suffix` follows the name or the number, for example the line."""
-    if len(names) == 1:
+def domain_list(t: Translator, names: Sequence[str], suffix: str = "", count: int = 0) -> Markup:
+    """A single name as text. `suffix` follows the name or the number, for example the line. `count` is that of all,
+    if `names` are only the first."""
+    count = count or len(names)
+    if count == 1:
         return span(names[0] + suffix)
-    title = html_tag("summary", {}, t("{count} access domains", count=len(names)) + suffix)
+    title = html_tag("summary", {}, t("{count} access domains", count=count) + suffix)
     # The list scrolls, so it takes the keyboard focus.
     items = [item(name) for name in names[:MAX_NAMES]]
-    if rest := len(names) - len(items):
+    if rest := count - len(items):
         items.append(item(t("and {count} more access domains", count=rest), classes="quiet"))
     return html_tag("details", {"class": "domain-list"}, title, html_tag("ul", {"tabindex": "0"}, *items))
 

@@ -1,0 +1,80 @@
+"""The list of maintenance that is planned ahead, and the form for more."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from datetime import datetime
+from functools import partial
+
+from nicegui import ui
+
+from trunkline.client import Json
+from trunkline.console.page import PageContext
+from trunkline.console.parts.data_table import Rows
+from trunkline.console.parts.fields import OFFERED, Fields, fill_in, search_select
+from trunkline.console.parts.markup import MarkupElement, span
+from trunkline.console.parts.relative_time import format_time, parse_time
+from trunkline.console.parts.widgets import Text, panel, row_button
+from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.reading.read import read_document
+from trunkline.errors import DocumentError, Problem
+from trunkline.reasons.reason import Reason
+from trunkline.results.documents import ApplyResult
+from trunkline.results.status import AddressStatus
+
+MINUTES = "%Y-%m-%d %H:%M"
+
+
+def draw_planned(ctx: PageContext) -> None:
+    """Hidden while nothing is planned."""
+    t = ctx.t
+
+    def draw(one: Maintenance) -> None:
+        period = " – ".join(format_time(t, at.timestamp(), MINUTES) for at in (one.starts, one.ends))
+        with ui.element("li").classes("row between"):
+            MarkupElement("span", span(one.name, "name"), f" · {period} · {one.reason}", span(f" · {one.by}", "quiet"))
+            if ctx.has_role("operator"):
+                cancel = partial(ctx.try_call, ctx.client.delete, one.kind, one.name)
+                row_button(t("Cancel the maintenance of {name}", name=one.name), cancel, t("Cancel"))
+
+    with panel(t("Planned maintenance")) as section:
+        rows = Rows[Maintenance, None](ui.element("ul").classes("planned"), draw)
+
+    def show(planned: list[Maintenance]) -> None:
+        section.set_visibility(bool(planned))
+        rows.show(dict.fromkeys(sorted(planned, key=lambda one: one.starts)))
+
+    ctx.on_update(lambda state: show([*state.of_kind(Maintenance).values()]))
+
+
+async def plan_maintenance(ctx: PageContext) -> None:
+    """Opens the form. Times are in the browser's time zone."""
+    t, names = ctx.t, [row.name for row in (await ctx.statuses(AddressStatus, OFFERED, order="key")).rows]
+
+    def moment(field: str, typed: str | None) -> datetime:
+        try:
+            return datetime.fromtimestamp(parse_time(t, typed or ""), t.zone).astimezone(t.zone)
+        except (ValueError, OverflowError):
+            raise DocumentError([Problem("", field, Reason("date_and_time"))]) from None
+
+    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
+        Text("p", t("The address is drained for this time. It causes no alert, unless no working server is left."))
+        address = fields.add("name", ui.select(names, label=t("Address"), with_input=True).classes("wide"))
+        search_select(ctx, address, "address")
+        times = {"starts": fields.text("starts", t("From")), "ends": fields.text("ends", t("Until"))}
+        for one in times.values():
+            one.props("type=datetime-local stack-label")
+        reason = fields.text("reason", t("Reason (visible to all users)"))
+        alert = ui.checkbox(t("Send alerts about it meanwhile"))
+
+        async def save() -> ApplyResult:
+            if address.value in ctx.state.of_kind(Maintenance):
+                raise DocumentError([Problem("", "name", Reason("already_planned"))])
+            body: Json = {"name": address.value or "", "reason": reason.value or "", "alert": alert.value}
+            body |= {field: moment(field, one.value).isoformat() for field, one in times.items()}
+            planned = read_document(Maintenance, body, lambda path: "")
+            return await ctx.write(ctx.client.put, planned, why=planned.reason, expected=0)
+
+        return save
+
+    await fill_in(ctx, t("Plan maintenance"), t("Save"), draw)
