@@ -8,7 +8,7 @@ from functools import partial
 from nicegui import ui
 
 from trunkline.client import Json, StatusPage
-from trunkline.console.canvas.operations import OperationButtons
+from trunkline.console.canvas.operations import OperationButtons, draw_out_and_back
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus
 from trunkline.console.diagnostics.query_form import page_url, set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
@@ -24,6 +24,7 @@ from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import OBJECT_PATHS, display_name, object_path, policy_name, shorten_list
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span, with_note
 from trunkline.console.parts.relative_time import countdown, duration, format_time
+from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import DISABLED, chip, state_of
 from trunkline.console.parts.widgets import Text, search_input
 from trunkline.console.series_panels import LOADS_INTERVAL
@@ -214,7 +215,7 @@ class ObjectTable:
         self.pages.restart()
 
     def _filters(self) -> Mapping[str, Json]:
-        return {"contains": (self._text.value or "").strip(), **STATES[self._kind][self._code.value][1]}
+        return {**search_filter(self._text.value), **STATES[self._kind][self._code.value][1]}
 
     def _show(self, page: StatusPage[ObjectStatus]) -> None:
         self._found = page.rows
@@ -245,9 +246,11 @@ class ObjectTable:
             self._table.clear()
             checked = [t("From {location}", location=one) for one in locations]
             checked += [t("Queries/s")] * (self._kind != "monitor")
+            may_drain = self._kind == "address" and self._ctx.has_role("operator")
+            buttons = partial(draw_out_and_back, self._ctx) if may_drain else lambda name: None
             with self._table:
-                body = draw_table((t("Name"), t("State"), *checked, t("Used by")), "objects")
-                self._rows = TableRows[str, ObjectStatus](body, self._cells)
+                body = draw_table((t("Name"), t("State"), *checked, t("Used by"), *[""] * may_drain), "objects")
+                self._rows = TableRows[str, ObjectStatus](body, self._cells, draw=buttons)
         self._rows.show({row.name: row for row in self._found})
 
     def _cells(self, row: ObjectStatus) -> tuple[str | Cell, ...]:

@@ -1,0 +1,239 @@
+"""Daily work, in both languages: search, pick, correct mistakes, take servers out and put them back."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from datetime import datetime
+from zoneinfo import ZoneInfo
+
+import pytest
+from playwright.sync_api import Locator, Page, expect
+from processes import MOBILE, UNICOM, eventually
+
+from console.accessibility import findings, findings_in_both_themes
+from console.conftest import Open
+from console.console_server import TutorialConsole
+from console.test_canvas import CANVAS, card
+from given import address, domain, monitor, override
+from ports import free_port
+from trunkline.client import Client
+from trunkline.console.i18n import Translator
+
+COUNT_CLICKS = "addEventListener('mousedown', () => sessionStorage.clicks = +(sessionStorage.clicks ?? 0) + 1, true)"
+
+
+@pytest.fixture(params=["en", "zh"])
+def t(request: pytest.FixtureRequest) -> Translator:
+    return Translator(request.param)
+
+
+@pytest.fixture
+def visit(open_page: Open, t: Translator) -> Callable[..., Page]:
+    """`open_page` in the language of the test."""
+    return lambda path, **options: open_page(path, locale={"en": "en-US", "zh": "zh-CN"}[t.language], **options)
+
+
+@pytest.fixture
+def client(console: TutorialConsole) -> Iterator[Client]:
+    with console.tutorial.node.client() as found:
+        yield found
+
+
+def button(within: Page | Locator, name: str) -> Locator:
+    return within.get_by_role("button", name=name, exact=True)
+
+
+def enter(field: Locator, text: str) -> None:
+    field.fill(text)
+    field.press("Enter")
+
+
+def test_a_server_is_taken_out_with_three_clicks_and_put_back_with_two(
+    visit: Open, t: Translator, console: TutorialConsole
+) -> None:
+    page, node = visit("/settings"), console.tutorial.node
+    page.add_init_script(COUNT_CLICKS)
+    console.go(page, "/")
+    page.get_by_role("link", name="3 / 3").click()
+    page.wait_for_function("location.pathname === '/addresses' && window.did_handshake")
+    button(page, t("Drain {name}", name="server-unicom")).click()
+    dialog = page.get_by_role("dialog")
+    expect(dialog.locator(".changed-answers")).to_contain_text(re.compile(f"{UNICOM}.*{MOBILE}"))
+    expect(dialog.get_by_label(t("Reason (visible to all users)"))).to_be_focused()
+    page.keyboard.type("disks")
+    button(dialog, t("Drain")).click()
+    eventually(node.answers, lambda found: found["unicom"] == {MOBILE})
+    assert page.evaluate("sessionStorage.clicks") == "3"
+    console.go(page, "/")
+    button(page, t("Put back …")).click()
+    button(dialog, t("Apply")).click()
+    eventually(node.answers, lambda found: found["unicom"] == {UNICOM})
+    assert page.evaluate("sessionStorage.clicks") == "5"
+
+
+def test_a_server_with_one_failing_monitor_is_on_home_and_its_form_can_take_it_out(
+    visit: Open, t: Translator, console: TutorialConsole, client: Client
+) -> None:
+    common = {"interval": 1, "timeout": 1, "evaluation_count": 1}
+    client.apply(
+        [
+            monitor("port", protocol="tcp", port=console.tutorial.port, **common),
+            monitor("shop", protocol="http", port=free_port(), **common),
+        ]
+    )
+    client.patch("address", "server-unicom", {"monitors": ["port", "shop"]})
+    problem = visit("/").locator(".incident-list > li")
+    expect(problem).to_contain_text(re.compile(f"server-unicom.*{t('Degraded')}.*shop.*{t('at least one')}"))
+    expect(problem).to_contain_text({"en": "China Unicom still get ", "zh": "仍然解析到 "}[t.language] + UNICOM)
+    expect(problem.page.get_by_role("link", name="gtm.example.com", exact=True)).to_be_in_viewport()
+    assert console.tutorial.node.answers()["unicom"] == {UNICOM}
+    button(problem, t("Edit …")).click()
+    form = problem.page.get_by_role("dialog")
+    form.get_by_text(t("at least one"), exact=True).click()  # without opening "More"
+    problem.page.get_by_role("option", name=t("all"), exact=True).click()
+    expect(form.locator(".changed-answers")).to_contain_text(MOBILE)
+    button(form, t("Save")).click()
+    eventually(console.tutorial.node.answers, lambda found: found["unicom"] == {MOBILE})
+
+
+def test_lists_and_the_search_find_what_rows_show(
+    visit: Open, t: Translator, console: TutorialConsole, client: Client
+) -> None:
+    client.apply([domain("shop.example.com", ["Mobile"], policy="weight"), override("server-unicom", "drain")])
+    page, gtm, shop = visit("/"), ["gtm.example.com"], ["shop.example.com"]
+    for typed, names in (
+        ("China Telecom", gtm),
+        ("Weighted", shop),
+        ("中国电信", gtm),
+        (t("Weighted") + " example", shop),
+        ("127.2.2.2", gtm),
+        ("no such thing", []),
+        ("不可用的地址池：Unicom", gtm),
+    ):
+        page.get_by_label(t("Search"), exact=True).fill(typed)
+        expect(page.locator(".domains .name")).to_have_text(names)
+    console.go(page, "/addresses")
+    for typed, names in (("排空", ["server-unicom"]), ("Up Telecom", ["server-telecom"]), ("Drain", ["server-unicom"])):
+        page.get_by_label(t("Search"), exact=True).fill(typed)
+        expect(page.locator(".objects .name")).to_have_text(names)
+    page.keyboard.press("Control+k")
+    for typed, found in (("排空", "server-unicom"), ("广东电信", "cn_telecom_guangdong"), ("地址池", t("Pools"))):
+        page.get_by_role("combobox", name=t("Search everything")).fill(typed)
+        expect(page.get_by_role("option").filter(has_text=found)).to_have_count(1)
+
+
+def test_viewers_are_offered_no_change(visit: Open, t: Translator, console: TutorialConsole, client: Client) -> None:
+    client.patch("pool", "Unicom", {"remark": "has a previous version"})
+    client.put(override("server-unicom", "drain"))
+    page = visit(CANVAS, role="viewer")
+    details = page.get_by_role("complementary")
+    for column, name in (("Access domain", "gtm.example.com"), ("Pools", "Unicom"), ("Addresses", "server-mobile")):
+        card(page, t(column), name).click()
+        expect(details.get_by_role("heading", name=name)).to_be_visible()
+        expect(details.locator(".revisions li").first).to_be_visible()
+        expect(details.get_by_role("button")).to_have_accessible_name(t("Close"))  # the only one
+    expect(button(page, t("Edit")).or_(page.locator("[draggable=true]"))).to_have_count(0)
+    for path in ("/", "/addresses", "/pools/Unicom"):
+        console.go(page, path)
+        expect(page.locator("main")).to_contain_text("server-unicom")
+        expect(page.locator("main button.q-btn:visible")).to_have_count(0)
+
+
+def test_mistakes_are_explained_below_their_field_and_the_text_stays(
+    visit: Open, t: Translator, client: Client
+) -> None:
+    client.put(address("second", endpoint=MOBILE))
+    page = visit("/pools/Unicom")
+    button(page, t("Edit …")).click()
+    form = page.get_by_role("dialog")
+    field, members = form.get_by_role("combobox", name=t("Add address: name or IP address")), form.locator("ol > li")
+    enter(field, "127.9.9")
+    nothing = t("Nothing matches “{text}”. Check the spelling, or type less.", text="127.9.9")
+    expect(field).to_have_accessible_description(nothing)
+    expect(field).to_have_value("127.9.9")
+    enter(field, MOBILE)
+    expect(field).to_have_accessible_description(t("“{text}” can mean several. Choose one:", text=MOBILE))
+    expect(field).to_have_value(MOBILE)
+    expect(form.get_by_role("option")).to_have_count(2)
+    assert findings(page, "[role=dialog]") == []
+    form.get_by_role("option", name="second").click()
+    expect(members).to_contain_text(["server-unicom", "second"])
+    field.fill("tele")
+    button(form, t("Save")).click()
+    expect(field).to_have_accessible_description(re.compile("“tele”"))
+    assert len(client.get("pool", "Unicom").body["addresses"]) == 1
+
+
+def test_a_refusal_is_shown_in_its_dialog_or_else_legibly(open_page: Open, client: Client) -> None:
+    page = open_page("/addresses")
+    button(page, "Drain server-unicom").click()
+    dialog = page.get_by_role("dialog")
+    button(dialog, "Drain").click()
+    expect(dialog.locator(".q-field--error")).to_contain_text("Say why")
+    dialog.get_by_label("Reason").fill("mine")
+    client.put(override("server-unicom", "down"))
+    button(dialog, "Drain").click()
+    expect(dialog).to_contain_text("Another user changed this")
+    expect(dialog.get_by_label("Reason")).to_have_value("mine")
+    button(dialog, "Cancel").click()
+    button(page, "Put server-unicom back").click()
+    expect(button(dialog, "Apply")).to_be_visible()
+    client.delete("override", "server-unicom")
+    button(dialog, "Apply").click()
+    expect(page.locator(".q-notification")).to_be_visible()
+    expect(dialog).to_have_count(0)
+    assert findings_in_both_themes(page) == []
+
+
+def test_enter_takes_the_suggestion_for_words_in_any_order(
+    visit: Open, t: Translator, console: TutorialConsole
+) -> None:
+    page = visit(CANVAS)
+    button(page, t("Edit")).click()
+    form = page.get_by_role("dialog")
+    field = form.get_by_role("combobox", name=t("Line for {name}", name="Telecom"))
+    chips = form.locator("ol > li").nth(1).locator(".q-chip")
+    for count, typed in ((2, "广东电信"), (3, "beij telec"), (5, "上海电信，江苏电信")):
+        enter(field, typed)
+        expect(chips).to_have_count(count)
+        expect(field).to_be_focused()
+    field.fill("浙江")
+    expect(form.get_by_role("option").nth(1)).to_contain_text("浙江")
+    second = form.get_by_role("option").nth(1).locator("span").first.inner_text()
+    field.press("ArrowDown")
+    field.press("Enter")
+    places = {"en": ["Guangdong", "Beijing", "Shanghai", "Jiangsu"], "zh": ["广东", "北京", "上海", "江苏"]}[t.language]
+    expect(chips).to_contain_text([*places, second])
+    button(form, t("Cancel")).click()
+
+    console.go(page, "/probe?name=example.com")
+    name = page.get_by_role("combobox", name=t("Domain name"))
+    name.click()
+    name.fill("gt")
+    expect(page.get_by_role("option")).to_have_text(["gtm.example.com"])
+    name.press("Enter")
+    expect(page).to_have_url(re.compile("name=gtm.example.com"))
+
+
+def test_the_first_setup_takes_chinese_commas_and_shows_mistakes_at_their_field(visit: Open, t: Translator) -> None:
+    page = visit("/begin")
+    page.get_by_role("button", name=t("Active-standby failover")).first.click()
+    page.get_by_label(t("Domain name"), exact=True).fill("new.example.com")
+    page.get_by_label(t("Primary addresses")).fill("127.0.1.1，127.0.1.2")
+    page.get_by_label(t("Standby addresses")).fill("127.0.1.300")
+    button(page, t("Preview")).click()
+    expect(page.locator(".q-field--error")).to_contain_text(re.compile(f"{t('Standby addresses')}.*127.0.1.300"))
+    page.get_by_label(t("Standby addresses")).fill("127.0.1.3、127.0.1.4")
+    button(page, t("Preview")).click()
+    expect(page.locator(".created-documents .mono:not(:empty)")).to_have_text([f"127.0.1.{at}" for at in (1, 2, 3, 4)])
+
+
+def test_times_in_reasons_are_in_the_time_zone_of_the_browser_from_the_first_page_on(
+    visit: Open, client: Client
+) -> None:
+    client.put(override("server-unicom", "drain"))
+    since = datetime.fromtimestamp(client.get("override", "server-unicom").body["since"], ZoneInfo("Asia/Shanghai"))
+    page = visit("/addresses/server-unicom", timezone_id="Asia/Shanghai")
+    expect(page.locator(".object-reason")).to_contain_text(f"{since:%Y-%m-%d %H:%M:%S}")
+    expect(page.locator("main")).not_to_contain_text("UTC")
