@@ -13,6 +13,7 @@ from typing import Any
 import dns.message
 import pytest
 from in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
+from test_health_by_line import ONE, all_up, cut_mobile, started
 
 import given
 from trunkline.control.diagnostics.explain import client_query
@@ -188,6 +189,22 @@ async def test_queries_counted_with_other_lines_are_divided_by_the_present_answe
         found = clients.loads()
         assert (found.estimated, sum(rates(found.addresses).values())) == (1, pytest.approx(5, abs=0.01))
         assert "1 queries/s are divided by the size of networks" in str(found.notes[1])
+
+
+async def test_the_figures_follow_a_server_that_is_down_for_one_line(tmp_path: Path) -> None:
+    harness = await started(tmp_path)
+    (server,) = harness.engine.bind([("127.0.0.1", 0)])
+    async with harness.running():
+        await all_up(harness)
+        clients = Clients(harness, server)
+        clients.minute({MOBILE: 1, TELECOM: 1}, ONE)
+        await cut_mobile(harness)
+        before = clients.loads()
+        first = clients.minute({MOBILE: 3, TELECOM: 2}, ONE)
+        after = clients.loads()
+    harness.engine.stop()
+    assert before.estimated == 2  # until the cut, the access domain did not count by line
+    assert (rates(after.addresses), after.estimated) == ({"left": first["a"], "right": first["b"]}, 0)
 
 
 async def test_queries_leave_the_figures_after_a_minute(tmp_path: Path) -> None:
