@@ -79,3 +79,6 @@ def test_commands_and_metrics_have_the_same_figures(busy: TutorialConsole) -> No
         assert re.search(rf"warning: server-mobile would get {NUMBER} queries/s", printed)
         assert "at this node only" in printed
     assert re.search(r"pool Telecom +[1-9]", node.run("show", "pool", "Telecom").stdout)
+    with node.client() as client:
+        metrics = client.request("GET", "/metrics").text
+    assert re.search(r'trunkline_address_query_rate{address="server-telecom"} [1-9]', metrics)

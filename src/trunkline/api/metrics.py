@@ -16,6 +16,7 @@ from prometheus_client.registry import Collector
 from trunkline.api.errors import AccessLog
 from trunkline.control.line_table.status import age_in_days
 from trunkline.control.status import status_counts
+from trunkline.control.traffic import present_loads
 from trunkline.documents.config import Config
 from trunkline.errors import NotReady
 from trunkline.health.availability import Status
@@ -73,6 +74,7 @@ class _CurrentMetrics(Collector):
         yield from self._xdp()
         counts = traffic(self.node.engine, time.time())
         yield from self._queries(counts)
+        yield from self._loads()
         yield from self._state()
         yield from self._nodes()
         yield from self._line_table()
@@ -126,6 +128,14 @@ class _CurrentMetrics(Collector):
             f"Queries by access domain, for the {MAX_NAMES} with the most; the others are added up without a name."
         )
         yield counter("access_domain_queries", help_text, domains | others, "name", "type")
+
+    def _loads(self) -> Iterator[Metric]:
+        """Of very many addresses or pools, only those with queries have a series."""
+        loads, config = present_loads(self.node.recorder.meter, self.published, (), ()), self.published.compiled.config
+        for kind, names, found in (("address", config.addresses, loads.addresses), ("pool", config.pools, loads.pools)):
+            rates = dict.fromkeys(names if len(names) <= MAX_NAMES else (), 0.0) | {one.name: one.now for one in found}
+            help_text = f"Queries per second of the last minute whose answer begins with the {kind}."
+            yield gauge(f"{kind}_query_rate", help_text, rates, kind)
 
     def _state(self) -> Iterator[Metric]:
         node, compiled = self.node, self.published.compiled
