@@ -130,7 +130,7 @@ class _Figures(RefreshTask):
         with ui.element("dl").classes("figures"):
             self.rate = _figure(t("Queries per second"))
             self._counts = {
-                "access_domains": _figure(t("Access domains available"), "#access-domains"),
+                "access_domains": _figure(t("Access domains available"), "/domains"),
                 "pools": _figure(t("Pools available"), formatting.OBJECT_PATHS["pool"]),
                 "addresses": _figure(t("Addresses available"), formatting.OBJECT_PATHS["address"]),
             }
@@ -146,8 +146,7 @@ class _Figures(RefreshTask):
             is_well = count.available == count.enabled
             figure.set_text(f"{count.available} / {count.enabled}")
             figure.classes(add="all-up" if is_well else "some-down", remove="some-down" if is_well else "all-up")
-            if section != "access_domains":  # the lists show what is not available
-                figure.props["href"] = figure.props["href"].partition("?")[0] + ("" if is_well else NOT_AVAILABLE)
+            figure.props["href"] = figure.props["href"].partition("?")[0] + ("" if is_well else NOT_AVAILABLE)
 
 
 def _figure(title: str, path: str = "") -> Text:
