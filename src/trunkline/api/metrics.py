@@ -240,6 +240,11 @@ class _StatusMetrics(Collector):
         statuses, config = self.published.availability, self.published.compiled.config
         up = {name: status.available for name, status in statuses.addresses.items()}
         yield gauge("address_up", "1 if the address is available.", up, "address")
+        by_line = {
+            (name, line): one.available for name, status in statuses.addresses.items() for line, one in status.lines
+        }
+        help_text = "1 if the address is available for clients on the line; only while its health differs by line."
+        yield gauge("address_up_for_line", help_text, by_line, "address", "line")
         in_service = {name: _in_service(name, config) for name in statuses.addresses if name in config.addresses}
         help_text = "0 if an operator disabled or drained the address, or forces it down."
         yield gauge("address_enabled", help_text, in_service, "address")

@@ -43,6 +43,11 @@ Pools = Annotated[
 ]
 Lines = Annotated[list[str] | None, typer.Option("--line", help="All addresses that serve this line or one below it.")]
 
+Cuts = Annotated[
+    list[str] | None,
+    typer.Option("--cut", metavar="ADDRESS:LINE", help="This address, only at the locations on that line."),
+]
+
 
 def probe(
     session: Session,
@@ -148,13 +153,18 @@ def _answer(row: Explanation | ProbeRow) -> Text:
 
 
 def simulate(
-    session: Session, addresses: Addresses = None, pools: Pools = None, lines: Lines = None, list_all: ListAll = False
+    session: Session,
+    addresses: Addresses = None,
+    pools: Pools = None,
+    lines: Lines = None,
+    cuts: Cuts = None,
+    list_all: ListAll = False,
 ) -> None:
     """Show which answers would change if these addresses failed. Nothing is changed.
 
     For example: trunkline simulate --line telecom --address server-mobile
     """
-    result = session.client.simulate(addresses or (), pools or (), lines or ())
+    result = session.client.simulate(addresses or (), pools or (), lines or (), cuts or ())
     session.print(result, _render_simulation(result, list_all=list_all))
 
 
@@ -177,6 +187,11 @@ def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
 
 def _failures(result: Simulation) -> Iterator[tuple[str, str | Text]]:
     yield "addresses down", ", ".join(result.addresses_out) or Text("none", "dim")
+    for name, lines in result.down_for.items():
+        yield "cut", f"{name} is down for {', '.join(lines)}"
+    if result.ignored_cuts:
+        why = "too few of the locations that decide would notice; see by_line in the settings"
+        yield "still answered", Text(f"{', '.join(result.ignored_cuts)}: {why}", "yellow")
     if result.pools_out:
         yield "pools down", Text(", ".join(result.pools_out), "red")
     if result.kept_by_hand:

@@ -79,9 +79,8 @@ def incident_text(one: Incident, now: float) -> Text:
     title = one.name if one.kind == "address" else document_title(one.kind, one.name)
     since = f" for {duration(now - one.since)}" if one.since else ""
     style = "red" if one.unavailable or one.state == "held" else "yellow"
-    return Text.assemble(
-        (f"{title} {STATES.get(one.state, one.state)}", style), f"{since}: {one.because}\n  {one.effect}"
-    )
+    state = "partly down" if one.state == "down" and one.lines else STATES.get(one.state, one.state)
+    return Text.assemble((f"{title} {state}", style), f"{since}: {one.because}\n  {one.effect}")
 
 
 def duration(seconds: float) -> str:

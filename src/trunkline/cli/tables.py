@@ -45,11 +45,15 @@ def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
     for row in rows:
         since = max((task.since for task in row.tasks if task.since), default=None)
         reasons = [
-            output.reason_beside(row.health, row.because),
+            "differs by line" if row.lines and not row.held else output.reason_beside(row.health, row.because),
             *(_override_details(row.override) if row.override else ()),
         ]
         time, reason = output.format_time(since) if since else "", "; ".join(filter(None, reasons))
         result.add_row(row.name, row.endpoint, _state(row), output.health_text(row.health), time, reason)
+        for one in row.lines:
+            state = output.state_text("available" if one.available else "unavailable")
+            why = output.reason_beside(one.health, one.because).removeprefix(f"for {one.line}: ")
+            result.add_row(f"  for {one.line}", "", state, output.health_text(one.health), "", why)
     return result
 
 

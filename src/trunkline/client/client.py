@@ -89,10 +89,14 @@ class Client(DocumentClient):
         return self.read(Explanation, "GET", "/v1/explain", {"name": name, "from": client, "type": type, "at": at})
 
     def simulate(
-        self, addresses: Sequence[str] = (), pools: Sequence[str] = (), lines: Sequence[str] = ()
+        self,
+        addresses: Sequence[str] = (),
+        pools: Sequence[str] = (),
+        lines: Sequence[str] = (),
+        cuts: Sequence[str] = (),
     ) -> Simulation:
-        """Which answers would change if these failed. Nothing is changed."""
-        query = {"address": [*addresses], "pool": [*pools], "line": [*lines]}
+        """Which answers would change if these failed. `cuts` are ADDRESS:LINE. Nothing is changed."""
+        query = {"address": [*addresses], "pool": [*pools], "line": [*lines], "cut": [*cuts]}
         return self.read(Simulation, "GET", "/v1/simulate", query)
 
     def delegation(

@@ -18,12 +18,12 @@ from trunkline.console.parts.data_table import Cell, ListPager, StatusPager, Tab
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, join_markup, span, with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import duration, format_time
-from trunkline.console.parts.state import DOWN, UNKNOWN, UP, State, chip, state_of, task_state
+from trunkline.console.parts.state import DOWN, UNKNOWN, UP, State, chip, line_health_state, state_of, task_state
 from trunkline.console.parts.widgets import Text
 from trunkline.console.series_panels import strip_part
 from trunkline.results.checks import Check, CheckedTask, LocationStatus
 from trunkline.results.logs import LoggedStatus
-from trunkline.results.status import AddressStatus, LocationReport, PoolStatus
+from trunkline.results.status import AddressStatus, LineHealth, LocationReport, PoolStatus
 
 CHECKS = 15
 """Checks per page."""
@@ -42,14 +42,26 @@ GREY = "#75818d"
 
 
 def draw_checks(t: Translator, id: DocumentId, section: ui.element) -> Callable[[ConsoleState], None]:
-    """The checks that a state has, the failed ones first. Returns the function that updates them. Without any,
-    `section`, which they are drawn into, is hidden."""
+    """The checks that a state has, the failed ones first, and the health for each line if it differs. Returns the
+    function that updates them. Without any, `section`, which they are drawn into, is hidden."""
 
     def show(state: ConsoleState) -> None:
         pager.show(results_of(state.addresses, id))
-        section.set_visibility(bool(pager.all))
+        row = state.rows.get(id)
+        lines = row.lines if isinstance(row, AddressStatus | PoolStatus) else ()
+        line_rows.show({one.line: one for one in lines})
+        by_line.set_visibility(bool(lines))
+        checks.set_visibility(bool(pager.all))
+        section.set_visibility(bool(pager.all or lines))
 
-    with section.set_visibility(False):
+    def line_cells(one: LineHealth) -> tuple[str | Cell, ...]:
+        reason = dict(one.reason.parameters)["cause"] if one.reason.code == "for_line" else one.reason
+        return Cell(span(t.line(one.line)), tag="th"), chip(t, line_health_state(one)), t.reason(reason)
+
+    with section.set_visibility(False), ui.element("div").classes("by-line") as by_line:
+        Text("h3", t("Health by line"))
+        line_rows = TableRows[str, LineHealth](draw_table((t("Line"), t("State"), t("Reason"))), line_cells)
+    with section, ui.element("div") as checks:
         pager = ListPager(t, _draw_table(t), CHECKS)
     return show
 

@@ -26,6 +26,7 @@ from trunkline.results.status import (
     ChangedStatuses,
     DirectReferrers,
     DomainStatus,
+    LineHealth,
     LineStatus,
     LocationReport,
     MonitorStatus,
@@ -78,6 +79,7 @@ def address(node: Node, name: str) -> AddressStatus:
         held=held is not None,
         override=override(published, name),
         referrers=direct_referrers(config, "address", name),
+        lines=_lines(status),
     )
 
 
@@ -99,6 +101,7 @@ def pool(node: Node, name: str) -> PoolStatus:
         addresses=tuple(ref.address for ref in one.addresses),
         on_duty=active_member(one, config),
         referrers=direct_referrers(config, "pool", name),
+        lines=_lines(status),
     )
 
 
@@ -207,6 +210,12 @@ def _answered_with(published: EngineState, key: str) -> Iterator[str]:
     """The names of the addresses that some clients of that access domain get."""
     for choice in published.compiled.choices.get(key, {}).values():
         yield from (address.name for pool in choice.pools for address in pool.addresses)
+
+
+def _lines(status: Status) -> tuple[LineHealth, ...]:
+    return tuple(
+        LineHealth(line, str(one.health), one.available, one.because, one.reason) for line, one in status.lines
+    )
 
 
 def _held(node: Node, name: str) -> Reason | None:

@@ -115,11 +115,23 @@ class ZoneStatus:
 
 
 @dataclass(frozen=True, slots=True)
+class LineHealth:
+    """An address or a pool for the clients on one line. The first of a client's lines that has a row counts."""
+
+    line: str
+    health: str
+    available: bool
+    because: str
+    reason: Reason
+
+
+@dataclass(frozen=True, slots=True)
 class AddressStatus:
     """An address with its health; `tasks` has the result of each monitor, `referrers` are pools.
 
     `held` says that the brake holds its change of status: answers still use the previous one. `because` then includes
-    the current result of its checks.
+    the current result of its checks. `lines` is empty unless it is up for some lines and down for others; `available`
+    is then true or false for the line default.
     """
 
     name: str
@@ -133,13 +145,15 @@ class AddressStatus:
     held: bool = False
     override: OverrideStatus | None = None
     referrers: DirectReferrers = NO_REFERRERS
+    lines: tuple[LineHealth, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class PoolStatus:
     """A pool with its health and the names of its addresses; `referrers` are access domains.
 
-    `on_duty` is the active address of a sequence without preemption, None for other policies.
+    `on_duty` is the active address of a sequence without preemption, None for other policies. `lines` is as for an
+    address.
     """
 
     name: str
@@ -153,6 +167,7 @@ class PoolStatus:
     addresses: tuple[str, ...]
     on_duty: str | None = None
     referrers: DirectReferrers = NO_REFERRERS
+    lines: tuple[LineHealth, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -181,7 +181,7 @@ class Compiler:
 
     @cached_property
     def _passing_views(self) -> Callable[[frozenset[str]], Views]:
-        """The views for lines that matter because of health or measured times. These change, so few are kept."""
+        """The views for lines that matter because of health. These change, so few are kept."""
         return lru_cache(MOST_PASSING_VIEWS)(partial(Views.of, self.table))
 
     @cached_property
@@ -202,8 +202,7 @@ class Compiler:
         If it has no enabled address, the zone's own records of that type are returned, or NODATA if there are none.
         """
         lines = deciding_lines(domain, config, availability)
-        is_lasting = not config.rankings and lines == configured_lines(domain, config)
-        views = self.views(lines) if is_lasting else self._passing_views(lines)
+        views = self.views(lines) if lines == configured_lines(domain, config) else self._passing_views(lines)
         choices = choose_for_each(domain, views.distinct, config, availability, earlier)
         return _served(views, choices, domain) if choices else _same_for_all(views, Draw.ALL)
 

@@ -107,9 +107,9 @@ def _address_causes(
 
 
 def _degraded(availability: Availability) -> Iterator[tuple[str, _Cause]]:
-    """Addresses that are available although checks of them fail."""
+    """Addresses that are available for all lines although checks of them fail."""
     for name, status in availability.addresses.items():
-        if status.available and status.health in (Health.OK_ALERT, Health.EXCEPTIONAL):
+        if status.available and status.health in (Health.OK_ALERT, Health.EXCEPTIONAL) and not status.is_split:
             yield name, _Cause("degraded", status.reason)
 
 

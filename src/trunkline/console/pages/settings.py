@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 import time
 from collections.abc import Awaitable, Callable
@@ -17,7 +18,7 @@ from trunkline.console.page import Group, Page, PageContext, browser_storage, sa
 from trunkline.console.parts import widgets
 from trunkline.console.parts.confirm import confirm_by_name
 from trunkline.console.parts.data_table import Cell, DataTable
-from trunkline.console.parts.fields import Fields, delete_document, edit_document, fill_in
+from trunkline.console.parts.fields import Fields, delete_document, edit_document, fill_in, input_text, read_lines
 from trunkline.console.parts.markup import MarkupElement, facts, span, with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import DAY, ago, format_time, time_zone_name
@@ -123,9 +124,10 @@ def _draw_locations(ctx: PageContext) -> None:
 def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell, ...]:
     state, explanation = agent_state(t, location)
     about = " · ".join(filter(None, (location.city, location.carrier, location.remark)))
+    lines = t("On the lines: {lines}", lines=", ".join(map(t.line, location.lines))) if location.lines else ""
     contact = t("none yet") if location.heard is None else ago(t, location.heard)
     return (
-        with_note(span(location.name, "name"), about),
+        with_note(with_note(span(location.name, "name"), about), lines),
         with_note(chip(t, state), explanation),
         str(location.tasks),
         contact,
@@ -144,7 +146,12 @@ async def edit_location(ctx: PageContext, name: str = "") -> None:
             "carrier": fields.text("carrier", t("Carrier"), value=location.carrier),
             "remark": fields.text("remark", t("Remark"), value=location.remark),
         }
-        return lambda: {field: (one.value or "").strip() for field, one in typed.items()}
+        hint = t("Codes or names, one per line. Empty: the lines of its own address.")
+        lines = fields.lines("lines", t("Lines"), value=input_text(location.lines), hint=hint)
+        return lambda: {
+            **{field: (one.value or "").strip() for field, one in typed.items()},
+            "lines": read_lines(re.sub("[，、]", "\n", lines.value or "")),
+        }
 
     await edit_document(ctx, Location, name, t("New location"), draw)
 

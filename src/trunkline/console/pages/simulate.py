@@ -49,6 +49,9 @@ class _Simulate:
                     "pool": self._choice("pool", t("Failed pools")),
                     "line": self._choice("line", t("Lines whose own pools fail"), [*t.lines]),
                 }
+            with ui.element("div").classes("columns"):
+                self._fields["cut_address"] = self._choice("cut_address", t("Addresses that only some lines lose"))
+                self._fields["cut_line"] = self._choice("cut_line", t("Lines that lose them"), [*t.lines])
             self._status = Text("p", "", "message").props("role=status")
             self._inquiry = Inquiry(ctx, self._ask)
         with panel(t("Traffic that moves")).set_visibility(False) as self._traffic:
@@ -63,11 +66,12 @@ class _Simulate:
     def _choice(self, field: str, label: str, options: Sequence[str] = ()) -> ui.select:
         chosen = [one for one in self._ctx.query.get(field, "").split(",") if one]
         offered = [*dict.fromkeys((*chosen, *options))]
-        called = {line: line_title(self._t, line) for line in offered} if field == "line" else offered
+        kind = field.removeprefix("cut_")
+        called = {line: line_title(self._t, line) for line in offered} if kind == "line" else offered
         drawn = ui.select(called, value=chosen, label=label, multiple=True, with_input=True)
         drawn.props("use-chips outlined dense").on_value_change(self._start)
-        if field != "line":
-            search_select(self._ctx, drawn, field)
+        if kind != "line":
+            search_select(self._ctx, drawn, kind)
         return drawn
 
     def _start(self) -> None:
@@ -76,14 +80,15 @@ class _Simulate:
 
     async def _ask(self) -> None:
         addresses, pools, lines = (self._fields[field].value for field in ("address", "pool", "line"))
-        chosen = bool(addresses or pools or lines)
+        cuts = [f"{one}:{line}" for one in self._fields["cut_address"].value for line in self._fields["cut_line"].value]
+        chosen = bool(addresses or pools or lines or cuts)
         self._answers.set_visibility(chosen)
         self._effects.set_visibility(chosen)
         if not chosen:
             self._traffic.set_visibility(False)
             self._status.set_text(self._t("Nothing selected."))
             return
-        found = await self._ctx.call(self._ctx.client.simulate, addresses, pools, lines)
+        found = await self._ctx.call(self._ctx.client.simulate, addresses, pools, lines, cuts)
         groups = group_answers(found.answers).groups
         self._show(found, groups, await read_names(self._ctx, (one.access_domains[0] for one in groups[:DRAWN])))
 
@@ -109,6 +114,10 @@ class _Simulate:
         lost, fallen_back = group_answers(found.own_lines_lost).groups, group_answers(found.fallen_back).groups
         effects = {
             t("Addresses down"): found.addresses_out,
+            t("Down for some lines"): [
+                f"{name} ({', '.join(map(t.line, lines))})" for name, lines in found.down_for.items()
+            ],
+            t("Still answered, because too few locations would notice"): found.ignored_cuts,
             t("Pools down"): found.pools_out,
             t("Forced up by an override"): found.kept_by_hand,
             t("Not monitored, so the failure would go unnoticed"): found.unnoticed,

@@ -14,6 +14,8 @@ MAX_LISTED = 4
 OTHER_KINDS: Mapping[str, str] = {
     "node": "Node",
     "incumbent": "Active member",
+    "ranking": "Fastest members",
+    "found_lines": "Lines of a location",
     "last_good": "Last available addresses",
     "cookie_secret": "DNS secret",
     "zone_keys": "Keys of a zone",
@@ -26,6 +28,7 @@ OTHER_KINDS: Mapping[str, str] = {
 
 POLICIES: Mapping[str, str] = {
     "round_robin": "Round robin",
+    "fastest": "Fastest",
     "sequence": "Sequence",
     "weight": "Weighted",
     "source_nearest": "Nearest",

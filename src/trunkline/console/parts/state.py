@@ -8,7 +8,7 @@ from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, icon, join_markup, span
 from trunkline.results.logs import LoggedStatus
-from trunkline.results.status import AddressStatus, LocationReport, MonitorStatus, TaskStatus
+from trunkline.results.status import AddressStatus, LineHealth, LocationReport, MonitorStatus, PoolStatus, TaskStatus
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,6 +23,7 @@ class State:
 UP = State("ok", "check_circle", "Up")
 NOT_MONITORED = State("unmonitored", "help", "Not monitored")
 DEGRADED = State("partly", "error", "Degraded")
+DOWN_FOR_SOME = State("partly", "error", "Down for some lines")
 DOWN = State("down", "cancel", "Down")
 DISABLED = State("off", "pause_circle", "Disabled")
 DRAINING = State("drained", "exit_to_app", "Draining")
@@ -66,6 +67,13 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return _BY_OVERRIDE[row.override.state]
     if isinstance(row, AddressStatus) and row.held:
         return HELD_BY_BRAKE
+    if isinstance(row, AddressStatus | PoolStatus) and row.lines:
+        return DOWN_FOR_SOME
+    return _BY_HEALTH.get(row.health, UNKNOWN)
+
+
+def line_health_state(row: LineHealth) -> State:
+    """The state of an address or a pool for the clients on one line."""
     return _BY_HEALTH.get(row.health, UNKNOWN)
 
 

@@ -1,0 +1,88 @@
+"""A server that only China Mobile's location does not reach: on every page that shows health, in both languages."""
+
+import json
+
+import httpx
+import pytest
+from playwright.sync_api import expect
+from processes import eventually
+
+import given
+from console.accessibility import findings_in_both_themes
+from trunkline.console.i18n import Translator
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.settings import Settings
+from trunkline.results.status import AddressStatus
+
+CARRIERS = ("mobile", "telecom", "unicom")
+
+
+@pytest.fixture
+def cut(console):
+    """Three locations report on the server of Mobile."""
+    with console.tutorial.node.client() as client:
+        client.apply(
+            [
+                Settings(by_line=True),
+                *(Location(name=one, lines=(one,)) for one in CARRIERS),
+                given.monitor("far", port=80, interval=600, places=CARRIERS),
+                given.address("server-mobile", "127.1.1.1", monitors=["far"]),
+            ]
+        )
+        task = {"address": "server-mobile", "endpoint": "127.1.1.1", "monitor": "far", "port": 80}
+        for place in ("telecom", "unicom", "mobile"):
+            state, reason = ("alert", "no_answer") if place == "mobile" else ("ok", "connected")
+            result = {"state": state, "reason": {"code": reason, "seconds": 1, "milliseconds": 5}}
+            client.report(place, [{**task, **result, "ago": 0, "lasts": 1800}])
+        yield client
+
+
+@pytest.mark.parametrize(
+    ("locale", "mobile", "sentence"),
+    [
+        ("en-US", "China Mobile", "up for China Telecom, China Unicom; down for China Mobile: 1 of 1 location"),
+        ("zh-CN", "中国移动", "对中国电信、中国联通正常；对中国移动异常：1 个探测点中有 1 个失败"),
+    ],
+)
+def test_pages_say_for_whom_it_is_down(cut, open_page, locale, mobile, sentence):
+    t = Translator(locale[:2])
+    page = open_page("/", locale=locale)
+    problem = page.locator(".incident-list > li")
+    expect(problem).to_contain_text([sentence])
+    expect(problem).to_contain_text(["127.2.2.2"])
+
+    page.goto("/addresses/server-mobile")
+    rows = page.locator(".by-line tbody tr")
+    expect(rows).to_have_count(4)
+    expect(rows.filter(has_text=mobile).locator(".chip")).to_contain_text(t("Down"))
+    assert findings_in_both_themes(page) == []
+
+    page.goto("/simulate?cut_address=server-mobile&cut_line=unicom")
+    expect(page.locator(".effects")).to_contain_text(f"{t('Down for some lines')}: server-mobile ({mobile}, ")
+
+
+def test_the_form_of_a_location_keeps_and_changes_its_lines(cut, open_page):
+    page = open_page("/settings?part=places")
+    row = page.get_by_role("row").filter(has_text="On the lines: China Mobile")
+    row.get_by_role("button", name="Edit").click()
+    expect(page.get_by_label("Lines", exact=True)).to_have_value("mobile")
+    page.get_by_label("Lines", exact=True).fill("中国移动，edu")
+    page.get_by_role("button", name="Preview").click()
+    page.get_by_role("dialog").last.get_by_role("button", name="Apply").click()
+    expect(page.get_by_text("On the lines: China Mobile, ")).to_be_visible()
+    assert cut.get("place", "mobile").body["lines"] == ["mobile", "edu"]
+
+
+def test_commands_api_and_metrics_say_the_same(cut, console):
+    node = console.tutorial.node
+    eventually(lambda: cut.statuses(AddressStatus, contains="server-mobile")[0].lines)
+    shown = " ".join(node.run("show", "address", "server-mobile").stdout.split())
+    assert "for mobile unavailable down 1 of 1 location" in shown
+    assert "for telecom available up" in shown
+    simulated = json.loads(node.run("simulate", "--cut", "server-mobile:telecom", "--json").stdout)
+    assert simulated["down_for"] == {"server-mobile": ["mobile", "telecom", "default"]}
+    metrics = httpx.get(
+        f"http://127.0.0.1:{node.http}/metrics", headers={"Authorization": f"Bearer {console.token}"}
+    ).text
+    assert 'trunkline_address_up_for_line{address="server-mobile",line="mobile"} 0.0' in metrics
+    assert 'trunkline_address_up_for_line{address="server-mobile",line="telecom"} 1.0' in metrics
