@@ -49,6 +49,7 @@ def test_pages_say_for_whom_it_is_down(cut, open_page, locale, mobile, sentence)
     page = open_page("/", locale=locale)
     problem = page.locator(".incident-list > li")
     expect(problem).to_contain_text([sentence])
+    expect(problem).to_contain_text([t("Down for some lines")])
     expect(problem).to_contain_text(["127.2.2.2"])
 
     page.goto("/addresses/server-mobile")

@@ -28,6 +28,7 @@ from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import (
     DEGRADED,
     DOWN,
+    DOWN_FOR_SOME,
     DRAINING,
     FORCED_DOWN,
     NORMAL,
@@ -322,7 +323,8 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
         endpoint = f" ({row.endpoint})" if row.endpoint else ""
         since = (duration(t, row.since), t(": ")) if row.since else ()
         why = html_tag("span", {}, *since, t.reason(row.reason))
-        cause.show(link, span(endpoint, "quiet"), chip(t, INCIDENT_STATES.get(row.state, DOWN)), why)
+        state = DOWN_FOR_SOME if row.state == "down" and row.lines else INCIDENT_STATES.get(row.state, DOWN)
+        cause.show(link, span(endpoint, "quiet"), chip(t, state), why)
         effect.show(span(t.reason(row.effect_reason)), _details(t, row))
         may, is_overridden = ctx.has_role("operator"), not row.reason.codes.isdisjoint(("set_by_hand", "forced"))
         drain.set_visibility(may and row.state in ("down", "held", "degraded") and not is_overridden)
