@@ -69,7 +69,7 @@ async def read_moments(node: Node, *, first: str | None, limit: int, **wanted: A
     """
     store = node.store
     found = list(await store.read_log(MOMENT, limit=limit, **wanted))
-    earlier = wanted | ({"until": math.nextafter(found[-1].at, 0)} if found else {})
+    earlier: dict[str, Any] = wanted | ({"until": math.nextafter(found[-1].at, 0)} if found else {})
     while len(found) < limit and (last := await store.read_log(SWITCH, limit=1, **earlier)):
         at = last[0].at
         earlier["until"] = math.nextafter(at, 0)
