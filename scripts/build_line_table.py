@@ -39,6 +39,10 @@ from trunkline.lines.table_file import pack_layer, pack_table
 ROOT = Path(__file__).resolve().parent.parent
 DATA = ROOT / "src/trunkline/lines/data"
 CURATED = ("carriers_asn.csv", "clouds_asn.csv", "supernets.csv", "provinces.csv", "continents.csv", "lines.csv")
+SAME_LISTS = {"983693ae": "ddf1f3f2"}
+"""Lists that differ from earlier ones only in names of lines keep their label. With a new one, nodes would show
+different tables during an upgrade, and ask for a rebuild that changes nothing."""
+
 ATTRIBUTION = {
     "asn": (
         "RouteViews, https://www.routeviews.org",
@@ -122,7 +126,7 @@ def build(country: Layer, asn: Layer) -> tuple[LineTable, dict[str, bytes]]:
     """The table from these layers and the curated lists, and the files of both."""
     sources = ", ".join(one.source.file.removeprefix("@ip-location-db/") for one in (asn, country))
     lists = _sha256(b"".join(map(_curated, CURATED)))[:8]
-    version = f"{asn.source.date} (ip-location-db {sources}, lists {lists})"
+    version = f"{asn.source.date} (ip-location-db {sources}, lists {SAME_LISTS.get(lists, lists)})"
     table = compose((country, asn, supernets(), special()), version)
     return table, {f"{layer.name}.xz": pack_layer(layer) for layer in (country, asn)} | {
         "table.zlib": pack_table(table)

@@ -72,5 +72,9 @@ def test_the_manifest_describes_the_embedded_table() -> None:
     assert manifest()["version"] == embedded().version
 
 
+def test_the_table_has_the_label_that_released_nodes_give_these_networks() -> None:
+    assert embedded().version.endswith("2.3.2026061719, lists ddf1f3f2)")
+
+
 def test_the_table_is_small() -> None:
     assert sum(len(file.read_bytes()) for file in files("trunkline.lines").joinpath("data").iterdir()) < 2_250_000
