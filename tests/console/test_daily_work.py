@@ -15,10 +15,12 @@ from console.accessibility import findings, findings_in_both_themes
 from console.conftest import Open
 from console.console_server import TutorialConsole
 from console.test_canvas import CANVAS, card
+from console.test_events_page import EVERY_CHANGE
 from given import address, domain, monitor, override
 from ports import free_port
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
+from trunkline.results.logs import LoggedAlert
 
 COUNT_CLICKS = "addEventListener('mousedown', () => sessionStorage.clicks = +(sessionStorage.clicks ?? 0) + 1, true)"
 
@@ -165,25 +167,42 @@ def test_mistakes_are_explained_below_their_field_and_the_text_stays(
     assert len(client.get("pool", "Unicom").body["addresses"]) == 1
 
 
-def test_a_refusal_is_shown_in_its_dialog_or_else_legibly(open_page: Open, client: Client) -> None:
-    page = open_page("/addresses")
-    button(page, "Drain server-unicom").click()
+def test_a_refusal_is_shown_in_its_dialog_or_else_legibly(visit: Open, t: Translator, client: Client) -> None:
+    page = visit("/addresses")
+    button(page, t("Drain {name}", name="server-unicom")).click()
     dialog = page.get_by_role("dialog")
-    button(dialog, "Drain").click()
-    expect(dialog.locator(".q-field--error")).to_contain_text("Say why")
-    dialog.get_by_label("Reason").fill("mine")
+    button(dialog, t("Drain")).click()
+    expect(dialog.locator(".q-field--error")).to_contain_text(t("Say why, so that others know when it may end."))
+    dialog.get_by_role("textbox").fill("mine")
     client.put(override("server-unicom", "down"))
-    button(dialog, "Drain").click()
-    expect(dialog).to_contain_text("Another user changed this")
-    expect(dialog.get_by_label("Reason")).to_have_value("mine")
-    button(dialog, "Cancel").click()
-    button(page, "Put server-unicom back").click()
-    expect(button(dialog, "Apply")).to_be_visible()
-    client.delete("override", "server-unicom")
-    button(dialog, "Apply").click()
+    button(dialog, t("Drain")).click()
+    expect(dialog).to_contain_text({"en": "Another user changed this", "zh": "已被他人修改"}[t.language])
+    expect(dialog.get_by_role("textbox")).to_have_value("mine")
+    button(dialog, t("Cancel")).click()
+    put_back = button(page, t("Put {name} back", name="server-unicom"))
+    put_back.click()
+    dialog.get_by_label(t("Reason (saved in the history)")).fill("repaired")
+    client.put(override("server-unicom", "drain"))
+    button(dialog, t("Apply")).click()
     expect(page.locator(".q-notification")).to_be_visible()
     expect(dialog).to_have_count(0)
     assert findings_in_both_themes(page) == []
+    put_back.click()
+    expect(dialog.get_by_role("textbox")).to_have_value("repaired")
+
+
+def test_a_drain_causes_an_alert_if_the_user_asks_for_it(visit: Open, t: Translator, client: Client) -> None:
+    client.put(EVERY_CHANGE)
+    page = visit("/addresses")
+    button(page, t("Drain {name}", name="server-telecom")).click()
+    dialog = page.get_by_role("dialog")
+    dialog.get_by_role("textbox").fill("disks")
+    dialog.get_by_role("checkbox", name=t("Send alerts about it meanwhile")).click()
+    button(dialog, t("Drain")).click()
+    expect(dialog).to_have_count(0)
+    since = client.get("override", "server-telecom").body["since"]
+    alerts = eventually(lambda: client.log(LoggedAlert, key="Telecom", since=since))
+    assert alerts[0].not_sent is None
 
 
 def test_enter_takes_the_suggestion_for_words_in_any_order(

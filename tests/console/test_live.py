@@ -14,7 +14,7 @@ from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.frame import Notice, notices
-from trunkline.console.i18n import Translator
+from trunkline.console.i18n import Translator, zone_of
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.status import NodeStatus, ProblemStatus
 
@@ -33,7 +33,7 @@ def notices_for(language: str = "en", *reasons: Reason, **status: Any) -> tuple[
     """`reasons` is the state of the node."""
     reason = several(reasons or [ANSWERING])
     found = NodeStatus(True, str(reason), reason, False, 7, "", {}, ())
-    return notices(Translator(language), ConsoleState(replace(found, **status)))
+    return notices(Translator(language, zone_of("UTC")), ConsoleState(replace(found, **status)))
 
 
 def test_a_healthy_node_causes_no_notice() -> None:
@@ -55,7 +55,7 @@ def test_a_problem_of_the_node_is_shown_once_with_what_still_works(language: str
 
 def test_other_reasons_for_old_answers_are_shown_separately() -> None:
     found = notices_for("en", Reason("answering_snapshot", at=0), FAILURE, problems=(STORE,), stale=True)
-    assert found[1:] == (Notice("Answering from the snapshot of 1970-01-01 00:00:00 UTC"),)
+    assert found[1:] == (Notice("Answering from the snapshot of 1970-01-01 00:00:00"),)
 
 
 def test_ages_are_updated_without_new_data(open_page: Open) -> None:

@@ -120,12 +120,12 @@ class DraftSession:
 
     async def _review(self, why: str) -> None:
         plan = await self.ctx.call(self.ctx.client.plan, self.draft.documents())
-        reason_given = await confirm_plan(self.ctx.t, plan, why)
-        if reason_given is None:
-            return
+        await confirm_plan(self.ctx.t, plan, self._write, why)
+
+    async def _write(self, why: str) -> None:
         self._is_writing = True
         try:
-            applied = await apply_draft(self.ctx, self.draft, self.state, reason_given)
+            applied = await apply_draft(self.ctx, self.draft, self.state, why)
         finally:
             self._is_writing = False
             self._redraw()
@@ -158,10 +158,8 @@ class DraftSession:
         if not back.changes:
             self.ctx.show_error_text(self.ctx.t("There is nothing to undo: other users have changed all of it since."))
             return False
-        why = await confirm_plan(self.ctx.t, await self.ctx.call(self.ctx.client.plan, back.documents()), reason)
-        if why is not None:
-            await apply_draft(self.ctx, back, now, why)
-        return why is not None
+        plan = await self.ctx.call(self.ctx.client.plan, back.documents())
+        return await confirm_plan(self.ctx.t, plan, partial(apply_draft, self.ctx, back, now), reason) is not None
 
     async def _restore_override(self, id: DocumentId, change: Change, reason: str) -> bool:
         """Restores an override, because a rollback does not change them. Returns whether the user agreed."""

@@ -12,7 +12,7 @@ from trunkline.console.console_state import ConsoleState
 from trunkline.console.drafts.kept import KeptDraft
 from trunkline.console.drafts.zone import SIGNED, RecordInput, ZoneDraft
 from trunkline.console.page import Page, PageContext
-from trunkline.console.parts.confirm import confirm_by_name, confirm_plan
+from trunkline.console.parts.confirm import confirm_by_name, confirm_write
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
@@ -252,10 +252,8 @@ class _ZonePage:
             self._fields.show_error(draft.with_row_names(error) if isinstance(error, DocumentError) else error)
             return
         self._fields.clear_errors()
-        why = await confirm_plan(self._t, replace(plan, warnings=(*warnings, *plan.warnings)))
-        if why is None:
-            return
-        if await self._ctx.try_call(self._ctx.client.put, _zone_of(draft), why=why, expected=draft.revision):
+        plan = replace(plan, warnings=(*warnings, *plan.warnings))
+        if await confirm_write(self._ctx, plan, self._ctx.client.put, _zone_of(draft), expected=draft.revision):
             await self._reload()
             self._focus()
             ui.notify(self._t("Applied. DNS answers with the new records."), type="positive")

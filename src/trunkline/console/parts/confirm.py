@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
+from typing import TypeVar
 
 from nicegui import ui
 
@@ -18,19 +19,31 @@ from trunkline.console.traffic import draw_changed_loads
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import Plan
 
+T = TypeVar("T")
+
+REFUSED = "refused_reason"
+"""In the storage of a page: the documents of the last refused write, and the reason that was typed for it."""
+
 MAX_ANSWERS = 50
 """Groups of changed answers that are listed; of the others only the number is shown."""
 
 
-async def confirm_plan(t: Translator, plan: Plan, reason: str = "") -> str | None:
-    """Shows a plan and asks for a reason, with `reason` as its default. Returns the reason, or None for "Back"."""
+async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitable[T]], reason: str = "") -> T | None:
+    """Shows a plan and asks for a reason, with `reason` as its default. Returns what `write` returns for it, or None
+    for "Back". If `write` raises, the next preview of these documents has the typed reason."""
+    storage, ids = ui.context.client.storage, {(one.kind, one.key) for one in plan.documents}
+    refused, typed = storage.get(REFUSED, ((), ""))
     with titled_dialog(t("Preview changes"), "plan") as dialog:
         draw_plan(t, plan)
-        why = ui.input(t("Reason (saved in the history)"), value=reason)
+        why = ui.input(t("Reason (saved in the history)"), value=reason if ids.isdisjoint(refused) else typed)
         why.props("autofocus autocomplete=off").classes("wide")
         dialog_buttons(dialog, t("Back"), t("Apply"), lambda: dialog.submit(why.value))
         why.on("keydown.enter", lambda: dialog.submit(why.value))
-    result: str | None = await dialog_result(dialog)
+    if (typed := await dialog_result(dialog)) is None:
+        return None
+    storage[REFUSED] = ids if typed != reason else (), typed
+    result = await write(typed)
+    storage.pop(REFUSED, None)
     return result
 
 
@@ -39,10 +52,7 @@ async def confirm_write(
 ) -> bool:
     """Shows a plan and calls `write` with the reason if the user agrees. Returns whether they did. Raises
     TrunklineError."""
-    why = await confirm_plan(ctx.t, plan, reason)
-    if why is not None:
-        await ctx.write(write, *given, why=why, **named)
-    return why is not None
+    return await confirm_plan(ctx.t, plan, lambda why: ctx.write(write, *given, why=why, **named), reason) is not None
 
 
 async def confirm_action(t: Translator, title: str, warning: str, action: str) -> bool:
