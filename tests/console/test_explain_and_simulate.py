@@ -128,5 +128,10 @@ def test_a_simulated_failure_shows_changed_answers_and_changes_nothing(open_page
     page.get_by_label("Failed addresses").fill("server-tel")
     page.get_by_role("option", name="server-telecom").click()
     expect(page.get_by_role("row", name=re.compile(r"China Telecom 127\.2\.2\.2 127\.3\.3\.3"))).to_be_visible()
+    for typed in ("unicom china", "广东电信"):
+        page.get_by_label("Lines whose own pools fail").fill(typed)
+        page.keyboard.press("Enter")
+    page.get_by_label("Remove China Mobile").click()
+    expect(page).to_have_url(re.compile("line=unicom(,|%2C)cn_telecom_guangdong"))
     page.goto("/probe?name=gtm.example.com")
     expect(page.get_by_role("row", name=re.compile("China Mobile"))).to_contain_text("127.1.1.1")

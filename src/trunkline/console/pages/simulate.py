@@ -2,26 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from nicegui import ui
 
 from trunkline.client.answer_groups import AnswerGroup, group_answers
-from trunkline.console.console_state import ConsoleState
+from trunkline.console.console_state import STATUS_TYPES, ConsoleState
 from trunkline.console.diagnostics.query_form import Inquiry, names_by_endpoint, read_names, set_page_url
+from trunkline.console.forms.members import LineNames
+from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.confirm import draw_answer_rows, draw_answer_table
 from trunkline.console.parts.data_table import ListPager
-from trunkline.console.parts.fields import search_select
-from trunkline.console.parts.formatting import line_title
+from trunkline.console.parts.fields import OFFERED
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, span
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.console.traffic import loads_markup
 from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Simulation
+from trunkline.results.status import AddressStatus
 
 DRAWN = 60
 """Answers in the diagram; the table beside it has all of them."""
@@ -38,6 +41,47 @@ async def build(ctx: PageContext) -> None:
     _Simulate(ctx)
 
 
+class _Choice:
+    """Chosen addresses, pools or lines. The parameter `field` of the page's URL has the first `value`."""
+
+    def __init__(self, ctx: PageContext, field: str, label: str, on_change: Callable[[], None]) -> None:
+        self._ctx, self._kind, self._on_change = ctx, field.removeprefix("cut_"), on_change
+        self.value = [*dict.fromkeys(one for one in ctx.query.get(field, "").split(",") if one)]
+        with ui.element("div").classes("chosen"):
+            Text("span", label, "quiet").props("aria-hidden=true")
+            Picker(ctx.t, label, self._suggest, self._add, ctx.t("Search"))
+            self._chips = ui.element("div")
+        self._draw()
+
+    async def _suggest(self, typed: str) -> Sequence[Option]:
+        if self._kind == "line":
+            return LineNames(self._ctx.t).options(typed)
+        rows = (await self._ctx.statuses(STATUS_TYPES[self._kind], OFFERED, order="key", contains=typed)).rows
+        found = [(row.name, row.endpoint if isinstance(row, AddressStatus) else "") for row in rows]
+        options = [Option(name, name, ip, bool(typed) and typed in (name, ip)) for name, ip in found]
+        return sorted(options, key=lambda one: not one.is_exact)
+
+    async def _add(self, name: str) -> None:
+        self._set([*dict.fromkeys((*self.value, name))])
+
+    def _remove(self, name: str) -> None:
+        self._set([one for one in self.value if one != name])
+
+    def _set(self, value: list[str]) -> None:
+        self.value = value
+        self._draw()
+        self._on_change()
+
+    def _draw(self) -> None:
+        t = self._ctx.t
+        with self._chips.clear():
+            for name in self.value:
+                label = LineNames(t).label(name) if self._kind == "line" else name
+                chip = ui.chip(label, removable=True).props("dense outline")
+                chip.props["remove-aria-label"] = t("Remove {name}", name=label)
+                chip.on_value_change(partial(self._remove, name))
+
+
 class _Simulate:
     def __init__(self, ctx: PageContext) -> None:
         self._ctx, self._t, t = ctx, ctx.t, ctx.t
@@ -47,11 +91,11 @@ class _Simulate:
                 self._fields = {
                     "address": self._choice("address", t("Failed addresses")),
                     "pool": self._choice("pool", t("Failed pools")),
-                    "line": self._choice("line", t("Lines whose own pools fail"), [*t.lines]),
+                    "line": self._choice("line", t("Lines whose own pools fail")),
                 }
             with ui.element("div").classes("columns"):
                 self._fields["cut_address"] = self._choice("cut_address", t("Addresses that only some lines lose"))
-                self._fields["cut_line"] = self._choice("cut_line", t("Lines that lose them"), [*t.lines])
+                self._fields["cut_line"] = self._choice("cut_line", t("Lines that lose them"))
             self._status = Text("p", "", "message").props("role=status")
             self._inquiry = Inquiry(ctx, self._ask)
         with panel(t("Traffic that moves")).set_visibility(False) as self._traffic:
@@ -63,16 +107,8 @@ class _Simulate:
         with panel(t("Side effects")).set_visibility(False) as self._effects:
             self._list = MarkupElement("ul", classes="effects")
 
-    def _choice(self, field: str, label: str, options: Sequence[str] = ()) -> ui.select:
-        chosen = [one for one in self._ctx.query.get(field, "").split(",") if one]
-        offered = [*dict.fromkeys((*chosen, *options))]
-        kind = field.removeprefix("cut_")
-        called = {line: line_title(self._t, line) for line in offered} if kind == "line" else offered
-        drawn = ui.select(called, value=chosen, label=label, multiple=True, with_input=True)
-        drawn.props("use-chips outlined dense").on_value_change(self._start)
-        if kind != "line":
-            search_select(self._ctx, drawn, kind)
-        return drawn
+    def _choice(self, field: str, label: str) -> _Choice:
+        return _Choice(self._ctx, field, label, self._start)
 
     def _start(self) -> None:
         set_page_url("/simulate", {field: ",".join(drawn.value) for field, drawn in self._fields.items()})
