@@ -39,6 +39,9 @@ def client(gtm: Client) -> Client:
         ({"keys": None, "without": [A]}, {"address": "192.0.2.1"}, [B]),
         ({"keys": None}, {"line": "中国电信"}, [B]),
         ({"keys": None}, {"line": "unicom"}, []),
+        ({"keys": None}, {"mentions": ["rest", "中国电信"]}, [B]),
+        ({"keys": [A, C]}, {"mentions": ["old"]}, [A]),
+        ({"keys": None}, {"mentions": ["ttl:30"]}, []),
         ({"keys": None}, {"health": "exceptional"}, []),
     ],
 )

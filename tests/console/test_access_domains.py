@@ -140,6 +140,26 @@ def test_names_are_filtered_sorted_and_selected_one_by_one(
         expect(names).to_have_count(25)
 
 
+@in_both_languages
+def test_the_search_finds_what_rows_show_and_exactly_those_are_changed(
+    open_page: Open, client: Client, t: Translator
+) -> None:
+    client.apply([domain(f"{name}.example.com", ["Old"], policy="weight", ttl=777) for name in ("shop1", "site1")])
+    page = open_page("/domains", locale=t.language)
+    for typed, names in (("777", ["shop1", "site1"]), ("777 Unicom", []), ("中国电信", ["gtm"])):
+        page.get_by_label(t("Search"), exact=True).fill(typed)
+        expect(page.locator("tbody a.name")).to_have_text([f"{name}.example.com" for name in names])
+    page.get_by_label(t("Search"), exact=True).fill(f"{t('Weighted')} old")
+    page.get_by_role("checkbox", name=t("Select all {count}", count=2), exact=True).click()
+    button(page, t("Disable")).click()
+    agree(page, t)
+    expect(page.locator("tbody .chip")).to_contain_text([t("Disabled")] * 2)
+    assert [one.name for one in client.statuses(DomainStatus, enabled=False)] == [
+        "shop1.example.com",
+        "site1.example.com",
+    ]
+
+
 def test_a_viewer_can_select_nothing(open_page: Open) -> None:
     page = open_page("/domains", role="viewer")
     expect(page.get_by_text("Access domains: 1")).to_be_visible()

@@ -12,6 +12,7 @@ from trunkline.api.bodies import read_json, respond_in_parts
 from trunkline.api.documents import Expected
 from trunkline.api.filters import AccessDomainFilter, StatusFilter
 from trunkline.api.headers import Sent
+from trunkline.api.mentions import Mentions
 from trunkline.api.router import JSON, V1Router
 from trunkline.api.status import selected_keys
 from trunkline.control.documents.bulk import edit_many
@@ -44,11 +45,13 @@ def _body() -> dict[str, Any]:
     response_model=ApplyResult,
     body=_body,
 )
-async def patch_many(sent: Sent, matching: Matching, status: WithStatus, expected: Expected = None) -> Response:
+async def patch_many(
+    sent: Sent, matching: Matching, status: WithStatus, mentions: Mentions = (), expected: Expected = None
+) -> Response:
     """Sets their TTL, enables or disables them, or replaces one of their pools, which it can also delete. It changes
     those that match the filters and are among the `keys`."""
     with operation():
-        keys, edit = await _read(sent.request, sent.node, matching, status)
+        keys, edit = await _read(sent.request, sent.node, matching, status, tuple(mentions))
         done = await edit_many(sent.node, keys, edit, by=sent.caller, why=sent.why, expected=expected, token=sent.token)
         return await respond_in_parts(done, etag=done.revision)
 
@@ -56,22 +59,24 @@ async def patch_many(sent: Sent, matching: Matching, status: WithStatus, expecte
 @router.add(
     "POST /plan/access_domains", VIEWERS, "Plan a change of many access domains", response_model=Plan, body=_body
 )
-async def plan_many(request: Request, node: ThisNode, matching: Matching, status: WithStatus) -> Response:
+async def plan_many(
+    request: Request, node: ThisNode, matching: Matching, status: WithStatus, mentions: Mentions = ()
+) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     with operation():
-        found = await plan_edit(node, *await _read(request, node, matching, status))
+        found = await plan_edit(node, *await _read(request, node, matching, status, tuple(mentions)))
         return await respond_in_parts(found, etag=found.revision)
 
 
 async def _read(
-    request: Request, node: Node, matching: AccessDomainFilter, status: StatusFilter
+    request: Request, node: Node, matching: AccessDomainFilter, status: StatusFilter, mentions: Mentions
 ) -> tuple[list[str], BulkEdit]:
     """The selected keys and the edit. Given keys that do not exist remain, so that they are refused."""
     edit = await asyncio.to_thread(read_document, BulkEdit, await read_json(request), lambda path: "")
-    found = await selected_keys(request, node, AccessDomain.kind, matching, status)
+    found = await selected_keys(request, node, AccessDomain.kind, matching, status, mentions=mentions)
     left_out = set(edit.without)
     if edit.keys is not None:
-        if (matching, status) != (AccessDomainFilter(), StatusFilter()):
+        if mentions or (matching, status) != (AccessDomainFilter(), StatusFilter()):
             left_out |= node.config.access_domains.keys() - set(found)
         found = [*dict.fromkeys(edit.keys)]
     return [key for key in found if key not in left_out], edit

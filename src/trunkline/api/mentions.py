@@ -26,11 +26,11 @@ Mentions = Annotated[
         max_length=20,
         description="only those with this word in the name, remark, type, reason, lines, answers or references; can be "
         "repeated. Spaces separate alternatives, which can also be `state:ok_alert`, `state:disabled`, `state:drain`, "
-        "`policy:weight`, `reason:refused` and so on",
+        "`policy:weight`, `ttl:60`, `reason:refused` and so on",
     ),
 ]
 
-CODES = ("state:", "policy:", "reason:")
+CODES = ("state:", "policy:", "reason:", "ttl:")
 
 
 class Search:
@@ -82,5 +82,7 @@ def _codes(document: Document, status: Status, config: Config) -> Iterator[str]:
     yield f"state:{'disabled' if status.is_disabled else override.state if override else status.health}"
     if isinstance(document, AccessDomain | Pool):
         yield f"policy:{document.policy}"
+    if isinstance(document, AccessDomain):
+        yield f"ttl:{document.ttl}"
     if not isinstance(document, Monitor):
         yield from (f"reason:{code}" for code in status.reason.codes)

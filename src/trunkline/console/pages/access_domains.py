@@ -12,12 +12,13 @@ from trunkline.console.console_state import row_key
 from trunkline.console.diagnostics.query_form import set_page_url
 from trunkline.console.drafts.bulk import Selection, change_ttl, names_of, replace_pool, review_edit, suggest
 from trunkline.console.forms.dialog import open_form
+from trunkline.console.forms.members import LineNames
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.pages.objects import POOL_STATES
 from trunkline.console.parts.data_table import Rows, StatusPager, draw_table
-from trunkline.console.parts.fields import OFFERED
 from trunkline.console.parts.formatting import MAX_LISTED, display_name, object_path, policy_name
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span
+from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import DISABLED, UP, chip, state_of
 from trunkline.console.parts.widgets import Text, focus, named, search_input
 from trunkline.results.status import DomainStatus, PoolStatus, ZoneStatus
@@ -63,9 +64,7 @@ class _Filters:
         return drawn.classes("search")
 
     async def _lines(self, typed: str) -> Sequence[str]:
-        t, wanted = self._ctx.t, typed.casefold()
-        found = (code for code, one in t.lines.items() if wanted in f"{code} {one.name} {one.zh}".casefold())
-        return sorted(map(t.line, found), key=len)[:OFFERED]
+        return [one.label for one in LineNames(self._ctx.t).options(typed)]
 
     def __getitem__(self, name: str) -> str:
         return str(self._inputs[name].value or "").strip()
@@ -76,10 +75,9 @@ class _Filters:
 
     def of_api(self) -> dict[str, Json]:
         """Those that are set."""
-        texts = {"contains": self["search"], **{name: self[name] for name in ("zone", "pool", "line", "address")}}
+        texts = {**search_filter(self["search"]), **{name: self[name] for name in ("zone", "pool", "line", "address")}}
         if texts["line"]:  # the node knows custom lines only by their codes
-            lines = self._ctx.t.lines
-            texts["line"] = next((code for code in lines if self._ctx.t.line(code) == self["line"]), self["line"])
+            texts["line"] = LineNames(self._ctx.t).code(self["line"])
         return {name: text for name, text in texts.items() if text} | dict(POOL_STATES[self["state"]][1])
 
 

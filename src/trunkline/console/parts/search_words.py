@@ -33,4 +33,5 @@ def search_filter(typed: str | None) -> Mapping[str, Json]:
 
 @lru_cache(256)
 def _alternatives(word: str) -> str:
-    return " ".join([word, *(code for code, text in _TEXTS.items() if word in text)])
+    ttl = [f"ttl:{word}"] if word.isdecimal() else []
+    return " ".join([word, *ttl, *(code for code, text in _TEXTS.items() if word in text)])
