@@ -6,6 +6,7 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from functools import cache, partial
+from math import inf
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
@@ -26,25 +27,31 @@ INTERVAL = 2.0
 MAX_SHARE = 0.05
 """Maximum share of the time that is spent on rankings."""
 
-REWRITE_AFTER = 600.0
-"""Seconds until this node changes the lines of the same location again. Other nodes may see it at another address."""
+MOVE_AFTER = 600.0
+"""Seconds until the address of a location may change again. An agent with several addresses may use them in turn."""
 
 Write = Callable[[Config, Sequence[Document], Sequence[Key], str], Awaitable[bool]]
 """Writes and deletes documents with a reason, unless they have changed since that config."""
 
 
 class LocationLines:
-    """Finds the lines of locations by their addresses. All nodes need the same, so they are stored."""
+    """Finds the lines of locations by their addresses. All nodes need the same, so they are stored.
+
+    Nodes may see an agent at different addresses, so each replaces stored lines only when its own finding changes.
+    """
 
     def __init__(self, node: NodeStatus, write: Write) -> None:
         self._node, self._write = node, write
         self._addresses: dict[str, str] = {}
-        self._written: dict[str, float] = {}
+        self._moved: dict[str, float] = {}
+        self._found: Mapping[str, tuple[str, ...]] = {}
         self._due = asyncio.Event()
 
     def note(self, place: str, address: str) -> None:
         """A location has sent reports from that address."""
-        if address and self._addresses.get(place) != address:
+        before, now = self._addresses.get(place), time.monotonic()
+        if address and address != before and now >= self._moved.get(place, -inf) + MOVE_AFTER:
+            self._moved[place] = now if before else -inf
             self._addresses[place] = address
             self._due.set()
 
@@ -57,22 +64,23 @@ class LocationLines:
                 await self._store(self._node.config, self._node.publisher.compiler.table)
 
     async def _store(self, config: Config, table: LineTable) -> None:
-        here, now = self._node.place, time.monotonic()
+        here = self._node.place
         known = config.locations | {here} if config.locations - {here} else frozenset()
         addresses = {place: [address] for place, address in self._addresses.items() if place not in config.nodes}
         if known:
             addresses[here] = self._own_addresses()
+        found = {place: shared_lines(addresses[place], table) for place in known & addresses.keys()}
         put, deleted = list[FoundLines](), [name for name in config.found_lines if name not in known]
-        for place in known & addresses.keys():
-            lines, stored = shared_lines(addresses[place], table), config.found_lines.get(place)
-            is_due = now - self._written.get(place, -REWRITE_AFTER) >= REWRITE_AFTER
-            if lines and (stored is None or (is_due and lines != stored.lines)):
+        for place, lines in found.items():
+            stored = config.found_lines.get(place)
+            if stored and lines in (stored.lines, self._found.get(place)):
+                continue
+            if lines:
                 put.append(FoundLines(name=place, lines=lines))
-            elif stored and not lines and is_due:
+            elif stored:
                 deleted.append(place)
         if await self._write(config, put, [(FoundLines.kind, name) for name in deleted], "the lines of locations"):
-            changed = (*(one.name for one in put if one.name in config.found_lines), *deleted)
-            self._written |= dict.fromkeys(changed, now)
+            self._found = found
 
     def _own_addresses(self) -> list[str]:
         """The addresses at which this node answers."""
