@@ -7,6 +7,8 @@ import pytest
 import given
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.rename import renamed
+from trunkline.documents.settings import Settings
+from trunkline.documents.staged import delayed
 from trunkline.lines.catalogue import chain
 from trunkline.steering.choose import choose, configured_lines
 from trunkline.steering.ranking import LASTING, Ranker, ranked_lists
@@ -97,6 +99,37 @@ def test_the_first_order_waits_for_the_first_time_of_each_server(network):
     assert network.gets("telecom") == "c"
     network.look(a=(10, 70))
     assert network.gets() == "a"
+
+
+def test_a_server_that_never_gets_a_time_does_not_prevent_the_first_order(network):
+    network.look(b=(90, 90), c=(50, 50))
+    network.look(LASTING - 1)
+    assert network.gets() == "a"
+    network.look()
+    assert network.gets() == "c"
+
+
+def test_a_region_like_all_others_has_no_order_of_its_own_and_noise_gives_it_none(network):
+    places = Location(name="m", lines=("cn_region_beijing",)), Location(name="t", lines=("oversea",))
+    network.config = network.config.changed(places, (), 2)
+    network.look(a=(10, 10), b=(12, 12), c=(50, 50))
+    network.look(b=(9, 15))
+    (ranking,) = network.config.rankings.values()
+    assert (network.writes, [one.line for one in ranking.orders]) == (1, ["default"])
+
+
+@pytest.mark.parametrize(
+    ("staged", "waits"),
+    [
+        (Location(name="m", lines=("edu",)), True),
+        (Settings(by_line=True), True),
+        (given.address("z", "192.0.2.9"), False),
+    ],
+)
+def test_a_node_that_waits_for_other_lines_of_locations_writes_no_ranking(network, staged, waits):
+    network.look(a=(90, 90), b=(20, 20), c=(50, 50))
+    keys = {("ranking", name) for name in network.config.rankings}
+    assert delayed(keys, network.config, network.config.changed([staged], (), 9)) == (keys if waits else set())
 
 
 def test_members_without_a_time_come_last_in_their_order(network):

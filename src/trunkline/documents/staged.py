@@ -10,8 +10,10 @@ from collections.abc import Collection
 from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import ActiveMember, KeptSerial, LastGood, Ranking, ZoneDeletion
 from trunkline.documents.pool import Override
+from trunkline.documents.settings import Settings
 
 
 def applies_later(config: Config, node: str) -> bool:
@@ -53,12 +55,15 @@ def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]
         return set()
     staged = staged_changes(answered, newest)
     differing = answered.dependents(staged) | newest.dependents(staged)
+    ranks_otherwise = any(kind in (Location.kind, Settings.kind) for kind, _ in staged)
 
     def waits(kind: str, name: str) -> bool:
         if kind == Override.kind:
             return name in answered.addresses and name not in newest.addresses
         if kind in (ZoneDeletion.kind, KeptSerial.kind):
             return bool(staged)
+        if kind == Ranking.kind and ranks_otherwise:
+            return True
         owners = {*answered.referrers(kind, name), *newest.referrers(kind, name)}
         return kind in (ActiveMember.kind, Ranking.kind, LastGood.kind) and not differing.isdisjoint(owners)
 

@@ -16,7 +16,7 @@ from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.pool import Address, Override, Pool
-from trunkline.health.by_line import ByLine, category_of, for_client, without_repeats
+from trunkline.health.by_line import ByLine, for_client, main_lines, without_repeats
 from trunkline.health.observation import Task
 from trunkline.health.tally import UNKNOWN, Verdict
 from trunkline.lines.catalogue import DEFAULT, chain
@@ -191,8 +191,7 @@ def _split(by_line: Mapping[str, Status]) -> Status:
     for line, one in lines:
         if not one.available:
             down.setdefault(one.reason, []).append(line)
-    working = [line for line, one in lines if one.available]
-    up = Reason("up_for", lines=tuple(line for line in working if category_of(line) is category_of(working[0])))
+    up = Reason("up_for", lines=main_lines([line for line, one in lines if one.available]))
     reason = several([up, *(Reason("down_for", lines=tuple(some), cause=cause) for cause, some in down.items())])
     health = Health.OK_ALERT if status.available else Health.EXCEPTIONAL
     return Status(health, status.available, reason, tuple((line, _for_line(line, one)) for line, one in lines))

@@ -35,6 +35,12 @@ def category_of(line: str) -> Category:
     return found.category if found else Category.CUSTOM
 
 
+def main_lines(lines: Sequence[str]) -> tuple[str, ...]:
+    """The lines to name in a summary. Regions and `default` are left out if there are others, which take precedence."""
+    last = max(min(map(category_of, lines)), Category.ISP)
+    return tuple(line for line in lines if category_of(line) <= last)
+
+
 def for_client(values: ByLine[T], lines: Sequence[str], otherwise: T) -> T:
     """The value of the first of a client's lines that has one. Every client is on `default`."""
     found = dict(values)
@@ -45,12 +51,13 @@ def without_repeats(values: Mapping[str, T], key: Callable[[T], object]) -> ByLi
     """Leaves out the lines whose value has the same `key` as that of the next wider line. The others are in order of
     precedence, `default` last.
 
-    A line directly below `default` stays: without it the region of a client would count instead of the carrier.
+    Directly below `default` only regions are left out: without a carrier, the region of a client would count instead.
     """
 
     def is_repeat(line: str) -> bool:
         wider = next((one for one in ancestors(line) if one in values), DEFAULT)
-        return wider != DEFAULT and key(values[wider]) == key(values[line])
+        is_next = wider != DEFAULT or category_of(line) is Category.REGION
+        return is_next and wider in values and key(values[wider]) == key(values[line])
 
     kept = sorted((line for line in values if not is_repeat(line)), key=lambda line: (category_of(line), line))
     return tuple((line, values[line]) for line in kept)

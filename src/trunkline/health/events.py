@@ -11,7 +11,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, DOMAIN_EVENTS, Event
 from trunkline.documents.settings import Settings
 from trunkline.health.availability import Availability, Health, Status
-from trunkline.health.by_line import ByLine, category_of
+from trunkline.health.by_line import ByLine, main_lines
 from trunkline.lines.catalogue import chain
 from trunkline.reasons.reason import Reason
 
@@ -185,15 +185,10 @@ def alert_message(change: StatusChange, config: Config, impact: Impact, flapping
 def _title(change: StatusChange) -> Reason:
     kind, key = change.subject
     if lines := change.status.down_lines:
-        return Reason("fails_for" if change.event in BAD else "still_fails_for", name=key, lines=_named(lines))
+        return Reason("fails_for" if change.event in BAD else "still_fails_for", lines=main_lines(lines), **{kind: key})
     if is_degraded(kind, change.status) and change.event in BAD:
         return Reason("address_degraded", address=key)
     return Reason(_TITLES[change.event], **{kind: key})
-
-
-def _named(lines: Sequence[str]) -> tuple[str, ...]:
-    """The lines for a title: only carriers, if there are carriers and regions."""
-    return tuple(line for line in lines if category_of(line) is category_of(lines[0]))
 
 
 def _state(change: StatusChange) -> Iterator[Reason]:

@@ -16,8 +16,8 @@ from trunkline.documents.config import Config, Key
 from trunkline.documents.node_documents import LineOrder, Ranking, list_name
 from trunkline.documents.pool import Pool
 from trunkline.health.availability import Availability
-from trunkline.health.by_line import for_client, locations_by_line, without_repeats
-from trunkline.lines.catalogue import DEFAULT, chain
+from trunkline.health.by_line import category_of, for_client, locations_by_line, without_repeats
+from trunkline.lines.catalogue import DEFAULT, Category, chain
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member
 from trunkline.steering.choose import CandidateList, Owner, address_members, pool_members, ranking_of
@@ -32,7 +32,7 @@ Times = Callable[[str], Mapping[str, float]]
 """The seconds that checks of an address take, by location; infinite where they get no response."""
 
 Gain = tuple[str, str, str, str]
-"""The kind of two members, a line, the faster member and the slower one."""
+"""The kind of two members, a line, the faster member and the slower one. Without a faster one: any with a time."""
 
 
 def ranked_lists(config: Config) -> list[Owner]:
@@ -77,20 +77,23 @@ class Ranker:
         by_line = {one.line: one for one in stored}
         found: dict[str, LineOrder] = {}
         for line in (*dict(self._places), DEFAULT):
-            own = next((by_line[one] for one in chain(line)[:-1] or (DEFAULT,) if one in by_line), None)
+            wider = chain(line) if category_of(line) >= Category.REGION else chain(line)[:-1]  # as they were left out
+            own = next((by_line[one] for one in wider if one in by_line), None)
             if order := self._next_order(self._members(owner, line), line, own):
                 found[line] = order
         return tuple(order for _, order in without_repeats(found, lambda one: (one.members, one.active)))
 
     def _next_order(self, members: Sequence[Member], line: str, stored: LineOrder | None) -> LineOrder | None:
         """The first order of a line follows from the times at once, as soon as all available members that are checked
-        have one."""
+        have one, or have been without for as long as a gain must last."""
         up = {one.name: self._time(one.kind, one.name, line) for one in members if one.available}
         if not up:
             return stored and stored.model_copy(update={"line": line})
         if stored is None:
             measured = {name: time for name, time in up.items() if time < inf}
-            if not measured or any(self._is_awaited(one, line) for one in members if one.available):
+            awaited = [one for one in members if measured and one.available and self._is_awaited(one, line)]
+            is_overdue = [self._note((one.kind, line, "", one.name)) for one in awaited]
+            if not (measured and all(is_overdue)):
                 return None
             first = sorted(measured, key=measured.__getitem__)
             return LineOrder(line=line, members=tuple(first), active=first[0])
@@ -113,6 +116,10 @@ class Ranker:
         time, other = times[gain[2]], times[gain[3]]
         if time == inf or other - time < max(GAIN_SECONDS, GAIN_SHARE * other):
             return False
+        return self._note(gain)
+
+    def _note(self, gain: Gain) -> bool:
+        """Records that a gain is there. Returns whether it has been for long enough."""
         self.gains[gain] = since = self.before.get(gain, self.now)
         return self.now - since >= LASTING
 
