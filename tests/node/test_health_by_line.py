@@ -1,6 +1,7 @@
 """A node with locations on two carriers: what it answers, stores, logs and explains."""
 
 import time
+from ipaddress import ip_network
 
 import pytest
 from in_process_node import MOBILE, TELECOM, NodeHarness, two_names
@@ -11,8 +12,9 @@ from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.documents.plan import plan
 from trunkline.control.documents.scenario import draft
+from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.node_documents import BrakeRelease
+from trunkline.documents.node_documents import BrakeRelease, FoundLines
 from trunkline.documents.settings import Brake, Settings
 from trunkline.errors import DocumentError
 from trunkline.health.observation import Report, Task
@@ -59,11 +61,11 @@ async def cut_mobile(harness):
     )
 
 
-async def alerts(harness, count):
+async def alerts(harness, count, kind="address"):
     found = []
     while len(found) < count:
         await harness.node.wait_for_change(harness.node.changes, 0.05)
-        found = [one.body["title"] for one in await harness.store.read_log(ALERT, limit=100) if one.kind == "address"]
+        found = [one.body["title"] for one in await harness.store.read_log(ALERT, limit=100) if one.kind == kind]
     return found[::-1]
 
 
@@ -74,8 +76,10 @@ async def test_a_cut_path_is_answered_explained_alerted_and_survives_a_restart(t
         await cut_mobile(harness)
         assert harness.query(ONE, TELECOM) == LEFT
         assert await alerts(harness, 1) == ["left is down for China Mobile"]
+        assert await alerts(harness, 1, "pool") == ["pool Left is down for China Mobile"]
         for found in explain(harness.node, ONE, MOBILE), await explain_at(harness.node, ONE, MOBILE, "A", time.time()):
             assert found.because == "Left pool down (for mobile: 1 of 1 location, seen) → Right → right"
+            assert found.line == "mobile"
             left = found.pools[0].addresses[0]
             assert (left.available, left.because) == (False, DOWN_FOR_MOBILE)
         assert explain(harness.node, ONE, TELECOM).pools[0].chosen
@@ -157,8 +161,7 @@ async def test_simulated_cuts(tmp_path):
                 await simulate(harness.node, Failing(cuts=[cut]))
 
 
-async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has_some(tmp_path, monkeypatch):
-    monkeypatch.setattr(by_line, "REWRITE_AFTER", 0)
+async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has_some(tmp_path):
     harness = await started(tmp_path, Location(name="m"))
     node = harness.node
 
@@ -180,6 +183,28 @@ async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has
         await cut_mobile(harness)
         node.location_lines.note("m", "192.0.2.77")
         await harness.wait_until(lambda: harness.query(ONE, MOBILE) == LEFT)
+
+
+async def test_found_lines_follow_the_line_table_at_once_and_nodes_do_not_overwrite_each_other(tmp_path, monkeypatch):
+    monkeypatch.setattr(by_line, "INTERVAL", 0.01)
+    harness = await started(tmp_path, Location(name="m"), Location(name="t"))
+    node = harness.node
+
+    async def first_line_is(place, line):
+        await harness.wait_until(lambda: place in node.config.found_lines)
+        await harness.wait_until(lambda: node.config.found_lines[place].lines[0] == line)
+
+    async with harness.running():
+        await all_up(harness)
+        node.location_lines.note("m", MOBILE)
+        for line, length in (("office", 24), ("annex", 32)):
+            await harness.put(CustomLine(name=line, networks=(str(ip_network((MOBILE, length), strict=False)),)))
+            await first_line_is("m", line)
+        await harness.put(FoundLines(name="m", lines=("edu",)))
+        for address in (MOBILE, TELECOM, MOBILE):
+            node.location_lines.note("t", address)
+        await first_line_is("t", node.table.find(TELECOM).lines[0])
+        assert node.config.found_lines["m"].lines == ("edu",)
 
 
 async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):

@@ -9,10 +9,13 @@ import given
 from line_table import table
 from three_carriers import CARRIERS, broken_paths, expected
 from trunkline.control.diagnostics.explain import client_query, read_response
+from trunkline.control.lookup import references
+from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.engine import Engine
 from trunkline.health.availability import Availability, Health, domain_status
+from trunkline.health.by_line import main_lines
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report
 from trunkline.lines.catalogue import chain
@@ -214,3 +217,29 @@ PROVINCES = [
     "zhejiang",
     "anhui",
 ]
+
+
+@pytest.mark.parametrize(
+    ("cut", "because", "down_for"),
+    [
+        ("mobile", "up for office, telecom, unicom; down for mobile, cn_region_huabei: ", ("mobile",)),
+        ("telecom", "up for mobile, unicom; down for office, telecom: ", ("office", "telecom")),
+    ],
+)
+def test_summaries_name_custom_lines_and_carriers_and_no_region_that_is_like_all(cut, because, down_for):
+    lines = {
+        "mobile": ("mobile", "cn_region_huabei"),
+        "telecom": ("office", "telecom", "internal"),
+        "unicom": ("unicom", "internal"),
+    }
+    office = CustomLine(name="office", networks=("10.9.0.0/16",))
+    config = tutorial(office, *(Location(name=name, lines=some) for name, some in lines.items()))
+    status = judged(config, {(cut, "mobile")}).addresses["server-mobile"]
+    assert status.because.startswith(because)
+    assert "internal" not in dict(status.lines)
+    assert main_lines(status.down_lines) == down_for
+
+
+def test_a_location_refers_to_its_custom_line():
+    config = tutorial(CustomLine(name="office", networks=("10.9.0.0/16",)), Location(name="m", lines=("office",)))
+    assert [(one.kind, one.key) for one in references(config, "line", "office").referrers] == [("place", "m")]

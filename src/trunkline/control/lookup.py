@@ -138,6 +138,7 @@ def _on_line(config: Config, line: str) -> Iterator[Key]:
     for domain in config.access_domains.values():
         if any(line in map(canonical, ref.lines) for ref in domain.pools):
             yield "access_domain", domain.key
+    yield from (("place", one.name) for one in config.location_documents.values() if line in map(canonical, one.lines))
 
 
 def _used(config: Config, kind: str, key: str) -> Iterator[Key]:

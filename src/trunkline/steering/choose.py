@@ -64,8 +64,12 @@ def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
 
 def deciding_lines(domain: AccessDomain, config: Config, availability: Availability) -> frozenset[str]:
     """The lines that make a difference to this access domain now: also those for which its addresses differ."""
-    split = (one for one in _statuses(domain, config, availability).values() if one.is_split)
-    return configured_lines(domain, config) | {line for one in split for line, _ in one.lines}
+    return configured_lines(domain, config) | split_lines(domain, config, availability)
+
+
+def split_lines(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
+    """The lines with a status of their own, of addresses in this access domain that are up only for some."""
+    return {line for one in _statuses(domain, config, availability).values() if one.is_split for line, _ in one.lines}
 
 
 def choose(domain: AccessDomain, lines: Lines, config: Config, availability: Availability) -> Choice | None:

@@ -28,7 +28,7 @@ from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.diagnostics import Considered
 from trunkline.snapshot.views import View
 from trunkline.steering.choice import Choice, ChosenPool
-from trunkline.steering.choose import CandidateList, choose, deciding_lines, pool_members, seen_by, why_not
+from trunkline.steering.choose import CandidateList, choose, deciding_lines, pool_members, seen_by, split_lines, why_not
 from trunkline.store.contract import LogEntry
 
 CNAME = "CNAME"
@@ -75,6 +75,8 @@ class Decision:
     choice: Choice
     seen: Availability
     """The availability that the choice follows from."""
+    line: str | None
+    """The line that decided in a list; or else the one whose locations did, if health differs by line."""
 
 
 def keys_of(config: Config, names: Iterable[str], type_: str) -> Iterator[str]:
@@ -98,7 +100,9 @@ def find_decision(state: DecisionState, names: Iterable[str], type_: str, match:
         if domain := state.config.access_domains.get(key):
             view = tuple(filter(deciding_lines(domain, state.config, state.availability).__contains__, match.lines))
             if choice := state.choice(domain, view):
-                return Decision(domain, choice, seen_by(view, domain, state.config, state.availability))
+                by_health = split_lines(domain, state.config, state.availability)
+                line = choice.line or next(filter(by_health.__contains__, view), None)
+                return Decision(domain, choice, seen_by(view, domain, state.config, state.availability), line)
     return None
 
 

@@ -92,7 +92,7 @@ def _explain(state: DecisionState, type_: str, client: str, answer: DnsAnswer, a
         asker_lines=match.lines,
         access_domain=decision.domain.key if decision else None,
         policy=str(decision.domain.policy) if decision else None,
-        line=choice.line if choice else None,
+        line=decision.line if decision else None,
         rule=choice.rule if choice else None,
         rule_name=choice.rule_name if choice else ZONE_RECORDS if zone else None,
         because=str(reason),
