@@ -49,7 +49,7 @@ def test_pages_say_for_whom_it_is_down(cut, open_page, locale, mobile, sentence)
     page = open_page("/", locale=locale)
     problem = page.locator(".incident-list > li")
     expect(problem).to_contain_text([sentence])
-    expect(problem).to_contain_text([t("Down for some lines")])
+    expect(problem).to_contain_text([t("Partly down")])
     expect(problem).to_contain_text(["127.2.2.2"])
 
     page.goto("/addresses/server-mobile")
@@ -70,7 +70,7 @@ def test_the_form_of_a_location_keeps_and_changes_its_lines(cut, open_page):
     page.get_by_label("Lines", exact=True).fill("中国移动，edu")
     page.get_by_role("button", name="Preview").click()
     page.get_by_role("dialog").last.get_by_role("button", name="Apply").click()
-    expect(page.get_by_text("On the lines: China Mobile, ")).to_be_visible()
+    expect(page.get_by_text("On the lines: China Mobile › ")).to_be_visible()
     assert cut.get("place", "mobile").body["lines"] == ["mobile", "edu"]
 
 

@@ -6,6 +6,7 @@ WORDS = {
     "true: the locations on a client's line decide which servers are up for that client; false: all locations decide "
     "for all clients": "开启：客户端所在线路的探测点为该客户端判定；关闭：所有探测点共同为所有客户端判定",
     "Down for some lines": "对部分线路异常",
+    "Partly down": "对部分线路异常",
     "On the lines: {lines}": "所在线路：{lines}",
     "Codes or names, one per line. Empty: the lines of its own address.": "线路代码或名称，每行一个。留空则按探测点自身的地址确定。",
     "Lines of a location": "探测点所在的线路",

@@ -124,7 +124,7 @@ def _draw_locations(ctx: PageContext) -> None:
 def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell, ...]:
     state, explanation = agent_state(t, location)
     about = " · ".join(filter(None, (location.city, location.carrier, location.remark)))
-    lines = t("On the lines: {lines}", lines=", ".join(map(t.line, location.lines))) if location.lines else ""
+    lines = t("On the lines: {lines}", lines=" › ".join(map(t.line, location.lines))) if location.lines else ""
     contact = t("none yet") if location.heard is None else ago(t, location.heard)
     return (
         with_note(with_note(span(location.name, "name"), about), lines),

@@ -23,7 +23,7 @@ class State:
 UP = State("ok", "check_circle", "Up")
 NOT_MONITORED = State("unmonitored", "help", "Not monitored")
 DEGRADED = State("partly", "error", "Degraded")
-DOWN_FOR_SOME = State("partly", "error", "Down for some lines")
+DOWN_FOR_SOME = State("partly", "error", "Partly down")
 DOWN = State("down", "cancel", "Down")
 DISABLED = State("off", "pause_circle", "Disabled")
 DRAINING = State("drained", "exit_to_app", "Draining")
