@@ -22,6 +22,7 @@ from trunkline.node import by_line
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.scenarios.presets import read_scenario
+from trunkline.steering.ranking import LASTING
 from trunkline.store.contract import ALERT
 
 pytestmark = pytest.mark.anyio
@@ -223,3 +224,20 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
     async with harness.running():
         await harness.first_checks()
         assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
+
+
+async def test_fastest_does_not_leave_a_server_that_the_brake_holds(tmp_path):
+    fastest = given.domain(ONE, ["Left", "Right"], policy="fastest")
+    harness = await started(tmp_path, fastest, Settings(brake=Brake(per_cent=1)))
+    node = harness.node
+    async with harness.running():
+        await harness.first_checks()
+        for address, latency in (("left", 0.01), ("right", 0.05)):
+            report(harness, address, PLACES, latency=latency)
+        await node.rankings.update(0)
+        await harness.wait_until(lambda: node.compiled_config.rankings)
+        report(harness, "left", PLACES, TaskState.ALERT)
+        await harness.wait_until(lambda: node.publisher.held)
+        for now in (0, LASTING):
+            await node.rankings.update(now)
+        assert {order.active for one in node.config.rankings.values() for order in one.orders} == {"Left"}

@@ -118,7 +118,8 @@ class Rankings:
             self._lists = config.pools, config.access_domains, await in_background(ranked_lists, config)
         if not (self._lists[2] or config.rankings):
             return
-        ranker = Ranker(config, published.availability, cache(partial(self._times, config)), now, self._gains)
+        gains = {} if self._node.publisher.held else self._gains  # what the brake holds has no time, and must stay
+        ranker = Ranker(config, published.availability, cache(partial(self._times, config)), now, gains)
         put, deleted = await in_background(ranker.documents_to_store, self._lists[2])
         self._gains = ranker.gains
         await self._write(config, put, deleted, "the fastest members")
