@@ -1,8 +1,8 @@
 """The reasons in English that alerts consist of, and those of undoing a change."""
 
 ALERTS = {
-    "address_fails": "{address} is down",
-    "address_passes": "{address} is up again",
+    "address_fails": "{address}[ ({endpoint})] is down",
+    "address_passes": "{address}[ ({endpoint})] is up again",
     "address_degraded": "{address} is degraded",
     "fails_for": "[{address}][pool {pool}] is down for {lines:, }",
     "still_fails_for": "[{address}][pool {pool}] is now down only for {lines:, }",

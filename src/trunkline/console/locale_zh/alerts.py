@@ -11,8 +11,8 @@ WORDS = {
 }
 
 ALERT_REASONS = {
-    "address_fails": "{address} 异常",
-    "address_passes": "{address} 已恢复",
+    "address_fails": "{address}[（{endpoint}）] 异常",
+    "address_passes": "{address}[（{endpoint}）] 已恢复",
     "address_degraded": "{address} 部分异常",
     "fails_for": "[{address}][地址池 {pool}] 对{lines:、}异常",
     "still_fails_for": "[{address}][地址池 {pool}] 现在只对{lines:、}异常",
