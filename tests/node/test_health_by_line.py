@@ -109,8 +109,10 @@ async def test_the_brake_holds_a_change_on_one_line_also_after_a_restart(tmp_pat
     harness = await started(tmp_path, Settings(by_line=True, brake=Brake(per_cent=1)))
     async with harness.running():
         await all_up(harness)
+        simulated = await simulate(harness.node, Failing(cuts=["left:mobile"]))
         report(harness, "left", "m", TaskState.ALERT)
         await harness.wait_until(lambda: harness.node.publisher.held)
+        assert harness.node.publisher.held.reason == simulated.brake_reason
         assert harness.query(ONE, MOBILE) == LEFT
         await harness.put(BrakeRelease(at=time.time()))
         assert harness.query(ONE, MOBILE) == RIGHT

@@ -183,14 +183,14 @@ class Publisher:
         """The availability that answers would use with these documents, if the brake keeps holding what it holds."""
         return current.with_statuses(config, frozen_statuses(config, current, self._statuses_still_held(config)))
 
-    def brake_refusal(self, changing: int, after: Compiled | None = None) -> Reason | None:
+    def brake_refusal(self, changing: int, after: Compiled) -> Reason | None:
         """Why the brake does not allow this many changes now, or None if it does.
 
         A change is counted for each line of each access domain that gets another answer. With health by line, the
         answers `after` the change may have more lines.
         """
         brake = self.compiled.config.settings.brake
-        total = max(self.compiled.count, after.count if after else 0)
+        total = max(self.compiled.count, after.count)
         return self._recent_changes.refusal(brake, changing, total, time.monotonic())
 
     async def _hold_back(self, reason: Reason, current: Availability, names: Collection[str]) -> None:

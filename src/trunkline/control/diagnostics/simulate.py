@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from difflib import get_close_matches
 from math import inf
 
@@ -63,9 +63,8 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     cut = _cut_verdicts(node, [_read_cut(one, published.compiled.config) for one in failing.cuts])
     held = node.publisher.held.statuses if node.publisher.held else ()
     counted = await asyncio.to_thread(node.recorder.meter.read)
-    result = await asyncio.to_thread(_simulate, published, node.health.verdicts, names, held, counted, cut)
-    reason = node.publisher.brake_refusal(len(result.answers))
-    return replace(result, brake=str(reason or ""), brake_reason=reason)
+    verdicts, brake = node.health.verdicts, node.publisher.brake_refusal
+    return await asyncio.to_thread(_simulate, published, verdicts, names, held, counted, cut, brake)
 
 
 def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
@@ -127,8 +126,8 @@ def _simulate(
     held: Collection[str] = (),
     counted: Counted = NO_QUERIES,
     cut: Mapping[str, Verdicts] | None = None,
+    brake: Callable[[int, Compiled], Reason | None] = lambda changing, after: None,
 ) -> Simulation:
-    """The simulation, without the brake's decision."""
     config, before = published.compiled.config, published.availability
     monitored = [name for name in names if config.addresses[name].monitors]
     assumed = {task: ASSUMED_FAILURE for name in monitored for task in tasks_of(config.addresses[name], config)}
@@ -141,6 +140,7 @@ def _simulate(
     answers = answer_changes((published.compiler, published.compiled), (published.compiler, then), keys)
     split = {name: after.addresses[name].down_lines for name in cut if after.addresses[name].is_split}
     failed = [name for name in (*monitored, *cut) if name not in split and _fails(after.addresses[name])]
+    refusal = brake(len(answers), then)
     return Simulation(
         revision=config.revision,
         addresses_out=tuple(name for name in failed if not after.addresses[name].available),
@@ -154,7 +154,8 @@ def _simulate(
         answers=answers,
         own_lines_lost=tuple(dict.fromkeys(_lost_lines(published.compiled, then, sorted(keys)))),
         fallen_back=tuple(_fallbacks(published.compiled, then, sorted(keys))),
-        brake="",
+        brake=str(refusal or ""),
+        brake_reason=refusal,
         traffic=changed_loads(counted, published, published.compiler, then),
         down_for=split,
         ignored_cuts=tuple(name for name, found in cut.items() if found and name not in split and name not in failed),
