@@ -98,6 +98,10 @@ def test_a_pool_is_replaced_in_120_names_in_six_clicks(
 def test_a_pool_that_120_names_use_is_deleted_in_one_change(open_page: Open, client: Client) -> None:
     page = open_page("/pools/Old")
     button(page, "Delete …").click()
+    button(page, "Preview").click()
+    expect(preview(page, EN).locator(".warned summary")).to_contain_text("120 access domains: ")
+    button(page, "Back").click()
+    page.get_by_label("Pool in its place").click()
     type_into(page, "Pool in its place", "Telecom\n")
     expect(preview(page, EN)).to_contain_text("Pool Old · deleted")
     expect(preview(page, EN).get_by_role("row").filter(has_text="120 access domains")).to_contain_text(TELECOM)

@@ -111,6 +111,8 @@ TEMPLATES: Mapping[str, str] = {
     "[: {changes:; }][; and {more} other changes]",
     "effect_unavailable": "{count:access domain|access domains} without an available address[: {changes:; }]"
     "[; and {more} other changes]",
+    "left_without_address": "{count:access domain|access domains} will have no available address: {name}"
+    "[ and {more} more]. Clients get the fallback, by default addresses that are down or drained",
     "clients_now_get": "clients on {lines:, }[ and {other_lines} more lines] now get {after:, }[ and {more} more]"
     "[ ({count} of them)]",
     "clients_still_get": "clients on {lines:, }[ and {other_lines} more lines] still get {after:, }[ and {more} more]"

@@ -17,6 +17,9 @@ RULE_NAMES: Mapping[str, str] = {
 }
 """The names of the fallback rules. All other rules have a name as their code."""
 
+FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail")
+"""The rules for when nothing is available."""
+
 FALLBACK_TO_OTHER_LINES = frozenset(("parent_line", "F1", "Q2", "Q3"))
 """The rules for clients whose own line has nothing available, while others have."""
 

@@ -256,7 +256,7 @@ async def drain_address(ctx: PageContext, name: str) -> None:
     """Drains the address after one dialog, which asks for the reason and shows what changes."""
     t, client = ctx.t, ctx.client
     title, meaning = _override_texts(t, name, "drain")
-    plan = await ctx.call(client.plan, [Override(name=name, state="drain", reason=title)])
+    plan = await ctx.call(client.plan, [Override(name=name, state="drain", reason="…")])
 
     def draw(fields: Fields) -> Callable[[], Awaitable[object]]:
         read = _draw_override(t, name, "drain", meaning, fields)

@@ -16,6 +16,8 @@ from trunkline.console.parts.formatting import domain_list
 from trunkline.console.parts.markup import MarkupElement, icon, span
 from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
 from trunkline.console.traffic import draw_changed_loads
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.errors import Problem
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import Plan
 
@@ -89,12 +91,25 @@ def draw_plan(t: Translator, plan: Plan) -> None:
 
 
 def draw_consequences(t: Translator, plan: Plan) -> None:
-    """Draws the traffic that a plan moves, the answers that depend on new checks, and its warnings."""
+    """Draws the warnings of a plan, the traffic that it moves, and the answers that depend on new checks."""
+    _draw_problems(t, plan.warnings)
     draw_changed_loads(t, plan.traffic)
     if later := plan.answers_when_up:
         draw_answers(t, later, t("Answers that change if the next checks of the changed servers succeed"))
-    for warning in plan.warnings:
-        draw_warning(t.located_problem(warning))
+
+
+def _draw_problems(t: Translator, problems: Sequence[Problem]) -> None:
+    """What is said about several access domains is one entry."""
+    groups: dict[str, list[str]] = {}
+    for one in problems:
+        kind, _, key = one.place.partition(" ")
+        is_domain = kind == AccessDomain.kind
+        groups.setdefault(t.problem(one) if is_domain else t.located_problem(one), []).extend([key] * is_domain)
+    for text, keys in groups.items():
+        if keys:
+            MarkupElement("div", icon("warning"), domain_list(t, keys, t(": ") + text), classes="warned")
+        else:
+            draw_warning(text)
 
 
 def draw_warning(text: str, classes: str = "") -> None:

@@ -28,12 +28,10 @@ from trunkline.results.checks import TaskState
 from trunkline.results.diagnostics import Fallback, LostLine, Simulation
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled
-from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES
+from trunkline.steering.choice import FALLBACK_RULES, FALLBACK_TO_OTHER_LINES
 
 ASSUMED_FAILURE = Verdict(TaskState.ALERT, Reason("assumed"))
 
-FALLBACK_RULES = ("F2", "F3", "last_good", "given_records", "servfail")
-"""The rules for when nothing is available."""
 
 OTHER_LINE_RULES = FALLBACK_TO_OTHER_LINES.union(FALLBACK_RULES)
 """The rules by which clients are not served on their own line."""

@@ -27,12 +27,14 @@ from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState
 from trunkline.probes.assignment import expected_of, is_judged_otherwise
+from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.documents import Plan
 from trunkline.results.traffic import Loads
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.dead_ends import causes, find_dead_ends
+from trunkline.steering.choice import FALLBACK_RULES
 from trunkline.store.contract import Revision
 
 
@@ -87,8 +89,25 @@ async def _plan(node: Node, before: Config, published: EngineState, candidate: C
     counted = await asyncio.to_thread(node.recorder.meter.read)
     traffic = await asyncio.to_thread(changed_loads, counted, published, compiler, then)
     noted, _ = await asyncio.to_thread(with_notes, before, candidate, ())
-    found = *await warnings(node, noted, changes), *await asyncio.to_thread(_new_dead_ends, published, then)
+    stranded = await asyncio.to_thread(_left_without_address, published.compiled, then)
+    found = *stranded, *await warnings(node, noted, changes), *await asyncio.to_thread(_new_dead_ends, published, then)
     return Plan(before.revision, changes, answers, found, when_up, zones, traffic)
+
+
+def _left_without_address(before: Compiled, then: Compiled) -> list[Problem]:
+    """A warning about access domains that will use their fallback. It can be the same answer as now, for example an
+    address that is drained, so the changed answers do not show it."""
+    if not (keys := [key for key in then.choices if _falls_back_only_then(key, before, then)]):
+        return []
+    return [Problem("", "", Reason("left_without_address", count=len(keys), name=min(keys), more=len(keys) - 1))]
+
+
+def _falls_back_only_then(key: str, before: Compiled, then: Compiled) -> bool:
+    old, new = before.choices.get(key, {}), then.choices[key]
+    if old is new:
+        return False
+    earlier, later = (any(one.rule in FALLBACK_RULES for one in side.values()) for side in (old, new))
+    return later and not earlier
 
 
 def _new_dead_ends(published: EngineState, then: Compiled) -> list[Problem]:
