@@ -184,11 +184,25 @@ def test_a_refusal_is_shown_in_its_dialog_or_else_legibly(visit: Open, t: Transl
     dialog.get_by_label(t("Reason (saved in the history)")).fill("repaired")
     client.put(override("server-unicom", "drain"))
     button(dialog, t("Apply")).click()
-    expect(page.locator(".q-notification")).to_be_visible()
+    for part in (page.locator(".q-notification__message"), button(page.locator(".q-notification"), t("Close"))):
+        expect(part).to_have_css("color", "rgb(255, 255, 255)")  # axe does not judge the button
     expect(dialog).to_have_count(0)
     assert findings_in_both_themes(page) == []
     put_back.click()
     expect(dialog.get_by_role("textbox")).to_have_value("repaired")
+
+
+def test_a_drain_warns_of_names_that_have_no_other_server(
+    visit: Open, t: Translator, console: TutorialConsole, client: Client
+) -> None:
+    client.apply([domain(f"{name}.example.com", ["Unicom"]) for name in "abc"])
+    page = visit("/addresses")
+    button(page, t("Drain {name}", name="server-unicom")).click()
+    warning = {"en": "3 access domains will have no available address: a.example", "zh": "3 个接入域名将没有可用地址"}
+    expect(page.locator(".warned")).to_contain_text(warning[t.language])
+    client.put(override("server-unicom", "drain"))
+    assert console.tutorial.node.ask("192.0.2.99", "a.example.com") == {UNICOM}
+    assert client.plan([override("server-unicom", "down")]).warnings == ()  # it is no news
 
 
 def test_a_drain_causes_an_alert_if_the_user_asks_for_it(visit: Open, t: Translator, client: Client) -> None:

@@ -89,6 +89,9 @@ async def draw_queries_by_line(ctx: PageContext) -> None:
     """A panel for the page Home. It is complete when this returns, so that nothing below it moves later."""
     with ui.element("section").classes("panel"):
         chart = RangedChart(ctx, title_row(ctx.t("Queries by line")), partial(queries_by_line, ctx.client, ctx.t))
+        Text(
+            "p", ctx.t("Queries count as Default unless their access domain has the client's line."), "quiet loads-note"
+        )
     await chart.update()
 
 

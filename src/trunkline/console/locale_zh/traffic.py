@@ -25,6 +25,7 @@ WORDS = {
     "Queries by line": "各线路查询量",
     "Line not recorded": "未记录线路",
     "Latency and uptime": "延迟和可用率",
+    "Queries count as Default unless their access domain has the client's line.": "接入域名未配置用户所在的线路时，查询计入全局默认。",
     "{percent} % of capacity": "容量的 {percent}%",
     "Capacity": "容量",
     "queries/s": "次查询/秒",

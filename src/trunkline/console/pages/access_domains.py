@@ -22,6 +22,7 @@ from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import DISABLED, UP, chip, state_of
 from trunkline.console.parts.widgets import Text, focus, named, search_input
 from trunkline.results.status import DomainStatus, PoolStatus, ZoneStatus
+from trunkline.results.traffic import rate_text
 
 PATH = "/domains"
 
@@ -182,7 +183,7 @@ class _DomainTable:
             pools.show(_pool_links(row.pools))
             ttl.set_text(str(row.ttl))
             queries = row.queries_per_second
-            rate.set_text("–" if queries is None else f"{queries:,.{2 if 0 < queries < 10 else 0}f}")
+            rate.set_text("–" if queries is None else rate_text(queries))
             if box:
                 box.set_value(self._is_all != (key in self._marked))
 

@@ -45,6 +45,7 @@ from trunkline.results.answers import AnswerEffect, Incident
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.logs import LoggedMoment
 from trunkline.results.status import DomainStatus, LineStatus, StatusCount
+from trunkline.results.traffic import rate_text
 
 LINES = 6
 """Lines that are listed for each access domain; its own page has all of them."""
@@ -175,7 +176,7 @@ class _Domains:
                     new.on_click(lambda: open_form(ctx, "access_domain", None))
                 self._search = search_input(t("Search"), lambda: self.pages.restart())
             titles = t("Access domain"), t("State"), t("Answers by line"), t("Queries/s")
-            body = draw_table(titles, "domains")
+            body = draw_table(titles, "domains", numbers=titles[-1:])
             self._rows = Rows[str, DomainStatus](body, self._draw_row, t("No access domains found."))
             self.pages = StatusPager(ctx, DomainStatus, self._show, self._filters, ROWS)
 
@@ -203,7 +204,7 @@ class _Domains:
         def show(row: DomainStatus) -> None:
             nonlocal shown
             queries = self._rates.domains.get((row.name, row.type), 0.0)
-            rate.set_text(f"{queries:,.1f}" if 0 < queries < 10 else f"{queries:,.0f}")
+            rate.set_text(rate_text(queries))
             if row != shown:
                 before = {one.line: one.answer for one in shown.answers} if shown else {}
                 shown = row

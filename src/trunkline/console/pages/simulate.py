@@ -165,7 +165,7 @@ class _Simulate:
             t("Held back by the brake"): [t.reason(found.brake_reason)] if found.brake_reason else [],
         }
         found_effects = {title: ", ".join(names) for title, names in effects.items() if names}
-        items = [item(html_tag("strong", {}, f"{title}: "), span(text)) for title, text in found_effects.items()]
+        items = [item(html_tag("strong", {}, title + t(": ")), span(text)) for title, text in found_effects.items()]
         self._list.show(*items or [item("–")])
 
 
