@@ -203,6 +203,7 @@ tools: browser ## install the programs that some tests need: Chromium, dig, BIND
 	@packaging/helm/install.sh
 
 screenshots: install browser ## take screenshots of every page of the console: light and dark, English and Chinese, laptop and phone
+	@command -v pngquant >/dev/null || apt-get install -y -qq pngquant >/dev/null
 	$(BIN)/python scripts/take_screenshots.py
 
 docs: install ## write docs/reference and examples/scenarios from the code

@@ -1,30 +1,44 @@
 """Takes screenshots of all console pages: light and dark, English and Chinese, laptop and phone.
 
-They are written to build/screenshots. Those for the README, taken while a server is down, are written to docs/pictures.
+They are written to build/screenshots. Those for the docs, taken while clients send queries, are written to
+docs/pictures; --docs takes only these.
 """
 
 from __future__ import annotations
 
+import argparse
 import itertools
+import random
+import shutil
 import signal
+import socket
+import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
+import threading
+import time
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from urllib.parse import quote
 
-from playwright.sync_api import Browser, Page, ViewportSize, expect, sync_playwright
+from dns.edns import ECSOption
+from dns.message import make_query
+from playwright.sync_api import Browser, FloatRect, Page, ViewportSize, expect, sync_playwright
 
 HERE = Path(__file__).parent.parent
 sys.path[:0] = [str(HERE / "bench")]
 
 from chromium import MISSING, find_chromium  # noqa: E402
 
+from trunkline.client import Client  # noqa: E402
+from trunkline.console.i18n import Translator  # noqa: E402
 from trunkline.console.page import all_pages  # noqa: E402
-from trunkline.demo.processes import ExampleSetup, free_ports, running  # noqa: E402
+from trunkline.demo.processes import ExampleSetup, free_ports, running, taken_ports  # noqa: E402
+from trunkline.documents.reading.read import read_data  # noqa: E402
 
-ALL, README_PICTURES = HERE / "build" / "screenshots", HERE / "docs" / "pictures"
+ALL, DOCS = HERE / "build" / "screenshots", HERE / "docs" / "pictures"
 SIZES: dict[str, ViewportSize] = {
     "laptop": {"width": 1280, "height": 800},
     "phone": {"width": 390, "height": 844},
@@ -45,39 +59,126 @@ DRAWN = """async () => {
 }"""
 """Ends when the page is drawn with its fonts and images. Its connection to the server is never idle."""
 
-CARRIER, DOWN = "unicom", "server-unicom"
+CLIENTS = {"202.96.128.0": 9, "221.130.33.0": 7, "123.123.123.0": 5, "8.8.8.0": 1}
+"""Networks of China Telecom, Mobile and Unicom and one abroad, with their shares of the queries."""
+
+NAMES = {"gtm": 6, "shop": 3, "api": 2, "img": 1}
+"""Access domains with their shares."""
+
+CHINESE_NAMES = {
+    "address": {"server-mobile": "上海移动机房", "server-telecom": "广州电信机房", "server-unicom": "北京联通机房"},
+    "pool": {"Mobile": "移动入口", "Telecom": "电信入口", "Unicom": "联通入口", "Global": "全网备用"},
+    "monitor": {"web": "网站首页"},
+}
+
+COUNTED = 20
+"""Seconds of queries before the first picture."""
 
 
 def main() -> None:
     """Runs the tutorial with its console, and takes all screenshots."""
+    options = argparse.ArgumentParser(description=__doc__)
+    options.add_argument("--docs", action="store_true", help="only the pictures of the docs")
+    is_docs_only = options.parse_args().docs
     chromium = find_chromium()
     if chromium is None:
         raise SystemExit(MISSING)
-    for folder in (ALL, README_PICTURES):
-        folder.mkdir(parents=True, exist_ok=True)
-    with _tutorial() as (url, token, setup), sync_playwright() as playwright:
+    if not shutil.which("pngquant"):
+        raise SystemExit("pngquant is missing, which makes the pictures small: apt-get install pngquant")
+    with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox"])
+        for language in LANGUAGES:
+            _take_pictures_of_docs(browser, language)
+        if not is_docs_only:
+            _take_all_pages(browser)
+        browser.close()
+
+
+def _take_all_pages(browser: Browser) -> None:
+    with _tutorial() as (url, token, _):
         for size, theme, language in itertools.product(SIZES, THEMES, LANGUAGES):
             with _logged_in(browser, url, token, size, theme, language) as page:
                 for path in _paths():
-                    _take(page, url, path, ALL / f"{_name(path)}-{language}-{theme}-{size}.png")
-        setup.signal_server(CARRIER, signal.SIGSTOP)
-        _take_readme_pictures(browser, url, token)
-        setup.signal_server(CARRIER, signal.SIGCONT)
-        browser.close()
+                    _open(page, url, path)
+                    _take_whole(page, ALL / f"{_name(path)}-{language}-{theme}-{size}.png")
     print(f"{len(list(ALL.glob('*.png')))} screenshots in {ALL.relative_to(HERE)}")
 
 
-def _take_readme_pictures(browser: Browser, url: str, token: str) -> None:
-    with _logged_in(browser, url, token, "laptop", "light", "en") as page:
-        page.goto(f"{url}{CANVAS}")
-        expect(page.get_by_role("button", name=DOWN)).to_contain_text("Down", timeout=30_000)
-        _take(page, url, CANVAS, README_PICTURES / "canvas.png")
-        _take(page, url, "/", README_PICTURES / "home.png")
-    with _logged_in(browser, url, token, "laptop", "dark", "zh") as page:
-        _take(page, url, CANVAS, README_PICTURES / "canvas-zh-dark.png")
-    with _logged_in(browser, url, token, "phone", "light", "en") as page:
-        _take(page, url, "/", README_PICTURES / "home-phone.png", whole=False)
+def _take_pictures_of_docs(browser: Browser, language: str) -> None:
+    """The preview of a drain; then Home and the canvas while a server is down."""
+    t, is_chinese = Translator(language), language == "zh"
+    suffix = "-zh" * is_chinese
+    drained = CHINESE_NAMES["address"]["server-telecom"] if is_chinese else "server-telecom"
+    with _tutorial() as (url, token, setup), Client(f"http://127.0.0.1:{setup.http_port}", token) as client:
+        _add_objects(client, CHINESE_NAMES if is_chinese else {})
+        visit = partial(_logged_in, browser, url, token, language=language, scale=2)
+        with _queries(setup.dns_port), visit("laptop", "light") as page:
+            time.sleep(COUNTED)
+            page.set_viewport_size({"width": 1280, "height": 1100})
+            _open(page, url, "/addresses")
+            page.get_by_role("button", name=t("Drain {name}", name=drained)).click()
+            page.get_by_role("dialog").get_by_role("textbox").fill("更换硬盘" if is_chinese else "new disks")
+            _save(page.locator(".dialog").screenshot(animations="disabled"), f"preview{suffix}")
+            setup.signal_server("unicom", signal.SIGSTOP)
+            _open(page, url, "/")
+            expect(page.locator(".incident-list > li")).to_contain_text(t("Down"), timeout=30_000)
+            time.sleep(COUNTED / 4)
+            _save(_down_to(page, "section:has(table.domains)"), f"home{suffix}")
+            with visit("phone", "light") as phone:
+                _open(phone, url, "/")
+                time.sleep(COUNTED / 4)
+                _save(phone.screenshot(animations="disabled"), f"home-phone{suffix}")
+            page.emulate_media(color_scheme="dark" if is_chinese else "light")
+            _open(page, url, CANVAS)
+            _save(_down_to(page, ".chart-panel"), "canvas-zh-dark" if is_chinese else "canvas")
+
+
+def _add_objects(client: Client, new_names: Mapping[str, Mapping[str, str]]) -> None:
+    gtm = client.get("access_domain", "gtm.example.com/A").body
+    weighted = {"policy": "weight", "pools": [{"pool": "Telecom", "weight": 2}, {"pool": "Mobile"}]}
+    others = {"shop": {}, "api": weighted, "img": {"policy": "sequence", "pools": [{"pool": "Mobile"}]}}
+    domains = [gtm | fields | {"name": f"{name}.example.com"} for name, fields in others.items()]
+    client.apply([one.document for one in read_data({"access_domains": domains})])
+    client.patch("address", "server-mobile", {"capacity": 1000})
+    for kind, names in new_names.items():
+        for old, new in names.items():
+            client.rename(kind, old, new)
+
+
+@contextmanager
+def _queries(port: int) -> Iterator[None]:
+    """Sends about 1,300 queries per second to the node."""
+    queries = [
+        make_query(f"{name}.example.com", "A", options=[ECSOption(network, 24)]).to_wire()
+        for (name, times), (network, share) in itertools.product(NAMES.items(), CLIENTS.items())
+        for _ in range(times * share)
+    ]
+    ended = threading.Event()
+
+    def send() -> None:
+        with socket.socket(type=socket.SOCK_DGRAM) as udp:
+            while not ended.wait(0.05):
+                for query in random.sample(queries, 65):
+                    udp.sendto(query, ("127.0.0.1", port))
+
+    threading.Thread(target=send).start()
+    try:
+        yield
+    finally:
+        ended.set()
+
+
+def _down_to(page: Page, selector: str) -> bytes:
+    """The window without what is below that element."""
+    bottom = page.locator(selector).evaluate("(one) => one.getBoundingClientRect().bottom")
+    clip: FloatRect = {"x": 0, "y": 0, "width": SIZES["laptop"]["width"], "height": round(bottom) + 14}
+    return page.screenshot(clip=clip, animations="disabled")
+
+
+def _save(picture: bytes, name: str) -> None:
+    """With 256 colours, in a third of the size."""
+    command = ["pngquant", "--nofs", "--speed", "1", "--strip", "-"]
+    (DOCS / f"{name}.png").write_bytes(subprocess.run(command, input=picture, capture_output=True, check=True).stdout)
 
 
 @contextmanager
@@ -86,15 +187,21 @@ def _tutorial() -> Iterator[tuple[str, str, ExampleSetup]]:
     console = free_ports()[0]
     with tempfile.TemporaryDirectory() as state:
         folder = Path(state)
-        setup = ExampleSetup(folder, dns, http, servers, console_port=console, log=folder / "node.log")
+        setup = ExampleSetup(folder, dns, http, console_port=console, log=folder / "node.log")
+        if taken_ports(setup):  # pictures show the port of the servers, so it is the tutorial's if possible
+            setup.server_port = servers
         with running(setup):
             yield f"http://127.0.0.1:{console}", (folder / "token").read_text().strip(), setup
 
 
 @contextmanager
-def _logged_in(browser: Browser, url: str, token: str, size: str, theme: str, language: str) -> Iterator[Page]:
+def _logged_in(
+    browser: Browser, url: str, token: str, size: str, theme: str, language: str, scale: int = 1
+) -> Iterator[Page]:
     """A browser page of a logged-in user."""
-    context = browser.new_context(viewport=SIZES[size], color_scheme=theme, locale=LANGUAGES[language])
+    context = browser.new_context(
+        viewport=SIZES[size], color_scheme=theme, locale=LANGUAGES[language], device_scale_factor=scale
+    )
     page = context.new_page()
     page.goto(f"{url}/login?then={quote('/')}")
     page.locator("input[type=password]").fill(token)
@@ -104,21 +211,20 @@ def _logged_in(browser: Browser, url: str, token: str, size: str, theme: str, la
     context.close()
 
 
-def _take(page: Page, url: str, path: str, file: Path, *, whole: bool = True) -> None:
-    """`whole`: the window is made as high as the page, because the navigation is as high as the window."""
+def _open(page: Page, url: str, path: str) -> None:
     page.goto(f"{url}{path}")
     page.wait_for_function("window.did_handshake === true")
     page.evaluate(DRAWN)
     if path == "/":
         page.locator(".recent li").first.wait_for()
-    window = page.viewport_size
-    if whole and window:
-        height = page.evaluate("document.documentElement.scrollHeight")
-        page.set_viewport_size({"width": window["width"], "height": height})
-        page.screenshot(path=file, animations="disabled")
-        page.set_viewport_size(window)
-    else:
-        page.screenshot(path=file, animations="disabled")
+
+
+def _take_whole(page: Page, file: Path) -> None:
+    """The window is made as high as the page, because the navigation is as high as the window."""
+    window = page.viewport_size or SIZES["laptop"]
+    page.set_viewport_size({"width": window["width"], "height": page.evaluate("document.documentElement.scrollHeight")})
+    page.screenshot(path=file, animations="disabled")
+    page.set_viewport_size(window)
 
 
 def _paths() -> list[str]:
