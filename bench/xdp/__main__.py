@@ -8,6 +8,7 @@ from __future__ import annotations
 import argparse
 import asyncio
 import json
+import os
 import subprocess
 import sys
 import tempfile
@@ -146,7 +147,10 @@ def _flood(server: Server, pair: Pair, seconds: float) -> Iterator[str]:
         await clients.run_for(seconds - 2 * TIMEOUT)
 
     with pair.client.entered(), subprocess.Popen(command, stdout=subprocess.PIPE) as flood:
+        usable = os.sched_getaffinity(0)
+        os.sched_setaffinity(0, {cores()[1]})  # real clients do not take the server's core
         asyncio.run(run_clients())
+        os.sched_setaffinity(0, usable)
         counts = json.loads(flood.communicate()[0])
     print(f"{server.name}: flood of {counts['sent'] / seconds:,.0f}/s, {counts['answered'] / seconds:,.0f}/s answered")
     print(f"  well-behaved clients: UDP {clients.udp}; TCP {clients.tcp}")
