@@ -16,10 +16,11 @@ from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.pool import Override
 from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.health.availability import Availability, tasks_of
+from trunkline.health.events import AlertReasons
 from trunkline.health.tally import UNKNOWN
 from trunkline.node.publisher import EngineUpdate
 from trunkline.node.status_tracker import StatusTracker
-from trunkline.reasons.reason import text
+from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 
 MAIL = Channel(url="json://127.0.0.1/all")
@@ -123,6 +124,13 @@ def test_a_channel_gets_only_its_severity_or_events() -> None:
 
 def test_what_is_not_sent_is_logged_with_the_reason() -> None:
     assert [(str(one.not_sent), one.groups) for one in Site().step("~a")] == [("planned maintenance", ())]
+
+
+def test_times_within_the_text_are_local_too() -> None:
+    (alert,) = Site().step("a")
+    reasons = AlertReasons(Reason("deleted"), Reason("draining", at=0, by="", why="disks", cause=None))
+    body = replace(alert, reasons=reasons).in_zone(ZoneInfo("Asia/Shanghai")).body
+    assert body == "draining since 1970-01-01 08:00:00 UTC+08:00: disks"
 
 
 def test_a_message_ends_with_severity_local_time_and_link() -> None:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
+from functools import partial
 from typing import Self
 from urllib.parse import quote
 from zoneinfo import ZoneInfo
@@ -59,6 +60,11 @@ class Alert:
         """With the sentences for these reasons."""
         title, body = _FOR_PEOPLE(reasons.title), _FOR_PEOPLE(reasons.body)
         return cls(number, at, event, kind, key, title, body, groups, reasons, severity)
+
+    def in_zone(self, zone: ZoneInfo | None) -> Self:
+        """With all its times in that zone; None is the node's."""
+        local = Language(ENGLISH.templates, {**_FOR_PEOPLE.shown, "at": partial(_local_time, zone)})
+        return replace(self, zone=zone, body=local(self.reasons.body) if self.reasons else self.body)
 
 
 MAX_TITLE = 240
@@ -203,6 +209,10 @@ def _most(limit: int, fits: Callable[[int], bool]) -> int:
 
 def _moment(alert: Alert) -> str:
     """Severity and local time, such as `Critical, 2026-01-02 11:04:05 UTC+08:00`."""
-    local = datetime.fromtimestamp(alert.at, UTC).astimezone(alert.zone)
+    return f"{alert.severity.title() if alert.event in BAD else 'Resolved'}, {_local_time(alert.zone, alert.at)}"
+
+
+def _local_time(zone: ZoneInfo | None, at: float) -> str:
+    local = datetime.fromtimestamp(at, UTC).astimezone(zone)
     offset = local.isoformat(timespec="seconds")[19:].removeprefix("+00:00")
-    return f"{alert.severity.title() if alert.event in BAD else 'Resolved'}, {local:%Y-%m-%d %H:%M:%S} UTC{offset}"
+    return f"{local:%Y-%m-%d %H:%M:%S} UTC{offset}"

@@ -97,7 +97,7 @@ class AlertSender:
             self.last = max(self.last, alert.at)
             settings = self._config().settings.alerts
             console = settings.console_url or self.console_url
-            self._delivery.take(replace(alert, console_url=console, zone=settings.zone), groups)
+            self._delivery.take(replace(alert.in_zone(settings.zone), console_url=console), groups)
 
 
 def _id(alert: Alert) -> AlertId:
