@@ -2,15 +2,27 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
 
-from trunkline.console.readers import Rates, rates
+from trunkline.console import readers
+from trunkline.console.readers import OUTDATED, Meter, Rates, rates
 from trunkline.results.answers import DomainQueries, Traffic
 
 
 def counts(at: float, queries: int, **domains: int) -> Traffic:
     rows = tuple(DomainQueries(name, "A", count) for name, count in domains.items())
     return Traffic(at, queries, rows, 0, {"mobile": queries})
+
+
+def test_rates_are_unknown_at_first_and_after_a_long_pause(monkeypatch: pytest.MonkeyPatch) -> None:
+    moments = 1000, 1010, 1010 + OUTDATED
+    meter, found = Meter(Mock(traffic=Mock(side_effect=[counts(at, int(5 * at)) for at in moments]))), []
+    for at in moments:
+        monkeypatch.setattr(readers, "time", Mock(monotonic=Mock(return_value=at)))
+        found.append(meter.read().all)
+    assert found == [None, 5.0, None]
 
 
 def test_a_rate_is_the_difference_of_counts_divided_by_the_time() -> None:

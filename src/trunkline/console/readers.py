@@ -120,6 +120,10 @@ def _rows_by_id(status: StatusRows) -> dict[DocumentId, ObjectStatus]:
     return {(kinds[type(row)], row_key(row)): row for row in rows}
 
 
+OUTDATED = 60.0
+"""Seconds after which counters are too old for a present rate."""
+
+
 class Meter:
     """Reads the node's counters. `read` can be called from any thread."""
 
@@ -129,20 +133,23 @@ class Meter:
         self._at, self._rates = 0.0, Rates()
 
     def read(self) -> Rates:
-        """The rates since the last call. Raises TrunklineError."""
+        """The rates since the last call; unknown if that was long ago. Raises TrunklineError."""
         with self._lock:
-            if time.monotonic() - self._at >= FRESH:
+            if (age := time.monotonic() - self._at) >= FRESH:
                 counters = self._client.traffic()
-                self._rates = rates(self._last, counters) if self._last else Rates()
+                self._rates = rates(self._last, counters) if self._last and age < OUTDATED else Rates()
                 self._last, self._at = counters, time.monotonic()
             return self._rates
 
 
 @dataclass(frozen=True, slots=True)
 class Rates:
-    """Queries per second: of the node, of each access domain by name and type, and of each line."""
+    """Queries per second: of the node, of each access domain by name and type, and of each line.
 
-    all: float = 0.0
+    `all` is None until the counters were read twice.
+    """
+
+    all: float | None = None
     domains: Mapping[tuple[str, str], float] = field(default_factory=dict)
     lines: Mapping[str, float] = field(default_factory=dict)
 

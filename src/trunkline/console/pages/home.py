@@ -87,7 +87,7 @@ async def build(ctx: PageContext) -> None:
 
     async def update() -> None:
         rates, found = await ctx.call(read)
-        figures.rate.set_text(f"{rates.all:,.0f}")
+        figures.rate.set_text("–" if rates.all is None else rate_text(rates.all))
         domains.show_rates(rates)
         show_changes(found)
 
@@ -137,7 +137,7 @@ class _Figures(RefreshTask):
                 "addresses": _figure(t("Addresses available"), formatting.OBJECT_PATHS["address"]),
             }
             self._revision = _figure(t("Revision"), "/events?log=writes")
-        self.rate.set_text("0")
+        self.rate.set_text("–")
 
     async def _read(self) -> None:
         state = self._ctx.state
@@ -199,12 +199,12 @@ class _Domains:
         shown: DomainStatus | None = None
         with ui.element("tr"):
             name, state, answers = MarkupElement("td"), MarkupElement("td"), MarkupElement("td")
-            rate = Text("td", "0", "number")
+            rate = Text("td", "", "number")
 
         def show(row: DomainStatus) -> None:
             nonlocal shown
             queries = self._rates.domains.get((row.name, row.type), 0.0)
-            rate.set_text(rate_text(queries))
+            rate.set_text("–" if self._rates.all is None else rate_text(queries))
             if row != shown:
                 before = {one.line: one.answer for one in shown.answers} if shown else {}
                 shown = row
