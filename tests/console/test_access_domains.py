@@ -100,6 +100,7 @@ def test_a_pool_that_120_names_use_is_deleted_in_one_change(open_page: Open, cli
     button(page, "Delete …").click()
     button(page, "Preview").click()
     expect(preview(page, EN).locator(".warned summary")).to_contain_text("120 access domains: ")
+    expect(preview(page, EN).get_by_role("textbox")).to_be_in_viewport()
     button(page, "Back").click()
     page.get_by_label("Pool in its place").click()
     type_into(page, "Pool in its place", "Telecom\n")

@@ -93,6 +93,7 @@ class _Simulate:
                     "pool": self._choice("pool", t("Failed pools")),
                     "line": self._choice("line", t("Lines whose own pools fail")),
                 }
+            with ui.element("div").classes("columns"):  # these two belong together
                 self._fields["cut_address"] = self._choice("cut_address", t("Addresses that only some lines lose"))
                 self._fields["cut_line"] = self._choice("cut_line", t("Lines that lose them"))
             self._status = Text("p", "", "message").props("role=status")

@@ -38,8 +38,9 @@ async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitab
     with titled_dialog(t("Preview changes"), "plan") as dialog:
         draw_plan(t, plan)
         why = ui.input(t("Reason (saved in the history)"), value=reason if ids.isdisjoint(refused) else typed)
-        why.props("autofocus autocomplete=off").classes("wide")
-        dialog_buttons(dialog, t("Back"), t("Apply"), lambda: dialog.submit(why.value))
+        why.props("autofocus autocomplete=off").classes("why")
+        back, _ = dialog_buttons(dialog, t("Back"), t("Apply"), lambda: dialog.submit(why.value))
+        why.move(next(back.ancestors()), 0)  # it stays in view with the buttons
         why.on("keydown.enter", lambda: dialog.submit(why.value))
     if (typed := await dialog_result(dialog)) is None:
         return None
@@ -144,6 +145,6 @@ def draw_answer_table(t: Translator, name: str = "") -> ui.element:
 def draw_answer_rows(t: Translator, groups: Sequence[AnswerGroup[AnswerChange]]) -> None:
     """Draws a row for each group of changed answers."""
     for group in groups:
-        before, after = (answer_text(group.row, after=side) or "–" for side in (False, True))
+        before, after = (answer_text(group.row, after=side) or t("no records") for side in (False, True))
         domains, line = domain_list(t, group.access_domains), t.line(group.row.line)
         draw_row(domains, line, Cell(before, "answer"), Cell(after, "answer"), t.reason(group.row.reason))
