@@ -59,7 +59,7 @@ def test_pages_say_for_whom_it_is_down(cut, open_page, locale, mobile, sentence)
     assert findings_in_both_themes(page) == []
 
     page.goto("/simulate?cut_address=server-mobile&cut_line=unicom")
-    expect(page.locator(".effects")).to_contain_text(f"{t('Down for some lines')}: server-mobile ({mobile}, ")
+    expect(page.locator(".effects")).to_contain_text(f"{t('Down for some lines')}{t(': ')}server-mobile ({mobile}, ")
 
 
 def test_the_form_of_a_location_keeps_and_changes_its_lines(cut, open_page):

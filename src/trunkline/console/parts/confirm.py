@@ -100,7 +100,7 @@ def draw_consequences(t: Translator, plan: Plan) -> None:
 
 
 def _draw_problems(t: Translator, problems: Sequence[Problem]) -> None:
-    """What is said about several access domains is one entry."""
+    """The same problem of several access domains is one entry."""
     groups: dict[str, list[str]] = {}
     for one in problems:
         kind, _, key = one.place.partition(" ")
