@@ -106,7 +106,7 @@ def test_keeping_own_changes_restores_a_deleted_document() -> None:
 
 def test_invalid_content_is_reported_with_its_field() -> None:
     with pytest.raises(DocumentError, match="pool Mobile: policy"):
-        parse_document("pool", {"name": "Mobile", "policy": "fastest"})
+        parse_document("pool", {"name": "Mobile", "policy": "cheapest"})
 
 
 def test_changes_that_exclude_each_other_are_not_combined() -> None:
@@ -124,7 +124,7 @@ def test_a_draft_that_was_saved_with_some_fields_only_is_restored() -> None:
 
 
 def test_an_invalid_document_in_a_saved_draft_is_left_out() -> None:
-    saved = [["pool", "one", None, {"name": "one", "policy": "fastest"}], ["pool", "two", None, {"name": "two"}]]
+    saved = [["pool", "one", None, {"name": "one", "policy": "cheapest"}], ["pool", "two", None, {"name": "two"}]]
     assert Draft.from_json(saved).documents() == [Pool(name="two")]
 
 

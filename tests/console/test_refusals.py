@@ -78,7 +78,7 @@ SERVED = {**address("192.0.2.1"), "pools": [POOL], "zones": [{"name": "example.c
         monitor(protocol="udp", send="hex: 0"),
         monitor(protocol="dns", query_name="a", answer="x"),
         {"contact_groups": [{"name": "g", "channels": [{"title": "x"}]}]},
-        {"pools": [{"name": "p", "policy": "fastest", "addresses": [{"address": "a", "weight": 1000}]}]},
+        {"pools": [{"name": "p", "policy": "cheapest", "addresses": [{"address": "a", "weight": 1000}]}]},
         {"zones": [{"name": "example.com", "records": []}]},
         records(("www", "A", "1.2.3"), ("www", "CNAME", "x"), ("x.example.net.", "A", "192.0.2.1")),
         records(("www.example.com", "A", "192.0.2.1"), ("t", "TXT", "a ; b"), ("y", "BAD", "1")),
