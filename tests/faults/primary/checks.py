@@ -19,6 +19,9 @@ SILENT = 15.0
 SHORT, LONG = 60.0, 600.0
 """Seconds for which two overrides last: the first one ends meanwhile."""
 
+BEHIND = 20
+"""How many writes a replica that is cut off lacks when the primary dies."""
+
 
 @contextmanager
 def writing(trio: Trio, number: int) -> Iterator[list[str]]:
@@ -112,12 +115,13 @@ def dead_primary(trio: Trio) -> None:
     with writing(trio, 1) as acknowledged:
         sleep(0.5)
         trio.cut(1, 2)
-        sleep(2)
+        trio.until("ns2 falls behind ns3", lambda: len(trio.names(3) - trio.names(2)) >= BEHIND)
         trio.nodes[1].kill()
     killed = len(trio.alerts)
-    missing = lost(acknowledged, trio.names(2))
-    assert missing, "ns2 was cut off, but got every write"
-    assert not (missing := lost(acknowledged[:-1], trio.names(3))), f"ns3 lacks {missing}"
+    # The primary does not wait for its replicas, so ns3 may lack the newest writes, but none between others.
+    copied = trio.names(3).intersection(acknowledged)
+    assert not (missing := lost(acknowledged[: len(copied)], copied)), f"ns3 lacks {missing}, but has later writes"
+    assert lost(sorted(copied), trio.names(2)), "ns2 was cut off, but got every write"
     trio.repair()
     trio.until("replicas know who is gone", lambda: all(trio.reachable(one) == {"ns2", "ns3"} for one in (2, 3)))
     trio.until("an alert about the primary", lambda: alerts_since(trio, killed))
