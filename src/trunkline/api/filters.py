@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import lru_cache
 from typing import Annotated, Any, Literal
 
 from fastapi import Query
 
 from trunkline.api.router import Contains
+from trunkline.control.status import zone_finder
 from trunkline.documents.access_domain import AccessDomain, RecordType, SharedSettings
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import normalize_name, unicode_name
@@ -103,14 +103,6 @@ class AccessDomainFilter(Filter):
         str | None, Query(description="only those with a pool or an address for this line, or for a part of it")
     ] = None
 
-    def matches(self, document: AccessDomain, config: Config) -> bool:
-        """Whether the document matches, apart from `line`."""
-        if self.zone is not None:
-            zone = config.zone_of(document.name)
-            if zone is None or zone.name != _normal_zone(self.zone):
-                return False
-        return Filter.matches(self, document, config)
-
 
 @dataclass(frozen=True, slots=True)
 class OverrideFilter(Filter):
@@ -151,8 +143,13 @@ def matching_keys(config: Config, kind: str, matching: Filter) -> Iterator[str]:
     wanted = [(field, value) for field in EQUAL if (value := getattr(matching, field, None)) is not None]
     for field, value in wanted:
         keys = [key for key in keys if getattr(documents[kind, key], field) == value]
-    if isinstance(matching, AccessDomainFilter) and matching.line is not None:
-        keys = _with_line(config, keys, canonical(code_of_line(matching.line)))
+    if isinstance(matching, AccessDomainFilter):
+        if matching.zone is not None:
+            zone, zone_of = _normal_zone(matching.zone), zone_finder(config)
+            keys = [key for key in keys if zone_of(key.rpartition("/")[0]) == zone]
+        if matching.line is not None:
+            keys = _with_line(config, keys, canonical(code_of_line(matching.line)))
+        matching = Filter(matching.contains)
     if matching == type(matching)():
         return iter(keys)
     return (key for key in keys if matching.matches(documents[kind, key], config))
@@ -163,10 +160,11 @@ def _with_line(config: Config, keys: Sequence[str], line: str) -> list[str]:
     domains, known = config.access_domains, dict[SharedSettings, bool]()
 
     def has_line(domain: AccessDomain) -> bool:
-        if domain.settings not in known:
+        settings = domain.settings
+        if settings not in known:
             lines = configured_lines(domain, config)
-            known[domain.settings] = line in lines or (line != DEFAULT and any(line in ancestors(one) for one in lines))
-        return known[domain.settings]
+            known[settings] = line in lines or (line != DEFAULT and any(line in ancestors(one) for one in lines))
+        return known[settings]
 
     return [key for key in keys if has_line(domains[key])]
 
@@ -183,7 +181,6 @@ def _users(config: Config, wanted: str, kind: str, name: str) -> set[str]:
     return found
 
 
-@lru_cache(64)
 def _normal_zone(zone: str) -> str:
     try:
         return normalize_name(zone)

@@ -166,11 +166,11 @@ async def selected_keys(
 
     def search() -> Sequence[str]:
         statuses, matching = status.statuses(node, kind), matching_keys(config, kind, document_filter)
-        found = [key for key in matching if (one := statuses.get(key)) and status_filter.matches(one)]
+        found = {key: one for key in matching if (one := statuses.get(key)) and status_filter.matches(one)}
         if mentions:
             words = Search(compiled, mentions)
-            found = [key for key in found if words.matches(kind, key, statuses[key])]
-        return status.by_severity(found, statuses) if order == "severity" else found
+            found = {key: one for key, one in found.items() if words.matches(kind, key, one)}
+        return status.by_severity(found) if order == "severity" else [*found]
 
     selected: SelectedKeys = request.app.state.selected_keys
     found = await selected.find(compiled, (kind, *filters, order), search, len(every))

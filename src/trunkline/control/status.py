@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
 from functools import cache, partial
 
@@ -98,17 +98,17 @@ def statuses(node: Node, kind: str) -> Mapping[str, Status]:
     return published.domain_statuses
 
 
-def by_severity(keys: Iterable[str], found: Mapping[str, Status]) -> list[str]:
+def by_severity(found: Mapping[str, Status]) -> list[str]:
     """First those that are down, then those that are degraded, then the others; otherwise in the given order."""
 
     def rank(key: str) -> int:
         status = found[key]
-        return _RANKS[status.health] if status.health in _RANKS and not status.is_disabled else len(_RANKS)
+        return _WORST.index(status.health) if status.health in _WORST and not status.is_disabled else len(_WORST)
 
-    return sorted(keys, key=rank)
+    return sorted(found, key=rank)
 
 
-_RANKS = {Health.EXCEPTIONAL: 0, Health.OK_ALERT: 1}
+_WORST = Health.EXCEPTIONAL, Health.OK_ALERT
 
 
 def status_counts(node: Node) -> dict[str, StatusCount]:
@@ -151,17 +151,20 @@ def zone_status(
 
 
 def domains_by_zone(config: Config) -> Mapping[str, int]:
-    """Zone → number of its access domains. Most of them share few parents, whose zone is looked up once."""
+    """Zone → number of its access domains."""
+    return Counter(map(zone_finder(config), (domain.name for domain in config.access_domains.values())))
+
+
+def zone_finder(config: Config) -> Callable[[str], str]:
+    """A function from a name to that of its zone, or "". Most names share few parents, whose zone is looked up once."""
+    zones = config.zones
 
     @cache
     def zone_name(name: str) -> str:
         zone = config.zone_of(name)
         return zone.name if zone else ""
 
-    names = (domain.name for domain in config.access_domains.values())
-    return Counter(
-        zone_name(name if name in config.zones or "\\" in name else name.partition(".")[2]) for name in names
-    )
+    return lambda name: zone_name(name if name in zones or "\\" in name else name.partition(".")[2])
 
 
 class IncidentReader:
