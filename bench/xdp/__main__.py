@@ -1,6 +1,7 @@
 """Compares servers over veth pairs, then floods trunkline. Fails if a target is missed. Needs root.
 
-Each server has a pair of its own. The load generator sends and receives through AF_XDP on another core.
+Each server has a pair of its own. The load generator sends and receives through AF_XDP on another core. Knot DNS is the
+first `knotd` in PATH.
 """
 
 from __future__ import annotations
@@ -35,6 +36,7 @@ KINDS = (XdpEcho, XdpTrunkline, XdpKnot, SocketEcho, SocketTrunkline, SocketKnot
 ADDRESSES = ("--hardware", CLIENT.hardware, "--server-hardware", SERVER.hardware)
 THROUGH_XDP = ("--any-address", "--xdp", CLIENT.interface, *ADDRESSES)
 MOST_OF_ECHO, LEAST_ANSWERED = 1.15, 0.95
+OLDER_KNOT = "This kernel lacks a function that Knot DNS needs since 3.2.2: put the knotd of 3.2.1 first in PATH.\n"
 
 Rounds = Mapping[str, Sequence[Blast]]
 
@@ -45,6 +47,7 @@ def main() -> None:
     if lack := veth.missing():
         sys.exit(f"this benchmark {lack}")
     install(XdpKnot.packages)
+    subprocess.run(["knotd", "--version"], check=True)
     workload = Workload.of(options.names)
     with tempfile.TemporaryDirectory() as folder, ExitStack() as stack:
         running = dict(_start(workload, Path(folder), stack))
@@ -77,9 +80,9 @@ def _start(workload: Workload, folder: Path, stack: ExitStack) -> Iterator[tuple
                 server.start(cores()[0])
                 server.settle()
         except NotServing as error:
-            if kind is not XdpKnot:  # not every kernel accepts its filter
+            if kind is not XdpKnot:
                 raise
-            print(f"NOT MEASURED: {error}\n")
+            print(f"NOT MEASURED: {error}\n{OLDER_KNOT if 'bpf_xdp_adjust_meta' in str(error) else ''}")
         else:
             yield server, pair
 
