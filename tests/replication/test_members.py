@@ -11,8 +11,9 @@ import pytest
 
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import ClusterNode
+from trunkline.replication.cluster_watch import nodes_behind
 from trunkline.replication.members import SILENT_AFTER, Members
-from trunkline.results.nodes import Member, NodeRole
+from trunkline.results.nodes import Member, NodeRole, RolloutState
 
 DAY = 86_400.0
 
@@ -73,3 +74,20 @@ def test_nobody_counts_as_silent_because_this_process_was_paused(
         now += 1
         members.others()
     assert "ns3" in members.silent_since(time.time())
+
+
+@pytest.mark.parametrize(
+    ("primary_silent_for", "replica_silent_for", "rollout", "behind"),
+    [
+        (1, 1, RolloutState.CURRENT, {"ns2"}),
+        (9, 1, RolloutState.CURRENT, set()),  # the primary may be dead, but still counts as reachable
+        (1, 9, RolloutState.CURRENT, set()),
+        (1, 1, RolloutState.WAITING, set()),
+    ],
+)
+def test_replica_is_only_blamed_for_a_revision_that_it_can_get(primary_silent_for, replica_silent_for, rollout, behind):
+    now = time.time()
+    this = Member("ns3", NodeRole.REPLICA, "", 9, 9, now, reachable=True)
+    primary = replace(this, name="ns1", role=NodeRole.PRIMARY, heard=now - primary_silent_for)
+    replica = replace(this, name="ns2", revision=5, published=5, heard=now - replica_silent_for, rollout=rollout)
+    assert nodes_behind(this, [primary, replica]) == behind

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 
 from trunkline.errors import TrunklineError
 from trunkline.node.node import Node
@@ -91,10 +91,8 @@ class ClusterWatch:
             one.name for one in others if self._lasts(DIFFERS, one.name, ALERT_AFTER, self._differs(this, one))
         ]
         is_headless = any(one.role is NodeRole.PRIMARY for one in others if not one.reachable)
-        may_lag = is_headless or any(one.rollout is not RolloutState.CURRENT for one in (this, *others))
-        lagging = [
-            one.name for one in others if self._lasts(LAGS, one.name, LAGS_AFTER, _lags(this, one) and not may_lag)
-        ]
+        behind = nodes_behind(this, others)
+        lagging = [one.name for one in others if self._lasts(LAGS, one.name, LAGS_AFTER, one.name in behind)]
         self._report(UNREACHABLE, silent, "primary_unreachable" if is_headless else "nodes_unreachable")
         self._report(DIFFERS, differing, "nodes_differ")
         self._report(LAGS, lagging, "nodes_lag")
@@ -164,8 +162,15 @@ class ClusterWatch:
         self._node.problems.note(code, Reason(reason, nodes=tuple(names)) if names else None)
 
 
-def _lags(newest: Member, one: Member) -> bool:
-    return _is_current(one) and one.followed < newest.followed
+def nodes_behind(this: Member, others: Collection[Member]) -> set[str]:
+    """The nodes that should use the revision of this one, and do not.
+
+    None should during a rollout, or when the primary is silent, even if that does not count as unreachable yet.
+    """
+    is_primary_silent = any(one.role is NodeRole.PRIMARY and not _is_current(one) for one in others)
+    if is_primary_silent or any(one.rollout is not RolloutState.CURRENT for one in (this, *others)):
+        return set()
+    return {one.name for one in others if _is_current(one) and one.followed < this.followed}
 
 
 def _is_current(one: Member) -> bool:

@@ -19,7 +19,7 @@ SILENT = 15.0
 SHORT, LONG = 60.0, 600.0
 """Seconds for which two overrides last: the first one ends meanwhile."""
 
-BEHIND = 20
+BEHIND = 10
 """How many writes a replica that is cut off lacks when the primary dies."""
 
 
