@@ -91,7 +91,8 @@ def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path
         with running_node(tmp_path / "ns2", *options["ns2"]) as ns2:
             eventually(ns2.is_fresh)
             assert ns2.ask(CLIENTS["mobile"]) == {MOBILE}
-            assert len([one for one in alerts if "waits for the nodes" in one]) == 1
+            (alert,) = [one for one in alerts if "waits for the nodes" in one]
+            assert "node ns1 has a problem" in alert
 
             ns3.process.send_signal(signal.SIGCONT)
             for one in (ns1, ns2, ns3):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import platform
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -63,7 +62,7 @@ class EventLog:
         problem_delay: float = PROBLEM_DELAY,
         incidents: Callable[[], Iterable[Incident]] = tuple,
     ) -> None:
-        self._config, self._problems, self._node = config, problems or Problems(), node or platform.node()
+        self._config, self._problems, self._node = config, problems or Problems(), node
         self._alerts, self._statuses = AlertSender(delivery, config), StatusTracker()
         self._left_out = set[str]()
         """Problems without an alert."""

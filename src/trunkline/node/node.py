@@ -16,6 +16,7 @@ snapshot answers, if it is on disk with the state of the health checks.
 from __future__ import annotations
 
 import asyncio
+import platform
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from contextlib import asynccontextmanager
@@ -132,7 +133,10 @@ class Node(NodeStatus):
         )
         self.status_changed = self._loop.status_changed
         self._delivery = Delivery(self._note_delivered, send=send_alert)
-        self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, incidents=self._incidents)
+        name = platform.node() if place == "here" else place
+        self._event_log = EventLog(
+            self._delivery, lambda: self.config, self.problems, node=name, incidents=self._incidents
+        )
         self._upkeep, self._own_changes = Upkeep(self, lacks_writes=is_restored), OwnChanges(self)
         self.location_lines = LocationLines(self, self._own_changes.store)
         self.rankings = Rankings(self, self.health, self._own_changes.store)
