@@ -18,9 +18,11 @@ from etcd_process import running_etcd
 from store_primary import join_etcd
 from trunkline.control.documents import commit
 from trunkline.control.documents.apply import apply, delete, put
+from trunkline.control.documents.exclusive import change_to
 from trunkline.control.documents.new_problems import check_again
 from trunkline.control.documents.rename import rename
 from trunkline.control.documents.rollback import rollback
+from trunkline.control.documents.undo import undone
 from trunkline.documents.document import Document
 from trunkline.errors import Conflict, DocumentError, StillReferenced, StoreUnreadable
 from trunkline.node.node import Node
@@ -172,6 +174,16 @@ async def test_of_two_writes_that_do_not_fit_together_only_the_first_is_accepted
     assert not writers.first
     assert writers.near.config.revision == 2
     await writers.agree()
+
+
+async def test_undo_keeps_a_field_that_another_node_changes_meanwhile(writers: Writers) -> None:
+    await put(writers.near, SPARE, **ACCOUNT)
+    disabled = await put(writers.near, given.address("spare", "192.0.2.9", enabled=False), **ACCOUNT)
+    await writers.agree()
+    writers.first.append(puts(given.address("spare", "192.0.2.8", enabled=False)))
+    await change_to(writers.far, partial(undone, writers.far, disabled.revision, "ann"), of_all=True, **ACCOUNT)
+    await writers.agree()
+    assert writers.near.config.addresses["spare"] == given.address("spare", "192.0.2.8")
 
 
 async def test_rollback_keeps_what_another_node_writes_meanwhile(writers: Writers) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from functools import partial
 from typing import Annotated, Any
 
 from fastapi import Depends, Request, Response
@@ -15,8 +16,9 @@ from trunkline.api.headers import Sent
 from trunkline.api.mentions import Mentions
 from trunkline.api.router import JSON, V1Router
 from trunkline.api.status import selected_keys
-from trunkline.control.documents.bulk import edit_many
-from trunkline.control.documents.plan import plan_edit
+from trunkline.control.documents.bulk import with_edit
+from trunkline.control.documents.exclusive import Derive, change_to
+from trunkline.control.documents.plan import plan_change
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.bulk_edit import BulkEdit
@@ -51,8 +53,8 @@ async def patch_many(
     """Sets their TTL, enables or disables them, or replaces one of their pools, which it can also delete. It changes
     those that match the filters and are among the `keys`."""
     with operation():
-        keys, edit = await _read(sent.request, sent.node, matching, status, tuple(mentions))
-        done = await edit_many(sent.node, keys, edit, by=sent.caller, why=sent.why, expected=expected, token=sent.token)
+        derive = await _read(sent.request, sent.node, matching, status, tuple(mentions))
+        done = await change_to(sent.node, derive, by=sent.caller, why=sent.why, expected=expected, token=sent.token)
         return await respond_in_parts(done, etag=done.revision)
 
 
@@ -64,14 +66,14 @@ async def plan_many(
 ) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     with operation():
-        found = await plan_edit(node, *await _read(request, node, matching, status, tuple(mentions)))
+        found = await plan_change(node, await _read(request, node, matching, status, tuple(mentions)))
         return await respond_in_parts(found, etag=found.revision)
 
 
 async def _read(
     request: Request, node: Node, matching: AccessDomainFilter, status: StatusFilter, mentions: Mentions
-) -> tuple[list[str], BulkEdit]:
-    """The selected keys and the edit. Given keys that do not exist remain, so that they are refused."""
+) -> Derive:
+    """The edit of the selected keys. Given keys that do not exist remain, so that they are refused."""
     edit = await asyncio.to_thread(read_document, BulkEdit, await read_json(request), lambda path: "")
     found = await selected_keys(request, node, AccessDomain.kind, matching, status, mentions=mentions)
     left_out = set(edit.without)
@@ -79,4 +81,4 @@ async def _read(
         if mentions or (matching, status) != (AccessDomainFilter(), StatusFilter()):
             left_out |= node.config.access_domains.keys() - set(found)
         found = [*dict.fromkeys(edit.keys)]
-    return [key for key in found if key not in left_out], edit
+    return partial(with_edit, [key for key in found if key not in left_out], edit)

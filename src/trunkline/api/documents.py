@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from dataclasses import replace
+from functools import partial
 from types import GenericAlias
 from typing import Annotated, Any
 
@@ -17,12 +18,12 @@ from trunkline.api.document_sections import read_sections
 from trunkline.api.headers import Sent, expected_revision
 from trunkline.api.resources import shown_to
 from trunkline.api.router import JSON, Revision, V1Router, schema_reference
-from trunkline.control.documents.apply import apply, with_author
-from trunkline.control.documents.exclusive import prepared
-from trunkline.control.documents.plan import plan, plan_deletion, plan_rename, plan_rollback, plan_undo
+from trunkline.control.documents.apply import apply, with_author, without_document
+from trunkline.control.documents.exclusive import change_to, prepared
+from trunkline.control.documents.plan import plan, plan_change, plan_rename, plan_rollback
 from trunkline.control.documents.rename import rename
 from trunkline.control.documents.rollback import rollback
-from trunkline.control.documents.undo import undo
+from trunkline.control.documents.undo import undone
 from trunkline.control.roles import OPERATORS, VIEWERS, readers
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
@@ -117,7 +118,7 @@ async def plan_end(
     key: Annotated[str, Query(description="its name; of an access domain with the type", examples=["server-mobile"])],
 ) -> Response:
     """Nothing is written; 409 if other objects refer to it. The ETag is the revision that it was compared with."""
-    found = await plan_deletion(node, kind, key)
+    found = await plan_change(node, lambda before: without_document(before, kind, key))
     return respond(found, etag=found.revision)
 
 
@@ -166,18 +167,18 @@ async def roll_back(sent: Sent, to: To, expected: Expected = None) -> Response:
 
 
 @router.add("GET /undo", VIEWERS, "Plan an undo: the changed objects and answers", response_model=Plan)
-async def plan_taking_back(node: ThisNode, revision: Undone) -> Response:
+async def plan_taking_back(node: ThisNode, caller: Caller, revision: Undone) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
-    found = await plan_undo(node, revision)
+    found = await plan_change(node, partial(undone, node, revision, caller.name))
     return respond(found, etag=found.revision)
 
 
 @router.add("POST /undo", OPERATORS, "Take back the changes of one revision, all or none", response_model=ApplyResult)
 async def take_back(sent: Sent, revision: Undone, expected: Expected = None) -> Response:
     """Makes a new write. Later changes stay; it is refused if they changed the same fields, or need what it deletes."""
-    why = sent.why or f"undo of revision {revision}"
-    applied = await undo(sent.node, revision, by=sent.caller, why=why, expected=expected, token=sent.token)
-    return respond(applied, etag=applied.revision)
+    why, derive = sent.why or f"undo of revision {revision}", partial(undone, sent.node, revision, sent.caller.name)
+    done = await change_to(sent.node, derive, by=sent.caller, why=why, expected=expected, token=sent.token, of_all=True)
+    return respond(done, etag=done.revision)
 
 
 async def _documents(request: Request, node: Node, caller: str) -> tuple[list[Document], list[Problem]]:

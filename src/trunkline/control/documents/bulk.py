@@ -6,48 +6,19 @@ import asyncio
 from collections.abc import Sequence
 
 from trunkline.control.documents.apply import without_document
-from trunkline.control.documents.commit import commit, require_revision
-from trunkline.control.documents.exclusive import change
 from trunkline.control.documents.new_problems import new_problems
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.bulk_edit import BulkEdit, edited
-from trunkline.documents.config import Config, differences
+from trunkline.documents.config import Config
 from trunkline.documents.pool import Pool
 from trunkline.errors import DocumentError, NotFound, Problem
-from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import ApplyResult
-from trunkline.results.security import Holder
-from trunkline.store.contract import ClientToken, Edit, Revision
-from trunkline.store.document_codec import edit_of
 
 MAX_PROBLEMS = 10
 """Problems in an error. Thousands of access domains may have the same, so each is reported for the first one."""
 
 
-async def edit_many(
-    node: Node,
-    keys: Sequence[str],
-    edit: BulkEdit,
-    *,
-    by: Holder,
-    why: str,
-    expected: Revision | None = None,
-    token: ClientToken | None = None,
-) -> ApplyResult:
-    """Changes the access domains with these keys, all or none. Raises as `with_edit` does, or Conflict."""
-
-    async def attempt() -> ApplyResult:
-        present = node.config
-        require_revision(present, expected)
-        candidate = await with_edit(present, keys, edit)
-        edits = await asyncio.to_thread(_edits, present, candidate)
-        return await commit(node, (present, candidate), edits, by=by, why=why, token=token, expected=expected)
-
-    return await change(node, token, attempt, lambda config: expected in (None, config.revision))
-
-
-async def with_edit(config: Config, keys: Sequence[str], edit: BulkEdit) -> Config:
+async def with_edit(keys: Sequence[str], edit: BulkEdit, config: Config) -> Config:
     """The documents after the edit. Raises NotFound, DocumentError, or StillReferenced if other access domains use a
     pool that is to be deleted."""
     for field, name in (("old", edit.pool.old), ("new", edit.pool.new)) if edit.pool else ():
@@ -69,12 +40,3 @@ def _edited(config: Config, keys: Sequence[str], edit: BulkEdit) -> list[AccessD
     if (missing := next((key for key in keys if key not in config.access_domains), None)) is not None:
         raise NotFound(Reason("not_found", kind=AccessDomain.kind, name=missing))
     return [*edited((config.access_domains[key] for key in keys), edit)]
-
-
-def _edits(present: Config, candidate: Config) -> list[Edit]:
-    """They fail if another node has changed one of the documents meanwhile, so that its change is not lost."""
-    after, revisions = candidate.documents, present.revisions
-    return [
-        edit_of(after[key], revisions[key]) if key in after else Edit(*key, None, revisions[key])
-        for key in sorted(differences(present, candidate))
-    ]

@@ -11,13 +11,14 @@ import time
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 
-from trunkline.control.documents.commit import PUBLISH_WITHIN, published, recorded_result
-from trunkline.documents.config import Config
+from trunkline.control.documents.commit import PUBLISH_WITHIN, commit, published, recorded_result, require_revision
+from trunkline.documents.config import Config, differences
 from trunkline.documents.document import Document
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict, TrunklineError
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult
+from trunkline.results.security import Holder
 from trunkline.store.contract import ClientToken, Edit, Revision
 from trunkline.store.document_codec import edit_of
 
@@ -26,6 +27,9 @@ ATTEMPTS = 20
 
 Attempt = Callable[[], Awaitable[ApplyResult]]
 Condition = Callable[[Config], bool]
+
+Derive = Callable[[Config], Awaitable[Config]]
+"""Returns the documents after a change of these, or raises why it cannot be made."""
 
 
 def no_condition(_: Config) -> bool:
@@ -49,6 +53,37 @@ async def change(
     newest ones at once, because it would leave out what this node does not have yet.
     """
     return await published(node, await stored_change(node, token, attempt, is_expected, of_all=of_all))
+
+
+async def change_to(
+    node: Node,
+    derive: Derive,
+    *,
+    by: Holder,
+    why: str,
+    expected: Revision | None = None,
+    token: ClientToken | None = None,
+    of_all: bool = False,
+) -> ApplyResult:
+    """Writes what `derive` makes of the documents; see `change`. `expected` is the revision of the store."""
+
+    async def attempt() -> ApplyResult:
+        present = node.config
+        require_revision(present, expected)
+        candidate = await derive(present)
+        edits = await asyncio.to_thread(_edits, present, candidate)
+        return await commit(node, (present, candidate), edits, by=by, why=why, token=token, expected=expected)
+
+    return await change(node, token, attempt, lambda config: expected in (None, config.revision), of_all=of_all)
+
+
+def _edits(present: Config, candidate: Config) -> list[Edit]:
+    """They fail if another node has changed one of the documents meanwhile, so that its change is not lost."""
+    after, revisions = candidate.documents, present.revisions
+    return [
+        edit_of(after[key], revisions.get(key, 0)) if key in after else Edit(*key, None, revisions[key])
+        for key in sorted(differences(present, candidate))
+    ]
 
 
 async def stored_change(

@@ -7,17 +7,15 @@ import time
 from collections.abc import Sequence
 from dataclasses import replace
 
-from trunkline.control.documents.apply import candidate_of, with_stored_parts, without_document
-from trunkline.control.documents.bulk import with_edit
+from trunkline.control.documents.apply import candidate_of, with_stored_parts
 from trunkline.control.documents.changes import document_changes
 from trunkline.control.documents.commit import warnings, with_notes
+from trunkline.control.documents.exclusive import Derive
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import with_renamed
 from trunkline.control.documents.rollback import config_at, rolled_back
-from trunkline.control.documents.undo import undone
 from trunkline.control.traffic import changed_loads
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.bulk_edit import BulkEdit
 from trunkline.documents.config import Config, Key, affected_domains
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Address
@@ -52,34 +50,20 @@ async def plan(node: Node, documents: Sequence[Document], *, prune: bool = False
 
 async def plan_rollback(node: Node, revision: Revision) -> Plan:
     """The plan of a rollback to that revision; raises as `rollback` does."""
-    before, published = node.config, node.published
-    return await _plan(node, before, published, await rolled_back(before, await config_at(node, revision)))
-
-
-async def plan_undo(node: Node, revision: Revision) -> Plan:
-    """The plan of taking back that revision; raises as `undone` does."""
-    before, published = node.config, node.published
-    candidate, _ = await undone(node, before, revision)
-    return await _plan(node, before, published, candidate)
-
-
-async def plan_deletion(node: Node, kind: str, key: str) -> Plan:
-    """The plan of deleting one document; raises as `delete` does."""
-    before, published = node.config, node.published
-    return await _plan(node, before, published, await without_document(before, kind, key))
+    past = await config_at(node, revision)
+    return await plan_change(node, lambda before: rolled_back(before, past))
 
 
 async def plan_rename(node: Node, key: Key, new: str) -> Plan:
     """The plan of renaming one document; raises as `with_renamed` does."""
-    before, published = node.config, node.published
-    found = await _plan(node, before, published, await with_renamed(before, key, new))
+    found = await plan_change(node, lambda before: with_renamed(before, key, new))
     return replace(found, traffic=Loads())  # the same servers get the same queries
 
 
-async def plan_edit(node: Node, keys: Sequence[str], edit: BulkEdit) -> Plan:
-    """The plan of changing these access domains; raises as `with_edit` does."""
+async def plan_change(node: Node, derive: Derive) -> Plan:
+    """The plan of what `derive` makes of the documents; raises as it does."""
     before, published = node.config, node.published
-    return await _plan(node, before, published, await with_edit(before, keys, edit))
+    return await _plan(node, before, published, await derive(before))
 
 
 async def _plan(node: Node, before: Config, published: EngineState, candidate: Config) -> Plan:

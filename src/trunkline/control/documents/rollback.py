@@ -6,8 +6,7 @@ import asyncio
 from contextlib import suppress
 
 from trunkline.control.documents.apply import is_declared
-from trunkline.control.documents.commit import commit, require_revision
-from trunkline.control.documents.exclusive import change, read_ahead
+from trunkline.control.documents.exclusive import change_to, read_ahead
 from trunkline.control.documents.new_problems import new_problems
 from trunkline.documents.config import Config
 from trunkline.documents.zones.secondary_zone import with_stored_records
@@ -16,8 +15,8 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
-from trunkline.store.contract import ClientToken, Edit, Revision
-from trunkline.store.document_codec import config_of, edit_of
+from trunkline.store.contract import ClientToken, Revision
+from trunkline.store.document_codec import config_of
 
 
 async def config_at(node: Node, revision: Revision) -> Config:
@@ -57,14 +56,10 @@ async def rollback(
         past = await config_at(node, revision)
         past = past.changed(await read_ahead(node, [*past.zones.values()]), (), revision)
 
-    async def attempt() -> ApplyResult:
-        present = node.config
-        require_revision(present, expected)
-        candidate = await rolled_back(present, past or await config_at(node, revision))
-        edits = await asyncio.to_thread(_edits, present, candidate)
-        return await commit(node, (present, candidate), edits, by=by, why=why, token=token, expected=expected)
+    async def derive(present: Config) -> Config:
+        return await rolled_back(present, past or await config_at(node, revision))
 
-    return await change(node, token, attempt, lambda config: expected in (None, config.revision), of_all=True)
+    return await change_to(node, derive, by=by, why=why, expected=expected, token=token, of_all=True)
 
 
 async def rolled_back(present: Config, past: Config) -> Config:
@@ -82,9 +77,3 @@ def _restored(present: Config, past: Config) -> Config:
     put = [document for key, document in restored.items() if document != present.documents.get(key)]
     deleted = [key for key in present.documents if is_declared(key) and key not in restored]
     return present.changed(put, deleted, present.revision)
-
-
-def _edits(present: Config, candidate: Config) -> list[Edit]:
-    put = [one for key, one in candidate.documents.items() if one is not present.documents.get(key)]
-    deleted = sorted(present.documents.keys() - candidate.documents.keys())
-    return [*map(edit_of, put), *(Edit(kind, key, None) for kind, key in deleted)]

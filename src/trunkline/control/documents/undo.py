@@ -8,8 +8,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from trunkline.control.documents.apply import with_author
-from trunkline.control.documents.commit import commit, require_revision
-from trunkline.control.documents.exclusive import change
 from trunkline.control.documents.new_problems import find_new_problems
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
@@ -19,38 +17,15 @@ from trunkline.documents.zones.secondary_zone import with_stored_records
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
-from trunkline.results.documents import ApplyResult
-from trunkline.results.security import Holder
-from trunkline.store.contract import ClientToken, Edit, Revision, StoredChange, Write
-from trunkline.store.document_codec import body_of, document_of, edit_of
+from trunkline.store.contract import Revision, StoredChange, Write
+from trunkline.store.document_codec import body_of, document_of
 from trunkline.store.json_object import encode, fields_of
 
 Fields = Mapping[str, Any]
 
 
-async def undo(
-    node: Node,
-    revision: Revision,
-    *,
-    by: Holder,
-    why: str,
-    expected: Revision | None = None,
-    token: ClientToken | None = None,
-) -> ApplyResult:
-    """Writes what `undone` returns. `expected` is the revision of the store. Raises as `undone` does, or Conflict."""
-
-    async def attempt() -> ApplyResult:
-        present = node.config
-        require_revision(present, expected)
-        candidate, keys = await undone(node, present, revision, by.name)
-        edits = await asyncio.to_thread(_edits, candidate, keys)
-        return await commit(node, (present, candidate), edits, by=by, why=why, token=token, expected=expected)
-
-    return await change(node, token, attempt, lambda config: expected in (None, config.revision), of_all=True)
-
-
-async def undone(node: Node, present: Config, revision: Revision, by: str = "") -> tuple[Config, list[Key]]:
-    """The documents without the changes of that write, and the keys of those that differ from the present ones.
+async def undone(node: Node, revision: Revision, by: str, present: Config) -> Config:
+    """The documents without the changes of that write. `by` is the author of overrides that come back.
 
     Later changes of other fields, and of other records of a zone, stay. Raises NotFound, or DocumentError if later
     writes changed the same fields or need what it created, or if nothing is left to undo.
@@ -61,7 +36,7 @@ async def undone(node: Node, present: Config, revision: Revision, by: str = "") 
     return await asyncio.to_thread(_without, found[0], present, by)
 
 
-def _without(write: Write, present: Config, by: str) -> tuple[Config, list[Key]]:
+def _without(write: Write, present: Config, by: str) -> Config:
     restored: dict[Key, Document | None] = {}
     problems: list[Problem] = []
     for one in (one for one in write.changes if one.kind in SECTION_OF):
@@ -72,12 +47,11 @@ def _without(write: Write, present: Config, by: str) -> tuple[Config, list[Key]]
     kept = with_stored_records(filter(None, restored.values()), present)
     put = [one for one in kept if one != present.documents.get((one.kind, one.key))]
     deleted = [key for key, one in restored.items() if one is None and key in present.documents]
-    keys = [*((one.kind, one.key) for one in put), *deleted]
     candidate = present.changed(put, deleted, present.revision)
     problems = problems or [*map(_as_consequence, find_new_problems(present, candidate, None, put))]
-    if problems or not keys:
+    if problems or not (put or deleted):
         raise DocumentError(problems or [Problem("", "", Reason("nothing_to_undo", revision=write.revision))])
-    return candidate, keys
+    return candidate
 
 
 def _as_consequence(problem: Problem) -> Problem:
@@ -128,7 +102,3 @@ def _records(*versions: Sequence[Fields]) -> list[Fields] | None:
         if text not in new and text not in old
     )
     return None if is_changed or (removed and not added <= now.keys()) else [*kept, *removed]
-
-
-def _edits(candidate: Config, keys: Sequence[Key]) -> list[Edit]:
-    return [edit_of(candidate.documents[key]) if key in candidate.documents else Edit(*key, None) for key in keys]
