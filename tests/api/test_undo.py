@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 
 from given import address, override, pool, records, zone
 from trunkline.client import Client
+from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.errors import DocumentError, Forbidden, NotFound
 
@@ -71,3 +74,33 @@ def test_an_operator_cannot_undo_what_only_admins_change(gtm: Client) -> None:
     with Client(gtm.url, gtm.create_token("undoer", role="operator").secret) as operator, pytest.raises(Forbidden):
         operator.undo(revision)
     gtm.revoke_token("undoer")
+
+
+def test_settings_are_undone_also_if_they_had_only_defaults(gtm: Client) -> None:
+    created = gtm.put(Settings(tie="keep")).revision
+    gtm.put(Settings(tie="keep", by_line=True))
+    gtm.undo(created)
+    gtm.undo(gtm.put(Settings()).revision)
+    assert Settings.model_validate(gtm.get("settings", "global").body) == Settings(by_line=True)
+
+
+def test_a_drain_that_comes_back_begins_anew_and_keeps_its_end(gtm: Client) -> None:
+    now = time.time()
+    gtm.put(address("a"))
+    drained = gtm.put(override("a", "drain", since=now - 7000, expires=now + 200)).revision
+    cleared = gtm.delete("override", "a").revision
+    gtm.undo(cleared)
+    body = gtm.get("override", "a").body
+    assert (body["since"] >= now, body["expires"]) == (True, now + 200)
+    assert "already undone" in refusal(gtm, cleared)
+    gtm.undo(drained)
+    assert gtm.list("override").body == []
+
+
+def test_the_token_of_a_location_gets_its_former_name_back(gtm: Client) -> None:
+    gtm.put(Location(name="old"))
+    gtm.create_token("its agent", role="agent", location="old")
+    gtm.undo(gtm.rename("place", "old", "new").revision)
+    places = [one.place for one in gtm.tokens() if one.name == "its agent"]
+    gtm.revoke_token("its agent")
+    assert places == ["old"]

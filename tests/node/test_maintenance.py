@@ -1,12 +1,17 @@
 """Maintenance that is planned ahead becomes a drain, and a node's alerts say what clients get."""
 
 import time
+from functools import partial
 from pathlib import Path
 
 import pytest
 from in_process_node import DOWN, NodeHarness, healthy
 
 from alerts.local_servers import Webhook
+from given import ANN
+from trunkline.control.documents.apply import put
+from trunkline.control.documents.exclusive import change_to
+from trunkline.control.documents.undo import undone
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
@@ -28,6 +33,16 @@ async def test_maintenance_drains_from_its_start_to_its_end(tmp_path: Path) -> N
         assert (drain.state, drain.expires) == ("drain", pytest.approx(starts + 3600, abs=0.01))
         assert drain.since >= starts - 0.01
         assert not harness.node.config.maintenance
+
+
+async def test_undo_of_its_start_ends_maintenance(tmp_path: Path) -> None:
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        node = harness.node
+        await put(node, planned(time.time() - 1, time.time() + 3600), by=ANN, why="")
+        await harness.wait_until(lambda: node.config.overrides)
+        started = node.config.revisions["override", "left"]
+        done = await change_to(node, partial(undone, node, started, "ann"), by=ANN, why="")
+        assert [(one.kind, one.what) for one in done.documents] == [("override", "deleted")]
 
 
 @pytest.mark.parametrize(

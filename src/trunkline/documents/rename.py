@@ -37,6 +37,9 @@ _REFERRERS: Mapping[str, Mapping[str, str]] = {
 RENAMABLE = tuple(_REFERRERS)
 """Kinds that can be renamed. The names of zones and access domains are domain names that resolvers query."""
 
+RENAMED_ALONG = frozenset(one.kind for one in (ActiveMember, FoundLines, LastGood, Ranking, Token))
+"""Kinds that are in no file, but have such names."""
+
 
 def renamed(config: Config, key: Key, new: str) -> tuple[Document, Mapping[Key, Document]]:
     """The renamed document, and all changed documents by their previous keys.

@@ -12,14 +12,18 @@ from trunkline.control.documents.new_problems import find_new_problems
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS, SECTION_OF
+from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
+from trunkline.documents.rename import RENAMABLE, RENAMED_ALONG
+from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
 from trunkline.documents.zones.secondary_zone import with_stored_records
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.store.contract import Revision, StoredChange, Write
 from trunkline.store.document_codec import body_of, document_of
-from trunkline.store.json_object import encode, fields_of
+from trunkline.store.json_object import encode
 
 Fields = Mapping[str, Any]
 
@@ -37,11 +41,11 @@ async def undone(node: Node, revision: Revision, by: str, present: Config) -> Co
 
 
 def _without(write: Write, present: Config, by: str) -> Config:
-    restored: dict[Key, Document | None] = {}
+    restored = dict(_renamed_back(write, present))
     problems: list[Problem] = []
     for one in (one for one in write.changes if one.kind in SECTION_OF):
         try:
-            restored[one.kind, one.key] = _restored(one, present, by)
+            restored[one.kind, one.key] = _restored(one, write.at, present, by)
         except DocumentError as error:
             problems += error.problems
     kept = with_stored_records(filter(None, restored.values()), present)
@@ -58,18 +62,51 @@ def _as_consequence(problem: Problem) -> Problem:
     return Problem(problem.place, problem.field, Reason("undo_breaks", cause=problem.reason))
 
 
-def _restored(one: StoredChange, present: Config, by: str) -> Document | None:
-    """The document after the undo, None if it is deleted. Raises DocumentError."""
-    place, now = f"{one.kind} {one.key}", present.documents.get((one.kind, one.key))
-    before, after = (body and document_of(one.kind, one.key, body, present) for body in (one.before, one.after))
-    if now == before:
-        return now
-    if now == after:
-        return with_author(before, present, by=by, at=time.time()) if isinstance(before, Document) else None
-    later = Reason("changed_later", revision=present.revisions.get((one.kind, one.key)))
-    if not (now and isinstance(before, Document) and isinstance(after, Document)):
+def _versions(one: StoredChange, present: Config) -> Iterator[Document | None]:
+    """The document before and after the change, and now."""
+    yield from (
+        None if body is None else document_of(one.kind, one.key, body, present) for body in (one.before, one.after)
+    )
+    yield present.documents.get((one.kind, one.key))
+
+
+def _renamed_back(write: Write, present: Config) -> Iterator[tuple[Key, Document | None]]:
+    """Tokens and what nodes store, if the write gave them a new name and they have not changed since."""
+    if any(one.kind in RENAMABLE for one in write.changes):
+        for one in (one for one in write.changes if one.kind in RENAMED_ALONG):
+            before, after, now = _versions(one, present)
+            if now == after:
+                yield (one.kind, one.key), before
+
+
+def _restored(one: StoredChange, at: float, present: Config, by: str) -> Document | None:
+    """The document after the undo of a change at that time, None if it is deleted. Raises DocumentError."""
+    before, after, now = map(_without_author, _versions(one, present))
+    # Maintenance that has become a drain would start again at once.
+    has_started = isinstance(before, Maintenance) and after is None and before.starts.timestamp() <= at
+    if now == before or has_started:
+        return present.documents.get((one.kind, one.key))
+    restored = before if now == after else _merged(one, before, after, now, present)
+    return restored and with_author(restored, present, by=by, at=time.time())
+
+
+def _without_author(document: Document | None) -> Document | None:
+    """An override that comes back begins anew: nodes measure its duration, and the expiry of caches, from `since`."""
+    if isinstance(document, Override):
+        return document.model_copy(update={"by": "", "since": 0})
+    return document.model_copy(update={"by": ""}) if isinstance(document, Maintenance) else document
+
+
+def _merged(
+    one: StoredChange, before: Document | None, after: Document | None, now: Document | None, present: Config
+) -> Document:
+    """For a document that was changed again later. Raises DocumentError."""
+    place, later = f"{one.kind} {one.key}", Reason("changed_later", revision=present.revisions.get((one.kind, one.key)))
+    if one.kind == Settings.kind:
+        before, after = before or DEFAULT_SETTINGS, after or DEFAULT_SETTINGS
+    if not (before and after and now):
         raise DocumentError([Problem(place, "", later if now else Reason("deleted_later"))])
-    old, new, fields = (dict(fields_of(body_of(document))) for document in (before, after, now))
+    old, new, fields = (dict(body_of(document)) for document in (before, after, now))
     if conflicts := [*_take_back(old, new, fields)]:
         raise DocumentError([Problem(place, field, later) for field in conflicts])
     return read_document(KINDS[one.kind], fields, lambda path: place)
