@@ -47,7 +47,8 @@ class Site:
         self.step("")
 
     def step(self, state: str) -> list[Alert]:
-        """After a second, or `+seconds`: `a` is down, `a/http` fails one monitor, `~a` is drained, `!a` with alerts."""
+        """After a second, or `+seconds`: `a` is down, `a/http` fails one monitor, `~a` is drained, `!a` with alerts,
+        `-a` is disabled."""
         words = state.split()
         self.now += next((float(word) for word in words if word[0] == "+"), 1)
         drains = [
@@ -55,7 +56,8 @@ class Site:
             for word in words
             if word[0] in "~!"
         ]
-        config = self.config.changed(drains, (), 2)
+        disabled = [self.config.addresses[one[1:]].model_copy(update={"enabled": False}) for one in words if one[0] == "-"]
+        config = self.config.changed([*drains, *disabled], (), 2)
         verdicts = {
             task: replace(UNKNOWN, state=TaskState.ALERT if fails else TaskState.OK, reason=text("seen"))
             for address in config.addresses.values()
@@ -100,6 +102,12 @@ STORIES = {
         "a,,a,,a,a +300,",
         ["a is down", "a is up again", "a is flapping", "a is down", "a is up again"],
     ),
+    "flapping ends in a drain": ("a,,a,,a,~a a,~a a +300", ["a is down", "a is up again", "a is flapping"]),
+    "flapping is repaired while it is disabled": (
+        "a,,a,-a a,-a,,+300",
+        ["a is down", "a is up again", "a is flapping", "pool A is available again"],
+    ),
+    "a drain begins while the other monitor has time": ("a/http,~a a/http,~a a/http +60", []),
     "rare failures": ("a,,a +300", ["a is down", "a is up again", "a is down"]),
     "flapping becomes critical": (
         "a,,a,,b,a b,b,a b",

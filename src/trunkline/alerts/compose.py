@@ -55,7 +55,7 @@ class Situation:
 def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate, now: float) -> list[Alert]:
     """The alerts for these changes, and for earlier ones that are due. If an internal error prevents one, the others
     are still returned."""
-    ready = gate.ready(changes, situation.config, now)
+    ready = gate.ready(changes, situation.config, situation.availability, now)
     events = {one.subject: one.event for one in ready}
     found = []
     for change in ready:

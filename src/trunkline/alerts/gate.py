@@ -12,8 +12,8 @@ from dataclasses import dataclass, replace
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.failover_time import detection_time
-from trunkline.health.availability import Health
-from trunkline.health.events import StatusChange, SubjectKey, alert_event, is_degraded
+from trunkline.health.availability import Availability, Health
+from trunkline.health.events import StatusChange, SubjectKey, alert_event, in_maintenance, is_degraded
 from trunkline.reasons.reason import Reason
 
 
@@ -36,7 +36,8 @@ class _Sent:
 
 
 class Gate:
-    """Pass all changes through `ready`, and what it returns to `decide`. Call `ready` also at the time `next_due`."""
+    """Pass all changes through `ready`, and what it returns to `decide`. Call `ready` also at the time `next_due`,
+    and after changes of documents unless it `is_empty`."""
 
     def __init__(self) -> None:
         self._sent: dict[SubjectKey, _Sent] = {}
@@ -45,16 +46,22 @@ class Gate:
         """Both have the last change of a subject, and when it is due unless another one follows."""
 
     @property
+    def is_empty(self) -> bool:
+        """Whether it remembers nothing."""
+        return not (self._sent or self._degraded)
+
+    @property
     def next_due(self) -> float | None:
         """When `ready` has more to return; None if nothing waits."""
         return min((due for due, _ in (*self._degraded.values(), *self._flapping.values())), default=None)
 
-    def ready(self, changes: Iterable[StatusChange], config: Config, now: float) -> list[StatusChange]:
+    def ready(self, changes: Iterable[StatusChange], config: Config, availability: Availability, now: float) -> list[StatusChange]:
         """The changes to make alerts of now.
 
         The monitors of a server do not notice a failure or recovery at the same time. So it counts as degraded only
         when all have had the time for it. Nor do locations, so the same applies to one that is down for some lines.
         """
+        self._forget_disabled(config)
         found = []
         for change in changes:
             if waiting := self._degraded.pop(change.subject, None):
@@ -73,16 +80,21 @@ class Gate:
                 later = replace(change, event=Event.ADDR_ALERT, before=replace(change.status, health=Health.OK))
                 self._degraded[change.subject] = now + _detection_time(change.subject, config), later
         changed = {one.subject for one in found}
-        return [*found, *(one for one in self._due(config, now) if one.subject not in changed)]
+        return [*found, *(one for one in self._due(config, availability, now) if one.subject not in changed)]
 
-    def _due(self, config: Config, now: float) -> Iterator[StatusChange]:
+    def _forget_disabled(self, config: Config) -> None:
+        """Their statuses change without events, so what is known of them would no longer be true."""
+        for known in (self._sent, self._degraded, self._flapping):
+            for subject in [one for one in known if not getattr(config.documents.get(one), "enabled", False)]:
+                del known[subject]
+
+    def _due(self, config: Config, availability: Availability, now: float) -> Iterator[StatusChange]:
+        """A drain may have begun while they waited."""
         for waiting in (self._degraded, self._flapping):
             for subject in [subject for subject, (due, _) in waiting.items() if due <= now]:
                 _, change = waiting.pop(subject)
-                if getattr(config.documents.get(subject), "enabled", False):
-                    yield replace(change, status=replace(change.status, at=now), is_stable=waiting is self._flapping)
-                else:
-                    self._sent.pop(subject, None)
+                status = replace(change.status, at=now, planned=in_maintenance(*subject, config, availability))
+                yield replace(change, status=status, is_stable=waiting is self._flapping)
 
     def decide(self, change: StatusChange, severity: Severity, window: float) -> Decision:
         """A recovery has the severity of its failure, so that it reaches the same channels. A subject flaps if it fails

@@ -132,9 +132,9 @@ class EventLog:
     async def _alerts_for(self, changes: Sequence[StatusChange], situation: Situation, now: float) -> list[Alert]:
         """Also the alerts that have waited until now. Sets the timer for the next of these."""
         async with self._using_gate:
-            due = self._gate.next_due
-            is_due = changes or (due is not None and due <= now)
-            alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now) if is_due else []
+            if self._gate.is_empty and not changes:
+                return []
+            alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now)
             if self._gate_timer:
                 self._gate_timer.cancel()
             if (due := self._gate.next_due) is not None:
