@@ -18,6 +18,7 @@ from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.health.availability import Availability, tasks_of
 from trunkline.health.events import AlertReasons
 from trunkline.health.tally import UNKNOWN
+from trunkline.node.event_entries import alert_entry, alert_of
 from trunkline.node.publisher import EngineUpdate
 from trunkline.node.status_tracker import StatusTracker
 from trunkline.reasons.reason import Reason, text
@@ -43,13 +44,17 @@ class Site:
             Settings(alert_groups=("ops",), alerts=AlertSettings(flapping_seconds=flapping_seconds)),
         )
         self.tracker, self.gate, self.now = StatusTracker(), Gate(), 0.0
+        self.logged: list[Alert] = []
         self.tracker.log_was_read({})
         self.step("")
 
     def step(self, state: str) -> list[Alert]:
         """After a second, or `+seconds`: `a` is down, `a/http` fails one monitor, `~a` is drained, `!a` with alerts,
-        `-a` is disabled."""
+        `-a` is disabled. `restart`: a new process takes over before."""
         words = state.split()
+        if "restart" in words:
+            self.gate = Gate()
+            self.gate.restore(self.logged, self.tracker.newest, 0.0, self.config)
         self.now += next((float(word) for word in words if word[0] == "+"), 1)
         drains = [
             Override(name=word[1:], state="drain", reason="disks", alert=word[0] == "!")
@@ -66,7 +71,9 @@ class Site:
         }
         availability = Availability.of(config, verdicts)
         _, changes = self.tracker.take(EngineUpdate(self.now, config, availability, (), (), (), config.documents))
-        return alerts_for(changes, Situation(config, availability), self.gate, self.now)
+        alerts = alerts_for(changes, Situation(config, availability), self.gate, self.now)
+        self.logged += (alert_of(alert_entry(one)) for one in alerts)
+        return alerts
 
     def titles(self, states: str, channel: Channel = MAIL) -> list[str]:
         """Of the messages for the states, which are separated by commas."""
@@ -119,6 +126,12 @@ STORIES = {
 @pytest.mark.parametrize(("states", "titles"), STORIES.values(), ids=STORIES)
 def test_people_get_one_message_for_each_thing_that_they_must_know(states: str, titles: list[str]) -> None:
     assert Site().titles(states) == titles
+
+
+@pytest.mark.parametrize("states", [states for states, _ in STORIES.values() if "-" not in states])
+@pytest.mark.parametrize("channel", [MAIL, SMS], ids=["mail", "sms"])
+def test_restarts_change_no_message(states: str, channel: Channel) -> None:
+    assert Site().titles(states.replace(",", ",restart "), channel) == Site().titles(states, channel)
 
 
 def test_every_change_is_sent_if_flapping_is_turned_off() -> None:

@@ -4,6 +4,7 @@ import asyncio
 import time
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager, suppress
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -13,6 +14,7 @@ import given
 from memory_store import MemoryStore
 from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup
+from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.health.availability import Availability
 from trunkline.node import event_entries
 from trunkline.node.event_log import EventLog
@@ -119,6 +121,26 @@ async def test_reopened_store_does_not_resend_alerts_in_progress(store: Notifyin
             pass
         await store.record([alert(groups)])
     assert outbox.took == [(1, "o", ["chat"]), (3, "n", ["chat"])]
+
+
+async def test_the_end_of_flapping_is_sent_by_the_next_process(store: NotifyingStore) -> None:
+    patient, config = (
+        CONFIG.changed([Settings(alert_groups=("o",), alerts=AlertSettings(flapping_seconds=seconds))], (), 2)
+        for seconds in (3000, 300)
+    )
+    earlier, outbox = EventLog(HangingOutbox(), lambda: patient), HangingOutbox()
+    async with running(earlier, store), asyncio.timeout(TIMEOUT):
+        for second, down in enumerate(("", "a", "", "a", "", "a")):
+            earlier.take(replace(publication(*down), config=patient, at=time.time() - 400 + second))
+        while len(await store.read_log(ALERT)) < 5:  # noqa: ASYNC110 - no event for it
+            await asyncio.sleep(0.005)
+    later = EventLog(outbox, lambda: config)
+    async with running(later, store), asyncio.timeout(TIMEOUT):
+        later.take(replace(publication("a"), config=config))
+        while not any(number < 0 for number, _, _ in outbox.took):  # noqa: ASYNC110 - no event for it
+            await asyncio.sleep(0.005)
+    (last,) = await store.read_log(ALERT, limit=1)
+    assert (last.body["title"], last.body["body"].splitlines()[0]) == ("a is down", "It is no longer flapping")
 
 
 async def test_delivery_results_are_logged_when_the_store_is_back(store: NotifyingStore) -> None:

@@ -82,13 +82,13 @@ def _alert(change: StatusChange, events: Events, situation: Situation, gate: Gat
     impact, window = _impact(change, events, situation), config.settings.alerts.flapping_seconds
     is_critical = impact.without_server or (change.status.held and event in BAD)
     decision = gate.decide(change, Severity.CRITICAL if is_critical else Severity.WARNING, window)
-    message = alert_message(change, config, impact, window if decision.is_flapping else None)
+    message = alert_message(change, config, impact, window if decision.is_flapping and not decision.not_sent else None)
     groups = () if decision.not_sent else recipients(event, kind, key, config)
     wanting = _wanting(groups, event, decision.severity, config)
     alert = Alert.of(next(_numbers), change.status.at, event, kind, key, message, wanting, decision.severity)
     causes = [name for name in _members(change, config) if ("address", name) in events]
     alike = tuple(name for name in causes if (events["address", name] in BAD) == (event in BAD))
-    return replace(alert, not_sent=decision.not_sent, follows=alike)
+    return replace(alert, not_sent=decision.not_sent, follows=alike, is_flapping=decision.is_flapping)
 
 
 def _members(change: StatusChange, config: Config) -> list[str]:

@@ -6,20 +6,23 @@ It has no clock: times are arguments, in seconds since the epoch.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
+from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.failover_time import detection_time
 from trunkline.health.availability import Availability, Health
-from trunkline.health.events import StatusChange, SubjectKey, alert_event, in_maintenance, is_degraded
+from trunkline.health.events import StatusChange, StatusRecord, SubjectKey, alert_event, in_maintenance, is_degraded
 from trunkline.reasons.reason import Reason
+
+_RECOVERIES = {"address": Event.ADDR_RESUME, "pool": Event.ADDR_POOL_AVAILABLE}
 
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """`not_sent` says why an alert is only logged. `is_flapping`: it stands for those that follow."""
+    """`not_sent` says why an alert is only logged. `is_flapping`: those that follow are too, until it is stable."""
 
     severity: Severity
     not_sent: Reason | None = None
@@ -33,6 +36,12 @@ class _Sent:
     severity: Severity | None = None
     recovered: float = -math.inf
     is_flapping: bool = False
+
+    def note(self, is_problem: bool, severity: Severity, at: float) -> Severity:
+        """Called for an alert that is sent. Returns the worst severity since the failure."""
+        worst = Severity.CRITICAL if Severity.CRITICAL in (severity, self.severity) else severity
+        self.severity, self.recovered = (worst, self.recovered) if is_problem else (None, at)
+        return worst
 
 
 class Gate:
@@ -55,7 +64,9 @@ class Gate:
         """When `ready` has more to return; None if nothing waits."""
         return min((due for due, _ in (*self._degraded.values(), *self._flapping.values())), default=None)
 
-    def ready(self, changes: Iterable[StatusChange], config: Config, availability: Availability, now: float) -> list[StatusChange]:
+    def ready(
+        self, changes: Iterable[StatusChange], config: Config, availability: Availability, now: float
+    ) -> list[StatusChange]:
         """The changes to make alerts of now.
 
         The monitors of a server do not notice a failure or recovery at the same time. So it counts as degraded only
@@ -115,13 +126,40 @@ class Gate:
             self._flapping[change.subject] = at + window, change
         is_worse = is_problem and is_critical and sent.severity is not Severity.CRITICAL
         if was_flapping and not is_worse:
-            return Decision(severity, Reason("unsent_while_flapping"))
-        worst = Severity.CRITICAL if Severity.CRITICAL in (severity, sent.severity) else severity
-        if is_problem:
-            sent.severity = worst
-            return Decision(severity, is_flapping=sent.is_flapping)
-        sent.severity, sent.recovered = None, -math.inf if change.is_planned else at
-        return Decision(worst)
+            return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)
+        worst = sent.note(is_problem, severity, -math.inf if change.is_planned else at)
+        return Decision(severity, is_flapping=sent.is_flapping) if is_problem else Decision(worst)
+
+    def restore(
+        self, alerts: Iterable[Alert], statuses: Mapping[SubjectKey, StatusRecord], since: float, config: Config
+    ) -> None:
+        """Continues where an earlier process ended: with its alerts since that time, oldest first, and its last
+        statuses. What this process knows already stays."""
+        statuses = {key: one for key, one in statuses.items() if key not in self._sent and key not in self._degraded}
+        of_subject: dict[tuple[str, str], list[Alert]] = {}
+        for alert in alerts:
+            of_subject.setdefault((alert.kind, alert.key), []).append(alert)
+        for subject, status in statuses.items():
+            logged, sent = of_subject.get(subject, ()), _Sent()
+            for alert in logged:
+                self._sent[subject], sent.is_flapping = sent, alert.is_flapping
+                if not alert.not_sent:
+                    sent.note(alert.event in BAD, alert.severity, alert.at)
+            well = replace(status, health=Health.OK, available=True, lines=())
+            problem, last = alert_event(subject[0], well, status), logged[-1].at if logged else since
+            if sent.is_flapping:
+                change = StatusChange(problem or _RECOVERIES[subject[0]], subject, status)
+                self._flapping[subject] = last + config.settings.alerts.flapping_seconds, change
+            elif (
+                problem
+                and not sent.severity
+                and last <= status.at
+                and (status.lines or is_degraded(subject[0], status))
+            ):
+                self._degraded[subject] = (
+                    status.at + _detection_time(subject, config),
+                    StatusChange(problem, subject, status, well),
+                )
 
 
 def _remains_degraded(change: StatusChange, since: float) -> bool:

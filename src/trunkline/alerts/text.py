@@ -27,7 +27,8 @@ class Alert:
 
     `number` is its number in the alert log. `kind` and `key` name what changed, such as pool Mobile.
     `reasons` is title and body as data; None in what earlier releases logged. See LoggedAlert for `severity`,
-    `not_sent` and `follows`, and AlertSettings for `console_url` and `zone`.
+    `not_sent` and `follows`, and AlertSettings for `console_url` and `zone`. `is_flapping`: another alert follows when
+    the status is stable.
     """
 
     number: int
@@ -42,6 +43,7 @@ class Alert:
     severity: Severity = Severity.WARNING
     not_sent: Reason | None = None
     follows: tuple[str, ...] = ()
+    is_flapping: bool = False
     console_url: str = ""
     zone: ZoneInfo | None = None
 

@@ -67,14 +67,13 @@ class AlertSender:
         for alert in alerts:
             self._hand_over(alert, [groups[name] for name in alert.groups if name in groups])
 
-    async def resend(self, store: Store) -> None:
-        """Sends the alerts that an earlier process logged but did not deliver to all channels, oldest first."""
-        since, groups = time.time() - RESEND_WINDOW, self._config().contact_groups
+    async def resend(self, store: Store, logged: Iterable[Alert], since: float) -> None:
+        """Sends those of the `logged_alerts` that an earlier process did not deliver to all channels."""
+        groups = self._config().contact_groups
         delivered: dict[tuple[int, str], set[str]] = {}
         async for body in (entry.body async for entry in _all(store, DELIVERY, since)):
             delivered.setdefault((body["alert"], body["group"]), set()).add(body["channel"])
-        logged = [alert_of(entry) async for entry in _all(store, ALERT, since)]
-        for alert in reversed(logged):
+        for alert in logged:
             if _id(alert) not in self._sent:
                 self._hand_over(alert, _not_reached(alert, delivered, groups))
 
@@ -98,6 +97,11 @@ class AlertSender:
             settings = self._config().settings.alerts
             console = settings.console_url or self.console_url
             self._delivery.take(replace(alert.in_zone(settings.zone), console_url=console), groups)
+
+
+async def logged_alerts(store: Store, since: float) -> Sequence[Alert]:
+    """Oldest first."""
+    return [alert_of(entry) async for entry in _all(store, ALERT, since)][::-1]
 
 
 def _id(alert: Alert) -> AlertId:

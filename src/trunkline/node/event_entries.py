@@ -17,6 +17,7 @@ from trunkline.health.events import StatusRecord, Subject, SubjectKey
 from trunkline.node.moments import moment_entry
 from trunkline.node.saved_state import read_status, status_json
 from trunkline.node.status_tracker import Statuses, not_logged
+from trunkline.reasons.reason import read_reason
 from trunkline.results.answers import AnswerChange
 from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry
@@ -156,6 +157,7 @@ def alert_entry(alert: Alert) -> LogEntry:
         "groups": list(alert.groups),
         "severity": str(alert.severity),
         "follows": list(alert.follows),
+        "flapping": alert.is_flapping,
         "not_sent": alert.not_sent.as_json() if alert.not_sent else None,
     }
     if alert.reasons:
@@ -168,7 +170,13 @@ def alert_of(entry: LogEntry) -> Alert:
     body = entry.body
     event, groups = Event(body["event"]), tuple(body["groups"])
     alert = Alert(entry.number, entry.at, event, entry.kind, entry.key, body["title"], body["body"], groups)
-    return replace(alert, severity=Severity(body.get("severity", "warning")), follows=tuple(body.get("follows", ())))
+    return replace(
+        alert,
+        severity=Severity(body.get("severity", "warning")),
+        not_sent=read_reason(why, why["code"]) if (why := body.get("not_sent")) else None,
+        follows=tuple(body.get("follows", ())),
+        is_flapping=body.get("flapping", False),
+    )
 
 
 def delivery_entry(at: float, outcome: DeliveryResult, alert: int) -> LogEntry:

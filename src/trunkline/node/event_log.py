@@ -17,7 +17,7 @@ from trunkline.documents.contact_group import Event
 from trunkline.errors import StoreUnreadable
 from trunkline.health.availability import Availability
 from trunkline.health.events import StatusChange
-from trunkline.node.alert_sender import ALL_NODES, AlertDelivery, AlertSender
+from trunkline.node.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
 from trunkline.node.event_entries import (
     MOST_ROWS,
     ROWS_AT_ONCE,
@@ -106,9 +106,14 @@ class EventLog:
         First sends the alerts that an earlier process missed or did not deliver. Raises StoreUnreadable only if the
         store cannot be read.
         """
-        logged = statuses_of(await store.last_per_subject(STATUS))
+        logged, since = statuses_of(await store.last_per_subject(STATUS)), time.time() - RESEND_WINDOW
+        alerts = await logged_alerts(store, since)
+        if not self._statuses.knows_log:
+            async with self._using_gate:
+                await asyncio.to_thread(self._gate.restore, alerts, logged, since, self._config())
         await self._catch_up(logged)
-        await self._alerts.resend(store)
+        await self._alerts.resend(store, alerts, since)
+        del alerts
         while True:
             self._due.clear()
             while self._pending or self._delivered:
@@ -132,7 +137,7 @@ class EventLog:
     async def _alerts_for(self, changes: Sequence[StatusChange], situation: Situation, now: float) -> list[Alert]:
         """Also the alerts that have waited until now. Sets the timer for the next of these."""
         async with self._using_gate:
-            if self._gate.is_empty and not changes:
+            if not changes and (self._gate.is_empty or not situation.config.documents):
                 return []
             alerts = await asyncio.to_thread(alerts_for, changes, situation, self._gate, now)
             if self._gate_timer:

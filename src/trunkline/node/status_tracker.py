@@ -34,6 +34,11 @@ class StatusTracker:
         self._not_compared: set[SubjectKey] | None = set()
         """Subjects whose earlier status is only in the log; None after the log was read."""
 
+    @property
+    def knows_log(self) -> bool:
+        """Whether `log_was_read` was called."""
+        return self._not_compared is None
+
     def take(self, update: EngineUpdate) -> tuple[Statuses, list[StatusChange]]:
         """Returns the statuses that this update changed, and the changes that can cause alerts."""
         changed = changed_since(self._judged, self._held, update)
