@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from unittest.mock import patch
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -12,6 +13,8 @@ from trunkline.alerts.compose import Situation, alerts_for
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import Alert, message_of_all
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Channel, ContactGroup, Event
 from trunkline.documents.pool import Override
 from trunkline.documents.settings import AlertSettings, Settings
@@ -61,7 +64,9 @@ class Site:
             for word in words
             if word[0] in "~!"
         ]
-        disabled = [self.config.addresses[one[1:]].model_copy(update={"enabled": False}) for one in words if one[0] == "-"]
+        disabled = [
+            self.config.addresses[one[1:]].model_copy(update={"enabled": False}) for one in words if one[0] == "-"
+        ]
         config = self.config.changed([*drains, *disabled], (), 2)
         verdicts = {
             task: replace(UNKNOWN, state=TaskState.ALERT if fails else TaskState.OK, reason=text("seen"))
@@ -141,6 +146,22 @@ def test_every_change_is_sent_if_flapping_is_turned_off() -> None:
 def test_a_channel_gets_only_its_severity_or_events() -> None:
     assert Site().titles("a,a b,a,", SMS) == [f"b is down{NONE}", "b is up again"]
     assert Site().titles("a,", POOLS) == ["pool A is no longer available"]
+
+
+def test_the_access_domains_of_a_pool_are_read_once_for_all_its_addresses() -> None:
+    site, read = Site(), list[str]()
+    more = [given.address(name, f"192.0.2.{ord(name)}", monitors=["http"]) for name in "cdefgh"]
+    site.config = site.config.changed([*more, given.pool("A", [*"acdefgh"])], (), 2)
+    site.step("")
+
+    class Counting(dict[str, AccessDomain]):
+        def __getitem__(self, key: str) -> AccessDomain:
+            read.append(key)
+            return super().__getitem__(key)
+
+    with patch.object(Config, "access_domains", Counting(site.config.access_domains)):
+        assert len(site.step("a c d e f g h")) == 8
+    assert 0 < read.count("one.example.com/A") <= 2
 
 
 def test_what_is_not_sent_is_logged_with_the_reason() -> None:

@@ -14,14 +14,18 @@ from trunkline.documents.contact_group import Event
 from trunkline.documents.settings import Settings
 from trunkline.health.availability import Health
 from trunkline.health.events import (
+    AlertReasons,
     Impact,
     StatusChange,
     StatusRecord,
+    Subject,
     alert_event,
     alert_message,
     node_message,
     node_recipients,
+    pools_of,
     recipients,
+    users_of,
 )
 from trunkline.reasons.reason import text
 
@@ -35,6 +39,14 @@ ADDRESS_EVENTS = {
     **{(OK_ALERT, good): Event.ADDR_RESUME for good in (OK, NO_MONITOR)},
 }
 """The changes of health that cause an alert for an address; no others do."""
+
+
+def groups_for(event: Event, kind: Subject, key: str, found: Config) -> tuple[str, ...]:
+    return recipients(event, users_of(pools_of((kind, key), found), found), found)
+
+
+def message_for(change: StatusChange, found: Config) -> AlertReasons:
+    return alert_message(change, found, users_of(pools_of(change.subject, found), found), Impact())
 
 
 def status(
@@ -126,34 +138,33 @@ MUTE: dict[str, object] = {"alert_mode": "instance_config"}
 )
 @pytest.mark.parametrize(("kind", "key"), [("address", "a"), ("pool", "P")])
 def test_settings_and_access_domains_decide_who_gets_an_alert(
-    domains: list[dict[str, object]], groups: tuple[str, ...], kind: str, key: str
+    domains: list[dict[str, object]], groups: tuple[str, ...], kind: Subject, key: str
 ) -> None:
     found = config_with_domains(OPS, *domains)
-    assert recipients(Event.ADDR_ALERT, kind, key, found) == groups  # type: ignore[arg-type]
+    assert groups_for(Event.ADDR_ALERT, kind, key, found) == groups
 
 
 @pytest.mark.parametrize("event", tuple(Event))
 def test_groups_of_the_settings_get_only_the_selected_events(event: Event) -> None:
     found = config_with_domains(Settings(alert_groups=("ops",), alert_events=(Event.ADDR_ALERT,)), {})
-    assert recipients(event, "address", "a", found) == (("ops",) if event is Event.ADDR_ALERT else ())
+    assert groups_for(event, "address", "a", found) == (("ops",) if event is Event.ADDR_ALERT else ())
 
 
 def test_groups_of_access_domains_get_only_alerts_of_their_own_addresses() -> None:
     other = domain("other.example.com", ["Q"], **OWN)
     found = config(address("a"), address("b", "192.0.2.2"), pool("P", ["a"]), pool("Q", ["b"]), other, OPS)
-    assert recipients(Event.ADDR_ALERT, "address", "a", found) == ("ops", "boss")
+    assert groups_for(Event.ADDR_ALERT, "address", "a", found) == ("ops", "boss")
 
 
 def test_by_default_nobody_gets_alerts() -> None:
-    assert recipients(Event.ADDR_ALERT, "address", "a", config(address("a"))) == ()
+    assert groups_for(Event.ADDR_ALERT, "address", "a", config(address("a"))) == ()
 
 
 def test_a_message_has_the_event_its_reason_and_the_affected_documents() -> None:
     found = config(addresses("a"), pool("P", ["a"]), pool("Q", ["a"]), domain(pools=["P"]))
-    message = alert_message(
+    message = message_for(
         StatusChange(Event.ADDR_ALERT, ("address", "a"), status(BAD, available=False, because="web: refused")),
         found,
-        Impact(),
     )
     assert str(message.title) == "a is down"
     assert str(message.body).splitlines() == [
@@ -165,26 +176,23 @@ def test_a_message_has_the_event_its_reason_and_the_affected_documents() -> None
 
 
 def test_a_message_mentions_that_an_address_is_set_available_by_hand() -> None:
-    message = alert_message(
+    message = message_for(
         StatusChange(Event.ADDR_ALERT, ("address", "a"), status(BAD, because="set available by hand")),
         config(),
-        Impact(),
     )
     assert str(message.body).startswith("It is available all the same: set available by hand\n")
 
 
 def test_a_message_about_a_pool_names_its_addresses_but_no_disabled_access_domain() -> None:
     found = config(addresses("a", "b"), pool("P", ["a", "b"]), domain(pools=["P"], enabled=False))
-    message = alert_message(
-        StatusChange(Event.ADDR_POOL_AVAILABLE, ("pool", "P"), status(because="1 of 2")), found, Impact()
-    )
+    message = message_for(StatusChange(Event.ADDR_POOL_AVAILABLE, ("pool", "P"), status(because="1 of 2")), found)
     assert str(message.title) == "pool P is available again"
     assert str(message.body).splitlines()[1:] == ["Its addresses: a, b", "Access domains that use it: none"]
 
 
 def test_a_message_names_ten_documents_and_counts_the_others() -> None:
     found = config(addresses("a"), pool("P", ["a"]), [domain(f"d{n:02}.example.com", ["P"]) for n in range(12)])
-    message = alert_message(StatusChange(Event.ADDR_RESUME, ("address", "a"), status()), found, Impact())
+    message = message_for(StatusChange(Event.ADDR_RESUME, ("address", "a"), status()), found)
     assert str(message.title).endswith("is up again")
     assert str(message.body).splitlines()[-1].endswith("d09.example.com/A and 2 more")
 

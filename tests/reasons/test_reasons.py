@@ -18,7 +18,7 @@ from trunkline.console.i18n import REASONS, Translator
 from trunkline.control.diagnostics.decision import why_unsteered
 from trunkline.documents.contact_group import Event
 from trunkline.health.availability import domain_status
-from trunkline.health.events import Impact, StatusChange, StatusRecord, Subject, alert_message
+from trunkline.health.events import Impact, StatusChange, StatusRecord, Subject, alert_message, pools_of, users_of
 from trunkline.reasons.english import TEMPLATES
 from trunkline.reasons.reason import Language, Reason, names_in, read_reason, required_names, several, steps, text
 from trunkline.results.line_table import CatalogueLine
@@ -121,7 +121,8 @@ def reasons(situation: Situation) -> Iterator[Reason]:
             yield one.reason
             for event in EVENTS[kind]:
                 status = StatusRecord(one.health, one.available, True, one.reason)
-                alert = alert_message(StatusChange(event, (kind, name), status), config, Impact(len(name) % 2))
+                users = users_of(pools_of((kind, name), config), config)
+                alert = alert_message(StatusChange(event, (kind, name), status), config, users, Impact(len(name) % 2))
                 yield from (alert.title, alert.body)
     for key, domain in config.access_domains.items():
         yield domain_status(domain, config, found.pools).reason

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 from itertools import count
 
 from trunkline.alerts.gate import Gate
@@ -17,12 +17,14 @@ from trunkline.health.events import (
     Impact,
     StatusChange,
     SubjectKey,
+    Users,
     alert_message,
-    dependents,
     is_degraded,
     node_message,
     node_recipients,
+    pools_of,
     recipients,
+    users_of,
 )
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import Incident
@@ -57,10 +59,11 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
     are still returned."""
     ready = gate.ready(changes, situation.config, situation.availability, now)
     events = {one.subject: one.event for one in ready}
+    users = cache(partial(users_of, config=situation.config))  # many addresses of a pool may fail at once
     found = []
     for change in ready:
         try:
-            found.append(_alert(change, events, situation, gate))
+            found.append(_alert(change, users(pools_of(change.subject, situation.config)), events, situation, gate))
         except Exception:
             log.exception(f"internal error: no alert can be made of {change.event} of {' '.join(change.subject)}")
     return found
@@ -77,13 +80,15 @@ Events = Mapping[SubjectKey, Event]
 """The events of one moment, by kind and name."""
 
 
-def _alert(change: StatusChange, events: Events, situation: Situation, gate: Gate) -> Alert:
+def _alert(change: StatusChange, users: Users, events: Events, situation: Situation, gate: Gate) -> Alert:
     config, event, (kind, key) = situation.config, change.event, change.subject
-    impact, window = _impact(change, events, situation), config.settings.alerts.flapping_seconds
+    impact, window = _impact(change, users, events, situation), config.settings.alerts.flapping_seconds
     is_critical = impact.without_server or (change.status.held and event in BAD)
     decision = gate.decide(change, Severity.CRITICAL if is_critical else Severity.WARNING, window)
-    message = alert_message(change, config, impact, window if decision.is_flapping and not decision.not_sent else None)
-    groups = () if decision.not_sent else recipients(event, kind, key, config)
+    message = alert_message(
+        change, config, users, impact, window if decision.is_flapping and not decision.not_sent else None
+    )
+    groups = () if decision.not_sent else recipients(event, users, config)
     wanting = _wanting(groups, event, decision.severity, config)
     alert = Alert.of(next(_numbers), change.status.at, event, kind, key, message, wanting, decision.severity)
     causes = [name for name in _members(change, config) if ("address", name) in events]
@@ -97,13 +102,12 @@ def _members(change: StatusChange, config: Config) -> list[str]:
     return [ref.address for ref in config.pools[key].addresses] if kind == "pool" and key in config.pools else []
 
 
-def _impact(change: StatusChange, events: Events, situation: Situation) -> Impact:
+def _impact(change: StatusChange, users: Users, events: Events, situation: Situation) -> Impact:
     config, pools, (kind, key) = situation.config, situation.availability.pools, change.subject
     is_problem, was_split = change.event in BAD, change.before is not None and bool(change.before.lines)
     if is_degraded(kind, change.status) if is_problem else was_split:
         return Impact()
 
-    @cache
     def lacks_server(settings: SteeringSettings) -> bool:
         """After a failure, or before a recovery."""
         up = [ref.pool for ref in settings.pools if ref.pool in pools and pools[ref.pool].anywhere.available]
@@ -111,7 +115,7 @@ def _impact(change: StatusChange, events: Events, situation: Situation) -> Impac
             return not up
         return bool(up) and all(events.get(("pool", name)) is Event.ADDR_POOL_AVAILABLE for name in up)
 
-    without_server = sum(one.enabled and lacks_server(one.settings) for one in dependents(kind, key, config))
+    without_server = sum(domains for one, domains in users.settings.items() if one.enabled and lacks_server(one))
     addresses = (_members(change, config) if kind == "pool" else [key]) if is_problem else []
     effects = [situation.effects[name] for name in addresses if name in situation.effects]
     return Impact(without_server, effects[0] if len(set(effects)) == 1 else None)

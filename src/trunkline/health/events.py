@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import islice
 from typing import Literal
 
-from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.access_domain import SharedSettings
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, DOMAIN_EVENTS, Event
 from trunkline.documents.settings import Settings
@@ -83,6 +85,15 @@ class Impact:
 
 
 @dataclass(frozen=True, slots=True)
+class Users:
+    """The access domains that use an address or a pool: how many have each of these settings, and the first keys of
+    those that are enabled."""
+
+    settings: Mapping[SharedSettings, int]
+    first: Sequence[str]
+
+
+@dataclass(frozen=True, slots=True)
 class Message:
     """A message as text."""
 
@@ -144,15 +155,14 @@ def in_maintenance(kind: Subject, key: str, config: Config, availability: Availa
     return bool(drained) and pool.judgement.met(up, len(counted))
 
 
-def recipients(event: Event, kind: Subject, key: str, config: Config) -> tuple[str, ...]:
+def recipients(event: Event, users: Users, config: Config) -> tuple[str, ...]:
     """The names of the contact groups that receive an alert.
 
     An access domain can have its own groups. The groups in the settings receive the alerts for all others, and for
     addresses and pools that no access domain uses.
     """
-    domains = dependents(kind, key, config)
-    deciding: list[AccessDomain | Settings] = [domain for domain in domains if domain.alert_mode == "instance_config"]
-    if len(deciding) < len(domains) or not domains:
+    deciding: list[SharedSettings | Settings] = [one for one in users.settings if one.alert_mode == "instance_config"]
+    if len(deciding) < len(users.settings) or not deciding:
         deciding.insert(0, config.settings)
     return tuple(dict.fromkeys(group for one in deciding if event in one.alert_events for group in one.alert_groups))
 
@@ -165,7 +175,9 @@ def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
     return tuple(dict.fromkeys(config.settings.alert_groups)) if wanted else ()
 
 
-def alert_message(change: StatusChange, config: Config, impact: Impact, flapping: int | None = None) -> AlertReasons:
+def alert_message(
+    change: StatusChange, config: Config, users: Users, impact: Impact, flapping: int | None = None
+) -> AlertReasons:
     """The most important first, because short messages lose the end. `flapping` is the number of seconds for which no
     alert follows."""
     (kind, key), is_problem, count = change.subject, change.event in BAD, impact.without_server
@@ -176,7 +188,7 @@ def alert_message(change: StatusChange, config: Config, impact: Impact, flapping
         Reason("flapping_pause", seconds=flapping) if flapping else None,
         Reason("stable_again") if change.is_stable else None,
         *_state(change),
-        *_related(kind, key, config),
+        *_related(kind, key, config, users),
     )
     title = Reason("without_server", title=title, count=count) if count and is_problem else title
     return AlertReasons(title, Reason("message", sentences=tuple(filter(None, lines))))
@@ -203,13 +215,14 @@ def _state(change: StatusChange) -> Iterator[Reason]:
         yield Reason("is_down", cause=status.reason)
 
 
-def _related(kind: Subject, key: str, config: Config) -> Iterator[Reason]:
+def _related(kind: Subject, key: str, config: Config, users: Users) -> Iterator[Reason]:
     if kind == "address" and key in config.addresses:
         yield Reason("endpoint_is", endpoint=config.addresses[key].endpoint)
         yield _listed("pools_holding", "in_no_pool", config.pools_of_address.get(key, ()))
     elif kind == "pool" and key in config.pools:
         yield _listed("addresses_held", "holds_no_address", [ref.address for ref in config.pools[key].addresses])
-    yield _listed("access_domains_using", "unused", [one.key for one in dependents(kind, key, config) if one.enabled])
+    enabled = sum(count for one, count in users.settings.items() if one.enabled)
+    yield _listed("access_domains_using", "unused", users.first, enabled)
 
 
 def node_message(event: Event, node: str, problem: Reason) -> AlertReasons:
@@ -236,14 +249,22 @@ def _rank(kind: Subject, status: StatusRecord) -> int:
     return _SOME_LINES if status.lines else _DOWN if is_down else int(is_degraded(kind, status))
 
 
-def dependents(kind: Subject, key: str, config: Config) -> list[AccessDomain]:
-    """The access domains that use an address or a pool, ordered by key."""
-    keys = sorted(name for found, name in config.dependents([(kind, key)]) if found == AccessDomain.kind)
-    return [config.access_domains[name] for name in keys]
+def pools_of(subject: SubjectKey, config: Config) -> tuple[str, ...]:
+    """The pools that hold an address, or the pool itself."""
+    kind, key = subject
+    return (*config.pools_of_address.get(key, ()),) if kind == "address" else (key,)
 
 
-def _listed(code: str, without: str, names: Sequence[str]) -> Reason:
-    """The first MOST_NAMED names, and how many more there are. `without` is the code for an empty list."""
+def users_of(pools: Iterable[str], config: Config) -> Users:
+    """The access domains that use these pools, ordered by key."""
+    domains = config.access_domains
+    keys = sorted({key for pool in pools for key in config.domains_of_pool.get(pool, ())})
+    enabled = (key for key in keys if domains[key].enabled)
+    return Users(Counter(domains[key].settings for key in keys), [*islice(enabled, MOST_NAMED)])
+
+
+def _listed(code: str, without: str, names: Sequence[str], count: int = 0) -> Reason:
+    """The first MOST_NAMED names, and how many more there are, or of `count`. `without` is the code for no name."""
     if not names:
         return Reason(without)
-    return Reason(code, names=tuple(names[:MOST_NAMED]), more=max(0, len(names) - MOST_NAMED) or None)
+    return Reason(code, names=tuple(names[:MOST_NAMED]), more=max(0, (count or len(names)) - MOST_NAMED) or None)
