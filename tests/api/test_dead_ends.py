@@ -14,6 +14,7 @@ from trunkline.results.status import AddressStatus, DomainStatus, PoolStatus
 BASE = [address("a"), pool("IP", ["a"]), address("cdn", "to.x.example.com"), pool("P", ["cdn"], type="domain")]
 WWW = domain("www.example.com", ["P"])
 IP = "192.0.2.1"
+MANY = [address(f"m{n}", f"m{n}.x.example.com") for n in range(20)]
 
 
 def www(client: Client) -> DomainStatus:
@@ -31,6 +32,8 @@ def www(client: Client) -> DomainStatus:
         ([records("to.x", "AAAA", "2001:db8::1")], [], "to.x.example.com has no A record"),
         ([records("to.x", "CNAME", "gone")], [], "gone.example.com does not exist"),
         ([records("to.x", "CNAME", "example.org.")], [], ""),
+        ([records("to.x", "CNAME", "b"), records("b", "CNAME", "to.x")], [], "to.x.example.com through b.example.com"),
+        ([], [domain("*.x.example.com", ["P"])], "to.x.example.com leads back to to.x.example.com"),
         ([records("x", "NS", "ns.example.org.")], [], ""),
         ([records("x", "DNAME", "example.org.")], [], ""),
         ([], [domain("to.x.example.com", ["IP"])], ""),
@@ -46,6 +49,12 @@ def test_an_access_domain_is_down_if_its_cname_leads_to_no_address(
     assert (found.health, found.available) == (("exceptional", False) if because else ("ok", True))
     assert because in found.because
     assert [one.name for one in gtm.incidents().incidents] == (["cdn"] if because else [])
+
+
+def test_many_names_that_lead_to_each_other_through_a_wildcard_are_down(gtm: Client) -> None:
+    many = pool("P", [one.name for one in MANY], type="domain", policy="weight")
+    gtm.apply([zone(), *MANY, many, WWW, domain("*.x.example.com", ["P"])])
+    assert (www(gtm).available, "leads back" in www(gtm).because) == (False, True)
 
 
 def test_lists_and_counts_agree_and_follow_the_zone(gtm: Client) -> None:

@@ -5,9 +5,9 @@ Such an address stays in answers unless a monitor finds it down, so only the sta
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Set
 from dataclasses import dataclass, field, replace
-from functools import cache
+from functools import cache, partial
 
 from dns.rdatatype import RdataType
 
@@ -19,8 +19,8 @@ from trunkline.health.availability import Availability, Health, Status, domain_s
 from trunkline.reasons.reason import Reason, several
 from trunkline.snapshot.compile import Compiled
 
-MAX_CHAIN = 16
-"""CNAME records that are followed."""
+Step = Reason | Set[str] | None
+"""The names that the CNAME records of a name lead to; or why it has no address; None if it may have one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +37,7 @@ class DeadEnds:
 def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
     """What is available by its checks, but gives all or some of its clients no address."""
     config, found = compiled.config, DeadEnds()
-    why = cache(lambda name, type_: _why_no_address(name, type_, compiled))
+    why = _finder(compiled)
     keys = dict[str, None]()
     for pool in (one for one in config.pools.values() if one.type == "domain" and one.enabled):
         used = [
@@ -71,9 +71,9 @@ def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
 
 def causes(found: DeadEnds, compiled: Compiled) -> Mapping[str, Reason]:
     """Why each address that is answered with leads nowhere."""
-    config = compiled.config
+    config, why = compiled.config, _finder(compiled)
     reasons = (
-        (name, _why_no_address(config.addresses[name].endpoint, config.access_domains[keys[0]].type, compiled))
+        (name, why(config.addresses[name].endpoint, config.access_domains[keys[0]].type))
         for name, keys in found.users.items()
         if name in config.addresses
     )
@@ -86,10 +86,39 @@ def _with_dead_ends(status: Status, reasons: Collection[Reason], count: int) -> 
     return replace(status, health=health, reason=several([*dict.fromkeys(reasons)]))
 
 
-def _why_no_address(name: str, type_: str, compiled: Compiled, passed: tuple[str, ...] = ()) -> Reason | None:
-    """None if a query of that type can get an address, or if other servers decide. For CNAME, any address counts."""
+def _finder(compiled: Compiled) -> Callable[[str, str], Reason | None]:
+    return cache(partial(_why_no_address, cache(partial(_step, compiled))))
+
+
+def _why_no_address(step: Callable[[str, str], Step], name: str, type_: str) -> Reason | None:
+    """None if a query of that type can get an address, or if other servers decide. For CNAME, any address counts.
+
+    Each name is visited once: with a wildcard, all names of a pool may lead to each other.
+    """
+    reached, seen, reasons, following = [name], {name}, list[Reason](), dict[str, str]()
+    for one in reached:  # grows during the loop
+        if (found := step(one, type_)) is None:
+            return None
+        if isinstance(found, Reason):
+            reasons.append(found)
+        else:
+            following[one] = min(found)
+            reached += sorted(found - seen)
+            seen |= found
+    return reasons[0] if reasons else _loop(name, following)
+
+
+def _loop(name: str, following: Mapping[str, str]) -> Reason:
+    path = [name]
+    while following[path[-1]] not in path:
+        path.append(following[path[-1]])
+    first, *through = path[path.index(following[path[-1]]) :]
+    return Reason("cname_loop", name=first, through=tuple(through) or None)
+
+
+def _step(compiled: Compiled, name: str, type_: str) -> Step:
     zone, parsed = compiled.config.zone_of(name), parse_name(name)
-    if zone is None or zone.awaits_transfer or name in passed or len(passed) > MAX_CHAIN:
+    if zone is None or zone.awaits_transfer:
         return None
     targets = Targets(zone.contents)
     if targets.find(parsed) is Target.ELSEWHERE or (
@@ -109,10 +138,7 @@ def _why_no_address(name: str, type_: str, compiled: Compiled, passed: tuple[str
         return None
     else:
         return Reason("cname_to_name_without_address", name=name, types=types, zone=zone.name)
-    if not following or any(endpoint_type(one) != "domain" for one in following):
-        return None
-    reasons = [_why_no_address(one, type_, compiled, (*passed, name)) for one in sorted(following)]
-    return reasons[0] if all(reasons) else None
+    return following if following and all(endpoint_type(one) == "domain" for one in following) else None
 
 
 def _owner(name: str, compiled: Compiled) -> str | None:
