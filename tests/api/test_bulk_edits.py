@@ -75,6 +75,7 @@ def test_a_used_pool_is_replaced_and_deleted_in_one_write(client: Client) -> Non
         ({"keys": None, "ttl": 0}, DocumentError, "ttl"),
         ({"keys": None, "ttl": 5}, DocumentError, "a.example.com/A: ttl"),
         ({"keys": [A, "x.example.com/A"], "ttl": 30}, NotFound, "x.example.com/A"),
+        ({"keys": None, "without": ["a.example.com"], "enabled": False}, NotFound, "a.example.com"),
         ({"keys": None, "pool": {"old": "Old", "new": "Nwe"}}, DocumentError, "pool.new: there is no pool Nwe"),
         ({"keys": None, "pool": {"old": "Old", "new": "Six"}}, DocumentError, "IPv6"),
         ({"keys": [A], "pool": {"old": "Old", "new": None, "delete": True}}, StillReferenced, B),

@@ -16,7 +16,7 @@ from trunkline.api.headers import Sent
 from trunkline.api.mentions import Mentions
 from trunkline.api.router import JSON, V1Router
 from trunkline.api.status import selected_keys
-from trunkline.control.documents.bulk import with_edit
+from trunkline.control.documents.bulk import require_access_domains, with_edit
 from trunkline.control.documents.exclusive import Derive, change_to
 from trunkline.control.documents.plan import plan_change
 from trunkline.control.roles import OPERATORS, VIEWERS
@@ -73,9 +73,11 @@ async def plan_many(
 async def _read(
     request: Request, node: Node, matching: AccessDomainFilter, status: StatusFilter, mentions: Mentions
 ) -> Derive:
-    """The edit of the selected keys. Given keys that do not exist remain, so that they are refused."""
+    """The edit of the selected keys. Given keys that do not exist are refused, also in `without`: the access domain
+    that was meant would be changed."""
     edit = await asyncio.to_thread(read_document, BulkEdit, await read_json(request), lambda path: "")
     found = await selected_keys(request, node, AccessDomain.kind, matching, status, mentions=mentions)
+    require_access_domains(node.config, edit.without)
     left_out = set(edit.without)
     if edit.keys is not None:
         if mentions or (matching, status) != (AccessDomainFilter(), StatusFilter()):

@@ -36,7 +36,12 @@ async def with_edit(keys: Sequence[str], edit: BulkEdit, config: Config) -> Conf
     return await asyncio.to_thread(config.changed, put, [(Pool.kind, edit.pool.old)], config.revision)
 
 
-def _edited(config: Config, keys: Sequence[str], edit: BulkEdit) -> list[AccessDomain]:
+def require_access_domains(config: Config, keys: Sequence[str]) -> None:
+    """Raises NotFound for the first key that does not exist."""
     if (missing := next((key for key in keys if key not in config.access_domains), None)) is not None:
         raise NotFound(Reason("not_found", kind=AccessDomain.kind, name=missing))
+
+
+def _edited(config: Config, keys: Sequence[str], edit: BulkEdit) -> list[AccessDomain]:
+    require_access_domains(config, keys)
     return [*edited((config.access_domains[key] for key in keys), edit)]
