@@ -178,7 +178,7 @@ class MemoryStore:
         if contains is not None:
             text = contains.lower()
             wanted = (replace(one, changes=tuple(c for c in one.changes if text in c.key.lower())) for one in wanted)
-        found = (written.with_first(changes) for written in wanted if written.changes)
+        found = (_with_first(written, changes) for written in wanted if written.changes)
         return tuple(islice(found, max(limit, 0)))
 
     async def prune_history(self, before: float) -> None:
@@ -327,3 +327,8 @@ class MemoryLog:
     def _entry(self, number: int) -> LogEntry:
         one = self._kept[number]
         return LogEntry(one.log, one.at, one.kind, one.key, decode(one.text, f"entry {number}"), number)
+
+
+def _with_first(write: Write, changes: int | None) -> Write:
+    first = write.changes[:changes]
+    return replace(write, changes=first, left_out=write.left_out + len(write.changes) - len(first))

@@ -1,11 +1,15 @@
 """The history of all stores (trunkline.store.contract)."""
 
+from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 
 from trunkline.errors import NotFound, StoreUnreadable
+from trunkline.store import sqlite_history
 from trunkline.store.contract import Contents, Edit, Store, StoredDocument
+from trunkline.store.sqlite import SqliteStore
 
 pytestmark = pytest.mark.anyio
 
@@ -129,3 +133,12 @@ async def test_a_closed_store_refuses_to_read_its_history(store: Store) -> None:
     for use in (store.read_at(0), store.first_revision(), store.prune_history(1)):
         with pytest.raises(StoreUnreadable, match="closed"):
             await use
+
+
+async def test_a_search_keeps_only_the_changes_that_it_returns_in_memory(tmp_path: Path) -> None:
+    store = SqliteStore.open(tmp_path / "gtm.db")
+    await write(store, 1.0, other=0, **{f"name{number}": 0 for number in range(50)})
+    with patch.object(sqlite_history, "changed", wraps=sqlite_history.changed) as made:
+        (found,) = await store.history(contains="NAME", changes=2)
+    await store.close()
+    assert ([one.key for one in found.changes], found.left_out, made.call_count) == (["name0", "name1"], 48, 2)

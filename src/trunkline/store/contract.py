@@ -11,7 +11,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Annotated, Any, Protocol, Self
 
 from trunkline.errors import Conflict, DocumentError, Problem
@@ -81,12 +81,6 @@ class Write:
     why: str
     changes: tuple[StoredChange, ...]
     left_out: int = 0
-
-    def with_first(self, changes: int | None) -> Write:
-        """The same with only its first changes; None: with all."""
-        if changes is None or len(self.changes) <= changes:
-            return self
-        return replace(self, changes=self.changes[:changes], left_out=self.left_out + len(self.changes) - changes)
 
 
 @dataclass(frozen=True, slots=True)

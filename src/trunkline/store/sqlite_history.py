@@ -8,7 +8,7 @@ from __future__ import annotations
 import sqlite3
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from itertools import groupby
+from itertools import groupby, islice
 from typing import Any
 
 from trunkline.store import contract
@@ -84,7 +84,7 @@ def newest(
         {"WHERE" if where else ""} {" AND ".join(where)} ORDER BY revision DESC LIMIT ?"""
     selected = (*where.values(), max(limit, 0))
     if only or changes is None:
-        return tuple(one.with_first(changes) for one in _written(connection, chosen, selected, only)[::-1])
+        return tuple(_written(connection, chosen, selected, only, changes)[::-1])
     written = _written(connection, chosen, selected, {"place < ?": changes})
     return tuple(replace(one, left_out=_count_changes(connection, one) - len(one.changes)) for one in written[::-1])
 
@@ -101,9 +101,14 @@ def following(connection: sqlite3.Connection, after: contract.Revision) -> Seque
 
 
 def _written(
-    connection: sqlite3.Connection, revisions: str, chosen: Sequence[object], only: Mapping[str, object] | None = None
+    connection: sqlite3.Connection,
+    revisions: str,
+    chosen: Sequence[object],
+    only: Mapping[str, object] | None = None,
+    most: int | None = None,
 ) -> list[contract.Write]:
-    """The writes that a query for revisions selects, oldest first, with the changes that meet the conditions."""
+    """The writes that a query for revisions selects, oldest first, with the changes that meet the conditions. Those
+    beyond the `most` of a write are only counted."""
     rows = connection.execute(
         f"""SELECT revision, at, by, why, kind, key, before, after FROM writes JOIN changes USING (revision)
         WHERE revision IN ({revisions}) {"".join(f"AND {condition} " for condition in only or ())}
@@ -120,7 +125,14 @@ def _written(
         return contract.StoredChange(kind, key, *large[kind, key][revision])
 
     return [
-        contract.Write(revision, at, by, why, tuple(change(revision, *row[4:]) for row in changes))
+        contract.Write(
+            revision,
+            at,
+            by,
+            why,
+            tuple(change(revision, *row[4:]) for row in islice(changes, most)),
+            sum(1 for _ in changes),
+        )
         for (revision, at, by, why), changes in groupby(rows, key=lambda row: row[:4])
     ]
 
