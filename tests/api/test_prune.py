@@ -9,7 +9,8 @@ import pytest
 
 from given import address, override, pool
 from trunkline.client import Client
-from trunkline.errors import DocumentError
+from trunkline.documents.maintenance import Maintenance
+from trunkline.errors import DocumentError, StillReferenced
 
 
 def test_documents_that_are_not_sent_are_deleted(gtm: Client) -> None:
@@ -36,3 +37,12 @@ def test_an_address_with_an_override_is_not_pruned(gtm: Client) -> None:
     gtm.put(override("a", "down"))
     with pytest.raises(DocumentError, match="trunkline override a clear"):
         gtm.apply([address("b")], prune=True)
+
+
+def test_an_address_with_planned_maintenance_is_neither_pruned_nor_deleted(gtm: Client) -> None:
+    planned = Maintenance.model_validate({"name": "a", "reason": "disks", "starts": 4e9, "ends": 5e9})
+    gtm.apply([address("a"), address("b"), planned])
+    with pytest.raises(DocumentError, match="trunkline delete maintenance a"):
+        gtm.apply([address("b")], prune=True)
+    with pytest.raises(StillReferenced, match="maintenance a"):
+        gtm.delete("address", "a")

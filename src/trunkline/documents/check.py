@@ -249,6 +249,7 @@ def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Documen
         return config.documents.values()
     put = [config.documents[key] for key in keys if key in config.documents]
     found = config.dependents(keys) | {key for document in put for key in _neighbours(document)}
+    found |= {(Maintenance.kind, name) for name in config.maintenance if (Address.kind, name) in keys}
     return [config.documents[key] for key in in_order(found) if key in config.documents]
 
 
