@@ -211,10 +211,12 @@ impl Socket {
         checked(unsafe { libc::bind(self.0.as_raw_fd(), (&raw const address).cast(), length) }).map(drop)
     }
 
-    /// Has the kernel send frames. The rings show how many it took.
-    pub fn wake_to_send(&self) {
+    /// Has the kernel send frames. True if it stopped early, and another call may send more.
+    pub fn wake_to_send(&self) -> bool {
         // SAFETY: no buffer.
-        unsafe { libc::send(self.0.as_raw_fd(), null(), 0, libc::MSG_DONTWAIT) };
+        let result =
+            checked(unsafe { libc::send(self.0.as_raw_fd(), null(), 0, libc::MSG_DONTWAIT) } as c_int);
+        result.is_err_and(|error| matches!(error.raw_os_error(), Some(libc::EAGAIN | libc::EBUSY)))
     }
 
     /// Tells the driver that it has frames to receive into again.

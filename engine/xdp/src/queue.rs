@@ -29,6 +29,8 @@ const FRAME_SIZE: usize = 2048;
 /// In bytes. The kernel keeps the start of each frame for itself.
 pub const LONGEST_FRAME: usize = FRAME_SIZE - 256;
 const MEMORY: usize = FRAMES as usize * FRAME_SIZE;
+/// Without zero copy, a system call sends at most so many frames.
+const SENT_PER_CALL: u32 = 32;
 
 /// The kernel frees a queue some time after its last user has ended.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -264,14 +266,21 @@ impl Rings {
         if self.free.needs_wakeup() {
             self.queue.socket.wake_to_receive();
         }
-        // Without zero copy, each call sends only a few.
-        let mut taken = self.outgoing.consumed();
-        while taken != self.outgoing.next && self.outgoing.needs_wakeup() {
-            self.queue.socket.wake_to_send();
-            if std::mem::replace(&mut taken, self.outgoing.consumed()) == taken {
+        // Older kernels show progress only when they have sent all frames that they found in the ring.
+        let mut unsent = self.unsent();
+        let mut more_calls = 1..unsent.div_ceil(SENT_PER_CALL);
+        while unsent > 0 && self.outgoing.needs_wakeup() {
+            let has_more = self.queue.socket.wake_to_send() && more_calls.next().is_some();
+            if std::mem::replace(&mut unsent, self.unsent()) == unsent && !has_more {
                 break;
             }
         }
+    }
+
+    /// The number of frames to send that the kernel has not taken yet.
+    #[inline]
+    pub fn unsent(&self) -> u32 {
+        self.outgoing.next.wrapping_sub(self.outgoing.consumed())
     }
 
     /// Whether some frames to send are not reclaimed yet.
