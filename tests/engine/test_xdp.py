@@ -275,25 +275,42 @@ def test_rate_limits_and_the_query_log_apply(engine: Engine, pair: Pair) -> None
 
 
 def test_an_overloaded_queue_drops_responses_for_random_names_first(engine: Engine, pair: Pair) -> None:
-    """The frames wait in the queue until the engine takes its turn, as during a hot upgrade."""
     names = ["www", "random", "random.wild"]
     frames = [bytes(Frame(message=dns.message.make_query(f"{one}.example.com", "A").to_wire())) for one in names]
-    old = published(Engine())
-    through_xdp.start(old, pair, EVERYWHERE)
-    published(engine).adopt(old.sockets())
-    engine.adopt_xdp(old.xdp_sockets()[0])
-    with waiting_successor(engine.xdp_sockets()[0]):
-        old.stop()
-    with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as raw:
-        raw.bind((CLIENT.interface, 0))
-        for frame in frames * 1400:
-            raw.send(frame)
+    let_wait(engine, pair, frames * 1400)
     overflowed = eventually(lambda: engine.xdp_states()[0].overflowed, lambda count: count == 3 * 1400 - WAITING)
-    engine.select_xdp(SERVER.interface, [XdpDestination(packed(SERVER.hardware), 0, SERVER.ipv4, 53)], 1500)
     engine.start()
     counters = eventually(engine.counters, lambda found: found.queries["udp"] + overflowed == 3 * 1400)
     assert counters.steered == WAITING // 3 + 1
     assert counters.shed == pytest.approx(WAITING / 2 * 2 / 3, abs=64)
+
+
+def test_responses_that_cannot_leave_do_not_take_up_all_frames(engine: Engine, pair: Pair) -> None:
+    let_wait(engine, pair, [bytes(Frame())] * 2000)
+    pair.server.ip(f"link set {SERVER.interface} down")
+    engine.start()
+    eventually(lambda: taken(engine) >= WAITING // 4)
+    assert "state DOWN" in pair.server.ip(f"link show {SERVER.interface}")
+    assert taken(engine) == WAITING // 4
+    pair.server.ip(f"link set {SERVER.interface} up")
+    eventually(lambda: taken(engine) == 2000)
+    assert eventually(lambda: Host(engine, (SERVER.ipv4, 53)).exchange(QUERY, wait=0.1))
+    assert taken(engine) > 2000
+
+
+def let_wait(engine: Engine, pair: Pair, frames: list[bytes]) -> None:
+    """The frames wait in the queue until the engine starts and takes its turn, as during a hot upgrade."""
+    old = published(Engine())
+    through_xdp.start(old, pair, EVERYWHERE)
+    published(engine).adopt(old.sockets())
+    engine.adopt_xdp(old.xdp_sockets()[0])
+    engine.select_xdp(SERVER.interface, [XdpDestination(packed(SERVER.hardware), 0, SERVER.ipv4, 53)], 1500)
+    with waiting_successor(engine.xdp_sockets()[0]):
+        old.stop()
+    with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as raw:
+        raw.bind((CLIENT.interface, 0))
+        for frame in frames:
+            raw.send(frame)
 
 
 @contextmanager

@@ -21,6 +21,11 @@ use crate::worker::Worker;
 const BATCH: usize = 64;
 /// With more waiting frames the queue is overloaded. Sending costs most, so dropping responses lets it catch up.
 const OVERLOAD: usize = WAITING as usize / 2;
+/// With so many unsent responses the interface is congested, and queries have to wait. Otherwise responses would take
+/// up all frames: the overload would go unnoticed, and with zero copy no other traffic could be received.
+const CONGESTION: u32 = WAITING / 4;
+/// How often a congested interface is asked to send more.
+const CONGESTION_INTERVAL: Duration = Duration::from_micros(200);
 /// How often a new process asks whether the old one has left the queue. Queries wait in the queue meanwhile.
 const TURN_INTERVAL: Duration = Duration::from_micros(500);
 /// Frames that had passed the filter when it was disconnected arrive within this time.
@@ -68,7 +73,7 @@ impl QueueThread {
         let is_connected = self.filter.connect(self.rings.queue()).is_ok();
         self.counts.is_serving.store(is_connected, Relaxed);
         let mut answer = |this: &mut Self| {
-            let has_received = batch.receive(&mut this.rings, &this.counts);
+            let has_received = !this.is_congested() && batch.receive(&mut this.rings, &this.counts);
             if has_received {
                 answer_batch(&mut batch, context, &mut worker, &mut response);
                 batch.send(&mut this.rings, this.mtu.load(Relaxed), &mut worker);
@@ -78,8 +83,12 @@ impl QueueThread {
             has_received
         };
         while !context.is_stopping() {
-            if !answer(&mut self) {
-                self.rings.wait(Some(context.waker().as_raw_fd()), None);
+            if answer(&mut self) {
+                continue;
+            }
+            match self.is_congested() {
+                true => sleep(CONGESTION_INTERVAL),
+                false => self.rings.wait(Some(context.waker().as_raw_fd()), None),
             }
         }
         if self.rings.queue().has_successor() {
@@ -88,10 +97,14 @@ impl QueueThread {
         self.disconnect();
         sleep(LAST_FRAMES);
         for _ in 0..MAX_DRAIN_ROUNDS {
-            if !answer(&mut self) && !self.rings.is_sending() {
+            if !answer(&mut self) && !self.rings.is_sending() && self.rings.waiting() == 0 {
                 break;
             }
         }
+    }
+
+    fn is_congested(&self) -> bool {
+        self.rings.unsent() >= CONGESTION
     }
 
     fn disconnect(&self) {
