@@ -226,6 +226,23 @@ def test_an_interface_with_members_is_served_in_generic_mode(engine: Engine, pai
     assert taken(engine) > 0
 
 
+def test_a_member_takes_the_queries_to_its_bridge_while_that_is_up(engine: Engine, pair: Pair) -> None:
+    bridge = "02:00:00:00:00:03"
+    pair.server.ip(
+        f"link add name bridge0 address {bridge} up type bridge", f"link set {SERVER.interface} master bridge0"
+    )
+    xdp = through_xdp.start(published(engine), pair, EVERYWHERE)
+    with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as raw:
+        raw.bind((CLIENT.interface, 0))
+        raw.send(bytes(Frame(hardware=(CLIENT.hardware, bridge))))
+    eventually(lambda: taken(engine) == 1)
+    pair.server.ip("link set bridge0 down")
+    with pair.server.entered():
+        assert xdp.update() is None
+    pair.client.ip(f"neighbour replace {SERVER.ipv4} lladdr {SERVER.hardware} dev {CLIENT.interface}")
+    assert (Host(engine, (SERVER.ipv4, 53)).exchange(QUERY, wait=0.1), taken(engine)) == (None, 1)
+
+
 def test_addresses_of_the_machine_are_followed(engine: Engine, pair: Pair) -> None:
     xdp, host = through_xdp.start(published(engine), pair, EVERYWHERE), Host(engine, (ANYCAST, 53))
     pair.server.ip(f"address add {ANYCAST}/32 dev lo")

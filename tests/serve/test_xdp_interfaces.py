@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import struct
 from collections.abc import Iterator
+from dataclasses import replace
 from ipaddress import ip_address
 
 import pytest
@@ -39,11 +40,13 @@ def attribute(kind: int, *parts: bytes) -> bytes:
     return struct.pack("=HH", 4 + len(value), kind) + value + bytes(-len(value) % 4)
 
 
-@pytest.mark.parametrize(("protocol", "ways"), [(b"\x81\x00", [(b"vlan00", 100)]), (b"\x88\xa8", [])])
-def test_the_vlans_of_an_interface_are_taken_if_they_have_ordinary_tags(protocol: bytes, ways: list[object]) -> None:
+@pytest.mark.parametrize(
+    ("protocol", "flags", "ways"), [(b"\x81\x00", 1, [(b"vlan00", 100)]), (b"\x81\x00", 0, []), (b"\x88\xa8", 1, [])]
+)
+def test_vlans_are_taken_if_they_are_up_and_have_ordinary_tags(protocol: bytes, flags: int, ways: list[object]) -> None:
     details = attribute(1, b"vlan\0"), attribute(0x8002, attribute(5, protocol), attribute(1, struct.pack("=H", 100)))
     described = [attribute(3, b"eth0.100\0"), attribute(1, b"vlan00"), attribute(5, struct.pack("=I", 2))]
-    vlan = read_link(struct.pack("=xxHI8x", 1, 7) + b"".join(described) + attribute(18, *details))
+    vlan = read_link(struct.pack("=xxHII4x", 1, 7, flags) + b"".join(described) + attribute(18, *details))
     assert (vlan.index, vlan.name, vlan.parent) == (7, "eth0.100", 2)
     found = destinations(ETHERNET, [vlan], [("192.0.2.1", 53)], OWN)
     assert [one[:2] for one in found] == [(b"ether0", 0), *ways]
@@ -62,7 +65,7 @@ def opened(name: str = SERVER.interface, host: str = "0.0.0.0") -> XdpInterfaces
 
 
 @pytest.mark.needs_root
-def test_each_cause_is_reported_with_a_remedy(pair: Pair, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_each_cause_is_reported_with_a_remedy(pair: Pair) -> None:
     assert str(opened("eth9").update()) == (
         "AF_XDP is not used on eth9, so queries are answered through sockets: this machine has no such interface "
         "(give --dns-xdp one of server0)"
@@ -72,10 +75,24 @@ def test_each_cause_is_reported_with_a_remedy(pair: Pair, monkeypatch: pytest.Mo
     first = opened()
     assert first.update() is None
     assert "has an XDP program already" in str(opened().update())
-    (link,) = (one for one in interfaces.links() if one.name == SERVER.interface)
-    with monkeypatch.context() as patch:  # not every kernel has VLAN interfaces
-        patch.setattr(interfaces, "links", lambda: [link, Link(9, "vlan", b"vlan00", 1500, parent=link.index, vlan=7)])
-        assert "ethtool -K server0 rxvlan off" in str(first.update())
-    assert first.update() is None
     pair.server.ip(f"link delete {SERVER.interface}")
     assert "the interface or its filter was removed" in str(first.update())
+
+
+@pytest.mark.needs_root
+def test_nothing_is_taken_while_the_filter_cannot_see_vlan_tags(pair: Pair, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Not every kernel has VLAN interfaces and bonds, so they are added to what it reports."""
+    pair.server.ip("link add name bridge0 up type bridge")
+    on_card, on_bridge = opened(), opened("bridge0")
+    _, veth, bridge = interfaces.links()
+    card, vlan = replace(veth, kind=""), Link(99, "vlan", b"vlan00", 1500, vlan=7, kind="vlan")
+    bond = Link(98, "bond", b"bond00", 1500, master=bridge.index, kind="bond")
+    for xdp, links, remedy in [
+        (on_card, [card, replace(vlan, parent=card.index)], "ethtool -K server0 rxvlan off"),
+        (on_card, [replace(card, master=bond.index), bond, bridge, replace(vlan, parent=bridge.index)], "ethtool"),
+        (on_bridge, [bridge, replace(vlan, parent=bridge.index)], "give --dns-xdp the network cards below it"),
+    ]:
+        with monkeypatch.context() as patch:
+            patch.setattr(interfaces, "links", links.copy)
+            assert remedy in str(xdp.update())
+        assert xdp.update() is None

@@ -15,5 +15,6 @@ XDP: Mapping[str, str] = {
     "xdp_not_inherited": "{error} | restart the node; a reload keeps AF_XDP with Linux 6.4 or newer",
     "xdp_detached": "the interface or its filter was removed | restart the node",
     "xdp_tags_removed": "the interface removes VLAN tags | run: ethtool -K {interface} rxvlan off",
+    "xdp_tags_hidden": "a virtual interface hides VLAN tags | give --dns-xdp the network cards below it, if it has any",
     "xdp_no_address": "the node listens on no address that other machines can reach | give --dns such an address",
 }

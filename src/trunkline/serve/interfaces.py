@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
 _MESSAGE, _ATTRIBUTE = struct.Struct("=IHHII"), struct.Struct("=HH")
-_LINK, _ADDRESS = struct.Struct("=xxHI8x"), struct.Struct("=xxBx4x")
+_LINK, _ADDRESS = struct.Struct("=xxHII4x"), struct.Struct("=xxBx4x")
 
 RTM_GETLINK, RTM_GETADDR, NLMSG_ERROR, NLMSG_DONE, REQUEST_ALL = 18, 22, 2, 3, 0x301
 IFLA_ADDRESS, IFLA_IFNAME, IFLA_MTU, IFLA_LINK, IFLA_MASTER, IFLA_LINKINFO = 1, 3, 4, 5, 10, 18
@@ -24,7 +24,7 @@ IFLA_INFO_KIND, IFLA_INFO_DATA, IFLA_VLAN_ID, IFLA_VLAN_PROTOCOL = 1, 2, 1, 5
 IFA_ADDRESS, IFA_LOCAL, IFA_F_DADFAILED, IFA_F_TENTATIVE = 1, 2, 0x08, 0x40
 RTMGRP_LINK, RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x1, 0x10, 0x100
 SIOCETHTOOL, ETHTOOL_GFLAGS, ETHTOOL_GCHANNELS, ETH_FLAG_RXVLAN = 0x8946, 0x25, 0x3C, 0x100
-ARPHRD_ETHER, IEEE_802_1Q = 1, b"\x81\x00"
+ARPHRD_ETHER, IFF_UP, IEEE_802_1Q = 1, 0x1, b"\x81\x00"
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,7 +32,8 @@ class Link:
     """An interface. `hardware` is its Ethernet address, empty if it has none.
 
     `master` is the index of the bond or bridge that it is part of. A VLAN interface has the number of its `vlan`, and
-    the index of the `parent` that carries its frames. Each is 0 if there is none.
+    the index of the `parent` that carries its frames. Each is 0 if there is none. `kind` is that of a virtual
+    interface, such as "bond", and empty for a network card.
     """
 
     index: int
@@ -43,6 +44,8 @@ class Link:
     master: int = 0
     parent: int = 0
     vlan: int = 0
+    kind: str = ""
+    is_up: bool = True
 
 
 def links() -> list[Link]:
@@ -52,10 +55,11 @@ def links() -> list[Link]:
 
 def read_link(message: bytes) -> Link:
     """The interface that a message RTM_NEWLINK describes."""
-    hardware_type, index = _LINK.unpack_from(message)
+    hardware_type, index, flags = _LINK.unpack_from(message)
     found = _attributes(message[_LINK.size :])
     details = _attributes(found.get(IFLA_LINKINFO, b""))
-    is_vlan = details.get(IFLA_INFO_KIND) == b"vlan\0" and IFLA_LINK_NETNSID not in found
+    kind = details.get(IFLA_INFO_KIND, b"").rstrip(b"\0").decode()
+    is_vlan = kind == "vlan" and IFLA_LINK_NETNSID not in found
     vlan = _attributes(details.get(IFLA_INFO_DATA, b"")) if is_vlan else {}
     return Link(
         index,
@@ -66,6 +70,8 @@ def read_link(message: bytes) -> Link:
         master=_number(found, IFLA_MASTER),
         parent=_number(found, IFLA_LINK) if is_vlan else 0,
         vlan=_number(vlan, IFLA_VLAN_ID) if vlan.get(IFLA_VLAN_PROTOCOL) == IEEE_802_1Q else 0,
+        kind=kind,
+        is_up=bool(flags & IFF_UP),
     )
 
 

@@ -6,7 +6,7 @@ All other queries reach the engine's sockets, so no failure here stops the node.
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
@@ -87,17 +87,23 @@ class XdpInterfaces:
         return several(found) if found else None
 
     def _select(self, attached: XdpSockets) -> Reason | None:
-        links = interfaces.links()
-        link = next((one for one in links if one.index == attached.number), None)
+        links = {one.index: one for one in interfaces.links()}
+        link = links.get(attached.number)
         if link is None or not link.has_filter:
             return Reason("xdp_detached")
-        vlans = [one for one in links if one.parent and one.parent in (link.index, link.master)]
+        masters = list(_masters(link, links))
+        carriers = {one.index for one in (link, *masters)}
+        vlans = [one for one in links.values() if one.parent in carriers]
+        # If the filter cannot see the tag of a query, the response leaves without it.
+        if vlans and link.kind:
+            return Reason("xdp_tags_hidden")  # whatever ethtool reports
         if vlans and interfaces.removes_vlan_tags(link.name):
-            return Reason("xdp_tags_removed", interface=link.name)  # responses would leave without their tag
-        found = destinations(link, vlans, self._dns, interfaces.usable_addresses())
+            return Reason("xdp_tags_removed", interface=link.name)
+        found = destinations(link, [*masters, *vlans], self._dns, interfaces.usable_addresses())
         if not found:
             return Reason("xdp_no_address")
-        self._engine.select_xdp(attached.interface, found, min(one.mtu for one in (link, *vlans)))
+        mtu = min(one.mtu for one in (link, *masters, *vlans))
+        self._engine.select_xdp(attached.interface, found if all(one.is_up for one in masters) else [], mtu)
         return None
 
     async def follow(self, report: Callable[[Reason | None], None]) -> None:
@@ -115,16 +121,24 @@ class XdpInterfaces:
                         pass
 
 
+def _masters(link: Link, links: Mapping[int, Link]) -> Iterator[Link]:
+    """The bond or bridge that the interface is part of, the one that this is part of, and so on."""
+    while link.master in links and (link := links[link.master]).kind in ("bond", "team", "bridge"):
+        yield link
+
+
 def destinations(
-    link: Link, vlans: Iterable[Link], dns: Iterable[tuple[str, int]], own: Iterable[IPv4Address | IPv6Address]
+    link: Link, above: Iterable[Link], dns: Iterable[tuple[str, int]], own: Iterable[IPv4Address | IPv6Address]
 ) -> list[XdpDestination]:
     """Where the kernel would pass queries from this interface to the sockets at `dns`: at each of the machine's `own`
-    addresses that they cover, whichever interface has it, without a tag and in each of the interface's VLANs."""
+    addresses that they cover, whichever interface has it, for this interface and for the bonds, bridges and VLANs
+    `above` it that are up."""
     reachable = [one for one in dict.fromkeys(own) if not (one.is_loopback or one.is_link_local or one.is_multicast)]
     listening = [(ip_address(host), port) for host, port in dns]
+    ways = (link, *(one for one in above if one.is_up and (one.vlan or not one.parent)))
     return [
-        XdpDestination(way.hardware, way.vlan, str(address), port)
-        for way in (link, *(one for one in vlans if one.vlan))
+        XdpDestination(hardware, vlan, str(address), port)
+        for hardware, vlan in dict.fromkeys((one.hardware, one.vlan) for one in ways)
         for bound, port in listening
         for address in reachable
         if address == bound or (bound.is_unspecified and address.version == bound.version)

@@ -11,5 +11,6 @@ XDP_REASONS = {
     "xdp_not_inherited": "{error} | 请重启节点；Linux 6.4 或更高版本才能在重新加载后继续使用 AF_XDP",
     "xdp_detached": "网卡或其过滤程序已被移除 | 请重启节点",
     "xdp_tags_removed": "网卡会剥离 VLAN 标签 | 请运行：ethtool -K {interface} rxvlan off",
+    "xdp_tags_hidden": "虚拟接口会隐藏 VLAN 标签 | 如果该接口有下层网卡，请为 --dns-xdp 指定这些网卡",
     "xdp_no_address": "节点没有监听其他机器可以访问的地址 | 请用 --dns 指定这样的地址",
 }
