@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import signal
 import socket
@@ -28,6 +29,7 @@ import through_xdp
 pytestmark = pytest.mark.needs_root
 
 CAP_NET_BIND_SERVICE, CAP_NET_RAW = 10, 13
+DROP_IN = Path(__file__).parents[2] / "packaging" / "trunkline-xdp.conf"
 
 
 @pytest.fixture
@@ -96,7 +98,8 @@ def test_without_privileges_it_is_replaced_without_loss_and_leaves_no_filter(pai
 
 
 def test_as_a_service_it_gives_up_capabilities_and_answers_what_waits_at_its_end(pair: Pair, folder: Path) -> None:  # noqa: F811
-    under = as_service(folder / "state", "+net_bind_service,+net_raw,+net_admin,+bpf,+ipc_lock")
+    (given,) = re.findall(r"^AmbientCapabilities=(.*)", DROP_IN.read_text(), re.MULTILINE)
+    under = as_service(folder / "state", "+net_bind_service,+ipc_lock" + f" {given}".replace(" CAP_", ",+").lower())
     with running(folder / "state", under=under) as node:
         assert answers_through_xdp(node, pair)
         for thread in Path(f"/proc/{node.pid}/task").iterdir():
@@ -124,7 +127,7 @@ def test_without_the_capabilities_it_says_so_and_answers_through_sockets(pair: P
     with running(folder / "state", under=as_service(folder / "state", "+net_bind_service")) as node:
         (line,) = eventually(lambda: node.log_lines("AF_XDP"))
         assert line.startswith("AF_XDP is not used on server0, so queries are answered through sockets: cannot ")
-        assert line.endswith("(restart the node as root, or with CAP_BPF, CAP_NET_ADMIN and CAP_NET_RAW)")
+        assert line.endswith("(restart the node as root, or with CAP_BPF, CAP_PERFMON, CAP_NET_ADMIN and CAP_NET_RAW)")
         assert not answers_through_xdp(node, pair)
         assert not has_filter(pair)
         with node.client() as client:

@@ -9,7 +9,9 @@ XDP: Mapping[str, str] = {
     "xdp_no_interface": "this machine has no such interface[ | give --dns-xdp one of {usable}]",
     "xdp_not_ethernet": "it is a VLAN or not an Ethernet interface[ | give --dns-xdp one of {usable}]",
     "xdp_taken": "the interface has an XDP program already | stop the program that attached it, and restart the node",
-    "xdp_not_permitted": "{error} | restart the node as root, or with CAP_BPF, CAP_NET_ADMIN and CAP_NET_RAW",
+    "xdp_not_permitted": (
+        "{error} | restart the node as root, or with CAP_BPF, CAP_PERFMON, CAP_NET_ADMIN and CAP_NET_RAW"
+    ),
     "xdp_no_memory": "{error} | raise the limit of locked memory to 16 MiB for each queue, and restart the node",
     "xdp_failed": "{error} | it needs Linux 5.19 or newer with AF_XDP, which a service or container must permit",
     "xdp_not_inherited": "{error} | restart the node; a reload keeps AF_XDP with Linux 6.4 or newer",

@@ -13,7 +13,7 @@ from pathlib import Path
 import trunkline
 from trunkline.errors import PrivilegeError, StoreUnreadable
 
-CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_BPF = 12, 14, 39
+CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_PERFMON, CAP_BPF = 12, 14, 38, 39
 CAPABILITY_VERSION_3 = 0x20080522
 
 
@@ -91,7 +91,7 @@ def drop_xdp_capabilities() -> None:
     header = (ctypes.c_uint32 * 2)(CAPABILITY_VERSION_3, 0)
     sets = (ctypes.c_uint32 * 6)()  # effective, permitted and inheritable: the low halves, then the high ones
     if os.geteuid() != 0 and libc.capget(header, sets) == 0:
-        for half, bit in (divmod(capability, 32) for capability in (CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_BPF)):
+        for half, bit in (divmod(capability, 32) for capability in (CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_PERFMON, CAP_BPF)):
             for index in range(3 * half, 3 * half + 3):
                 sets[index] &= ~(1 << bit)
         libc.capset(header, sets)

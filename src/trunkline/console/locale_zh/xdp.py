@@ -5,7 +5,7 @@ XDP_REASONS = {
     "xdp_no_interface": "本机没有该网卡[ | 请为 --dns-xdp 指定以下网卡之一：{usable:、}]",
     "xdp_not_ethernet": "该网卡是 VLAN 接口或不是以太网卡[ | 请为 --dns-xdp 指定以下网卡之一：{usable:、}]",
     "xdp_taken": "该网卡上已有 XDP 程序 | 请停止挂载该程序的进程，然后重启节点",
-    "xdp_not_permitted": "{error} | 请以 root 身份重启节点，或授予 CAP_BPF、CAP_NET_ADMIN 和 CAP_NET_RAW",
+    "xdp_not_permitted": "{error} | 请以 root 身份重启节点，或授予 CAP_BPF、CAP_PERFMON、CAP_NET_ADMIN 和 CAP_NET_RAW",
     "xdp_no_memory": "{error} | 请将锁定内存上限提高到每个队列 16 MiB，然后重启节点",
     "xdp_failed": "{error} | 需要支持 AF_XDP 的 Linux 5.19 或更高版本，且服务或容器允许使用 AF_XDP",
     "xdp_not_inherited": "{error} | 请重启节点；Linux 6.4 或更高版本才能在重新加载后继续使用 AF_XDP",
