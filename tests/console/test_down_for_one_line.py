@@ -1,6 +1,7 @@
 """A server that only China Mobile's location does not reach: on every page that shows health, in both languages."""
 
 import json
+import re
 
 import httpx
 import pytest
@@ -9,6 +10,7 @@ from processes import eventually
 
 import given
 from console.accessibility import findings_in_both_themes
+from console.test_canvas import CANVAS, card
 from trunkline.console.i18n import Translator
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
@@ -60,6 +62,16 @@ def test_pages_say_for_whom_it_is_down(cut, open_page, locale, mobile, sentence)
 
     page.goto("/simulate?cut_address=server-mobile&cut_line=unicom")
     expect(page.locator(".effects")).to_contain_text(f"{t('Down for some lines')}{t(': ')}server-mobile ({mobile}, ")
+
+
+def test_the_canvas_shows_which_line_failed_over_in_a_sequence(cut, open_page):
+    cut.patch("access_domain", "gtm.example.com/A", {"policy": "sequence", "pools": ["Mobile", "Telecom"]})
+    page = open_page(CANVAS)
+    mobile = card(page, "Lines", "China Mobile")
+    expect(mobile).to_contain_text(re.compile("Failed over.*127.2.2.2"))
+    expect(card(page, "Lines", "China Telecom")).to_contain_text(re.compile("Normal.*127.1.1.1"))
+    cut.patch("access_domain", "gtm.example.com/A", {"pools": ["Mobile"]})
+    expect(mobile).to_contain_text(re.compile("All down.*127.1.1.1"))
 
 
 def test_the_form_of_a_location_keeps_and_changes_its_lines(cut, open_page):

@@ -100,9 +100,7 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
 
 
 def _line(t: Translator, row: LineStatus) -> Card:
-    return Card(
-        ("line", row.line), t.line(row.line), line_state(row.rule_name), row.answer or ("—",), t.reason(row.reason)
-    )
+    return Card(("line", row.line), t.line(row.line), line_state(row), row.answer or ("—",), t.reason(row.reason))
 
 
 def _card(t: Translator, document: Document, facts: tuple[str, ...], state: ConsoleState, draft: Draft) -> Card:

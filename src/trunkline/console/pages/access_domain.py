@@ -113,7 +113,17 @@ class Canvas:
                 self.session.change_document(with_members(owner, move_onto(members(owner), dragged, onto)))
 
 
-CHOSEN = ("selected", "first_available", "stays_active", "in_turn", "by_weight", "share", "first_pool")
+CHOSEN = (
+    "selected",
+    "first_available",
+    "stays_active",
+    "fastest",
+    "not_measured",
+    "in_turn",
+    "by_weight",
+    "share",
+    "first_pool",
+)
 """Codes of reasons that name what was chosen; others name what was not."""
 
 

@@ -224,7 +224,7 @@ def _answer_list(t: Translator, answers: Sequence[LineStatus], before: Mapping[s
 
 
 def _answer(t: Translator, one: LineStatus, *, moved: bool) -> Markup:
-    state, because = line_state(one.rule_name), t.reason(one.reason)
+    state, because = line_state(one), t.reason(one.reason)
     mark = () if state is NORMAL else (span(icon(state.icon), f"not-normal state-{state.code}"),)
     title = because if state is NORMAL else f"{t(state.label)}: {because}"
     texts = span(t.line(one.line), "line"), span(formatting.shorten_list(one.answer) or t("no records"), "answer")

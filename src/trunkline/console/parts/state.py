@@ -2,13 +2,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
+from itertools import pairwise
 
 from trunkline.console.console_state import ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import Markup, icon, join_markup, span
+from trunkline.reasons.reason import Reason
 from trunkline.results.logs import LoggedStatus
-from trunkline.results.status import AddressStatus, LineHealth, LocationReport, MonitorStatus, PoolStatus, TaskStatus
+from trunkline.results.status import (
+    AddressStatus,
+    LineHealth,
+    LineStatus,
+    LocationReport,
+    MonitorStatus,
+    PoolStatus,
+    TaskStatus,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +53,11 @@ FAILOVER_RULES = ("default_line", "first_available", "parent_line")
 ALL_DOWN_RULES = ("all_of_default_line", "all_of_first_pool", "last_good", "given_records", "servfail")
 """Rules of fallback answers while everything is down."""
 
+SKIPPED = ("pool_down", "pools_down", "address_down", "addresses_down")
+"""Steps of a choice that leave out members which would answer otherwise."""
+
+SHARED = ("in_turn", "by_weight")
+"""Steps of a choice that divide the queries among all available members."""
 
 _BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "exceptional": DOWN}
 _BY_RESULT = {"ok": UP, "alert": DOWN}
@@ -82,11 +98,25 @@ def task_state(task: TaskStatus | LocationReport) -> State:
     return _BY_RESULT.get(task.state, UNKNOWN)
 
 
-def line_state(rule: str) -> State:
-    """The state of a line by the rule of its answer."""
-    if rule in ALL_DOWN_RULES:
+def line_state(row: LineStatus) -> State:
+    """The state of a line by the rule and the steps of its answer: a policy keeps its rule when it skips members."""
+    steps = [*_steps(row.reason)]
+    if row.rule_name in ALL_DOWN_RULES or "nothing_for_line" in steps:
         return ALL_DOWN
-    return FAILED_OVER if rule in FAILOVER_RULES else NORMAL
+    instead = {step for before, step in pairwise(steps) if before in SKIPPED and step not in SKIPPED}
+    if row.rule_name in FAILOVER_RULES or instead.difference(SHARED):
+        return FAILED_OVER
+    return DEGRADED if instead else NORMAL
+
+
+def _steps(reason: Reason) -> Iterator[str]:
+    """The codes of the reasons that it combines, in order, without their causes."""
+    if reason.code not in ("steps", "several"):
+        yield reason.code
+        return
+    for _, parts in reason.parameters:
+        for part in parts:
+            yield from _steps(part)
 
 
 def chip(t: Translator, state: State) -> Markup:

@@ -1,0 +1,52 @@
+"""The state that pages show for a line, an address or a location is what the node does."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+import given
+from trunkline.console.canvas.graph import Card, Edge, Graph
+from trunkline.console.pages.access_domain import line_path
+from trunkline.console.parts.state import UP, line_state
+from trunkline.documents.config import Config
+from trunkline.results.status import LineStatus
+
+
+def line_of(config: Config, down: str = "") -> LineStatus:
+    choice = given.choice(config, down=down)
+    assert choice is not None
+    return LineStatus("any", choice.answers, choice.rule, choice.rule_name, "", choice.reason)
+
+
+@pytest.mark.parametrize("level", ["pools", "addresses"])
+@pytest.mark.parametrize(
+    ("policy", "down", "label"),
+    [
+        ("sequence", "", "Normal"),
+        ("sequence", "a", "Failed over"),
+        ("sequence", "ab", "Failed over"),
+        ("sequence", "b", "Normal"),
+        ("sequence", "abc", "All down"),
+        ("fastest", "a", "Failed over"),
+        ("fastest", "c", "Normal"),
+        ("round_robin", "b", "Degraded"),
+        ("weight", "b", "Degraded"),
+    ],
+)
+def test_a_line_is_normal_only_with_its_usual_answer(level: str, policy: str, down: str, label: str) -> None:
+    lists: list[Any] = [given.pool("all", "abc", policy=policy), given.domain(pools=["all"])]
+    if level == "pools":
+        lists = [*(given.pool(name, [name]) for name in "abc"), given.domain(pools="abc", policy=policy)]
+    config = given.config(given.monitor(), given.addresses(*"abc", monitors=["web"]), lists)
+    assert line_state(line_of(config, down)).label == label
+
+
+def test_the_path_of_a_line_has_only_the_fastest_of_the_pools_with_its_address() -> None:
+    pools = [given.pool(name, ["a"]) for name in ("near", "far")]
+    config = given.config(given.addresses("a"), pools, given.domain(pools=["near", "far"], policy="fastest"))
+    server = Card(("address", "a"), "a", UP, ("192.0.2.1",))
+    members = tuple(Edge(("pool", one.name), server.id, UP) for one in pools)
+    graph = Graph(((), (), (), (server,), ()), ((), (), members, ()))
+    assert line_path(line_of(config), graph) == {("pool", "near"), server.id}
