@@ -88,7 +88,10 @@ def test_a_step_without_a_value_is_not_shown_as_zero(missing: int, now: str) -> 
     assert f"now {now}, maximum 2 ms" in shown
 
 
-@pytest.mark.parametrize(("up", "text"), [([1.0] * 4, "100 %"), ([1.0, None, 0.5], "75 %"), ([0.0], "0 %")])
+@pytest.mark.parametrize(
+    ("up", "text"),
+    [([1.0] * 4, "100 %"), ([1.0, None, 0.5], "75 %"), ([0.0], "0 %"), ([1.0] * 359 + [0.99], "99.99 %")],
+)
 def test_uptime_is_the_mean_of_the_steps_with_checks(up: list[Any], text: str) -> None:
     assert text in uptime_strip(T, DAY, up)[1]
 

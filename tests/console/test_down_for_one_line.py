@@ -12,8 +12,11 @@ import given
 from console.accessibility import findings_in_both_themes
 from console.test_canvas import CANVAS, card
 from trunkline.console.i18n import Translator
+from trunkline.console.parts.search_words import search_filter
+from trunkline.console.series_panels import failures
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
+from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import AddressStatus
 
 CARRIERS = ("mobile", "telecom", "unicom")
@@ -58,7 +61,11 @@ def test_pages_say_for_whom_it_is_down(cut, open_page, locale, mobile, sentence)
     rows = page.locator(".by-line tbody tr")
     expect(rows).to_have_count(4)
     expect(rows.filter(has_text=mobile).locator(".chip")).to_contain_text(t("Down"))
+    expect(page.locator(".periods .chip").first).to_contain_text(t("Partly down"))
     assert findings_in_both_themes(page) == []
+    assert [row.name for row in cut.statuses(AddressStatus, **search_filter(t("Partly down")))] == ["server-mobile"]
+    newest = cut.log(LoggedStatus, kind="address", key="server-mobile", limit=1)
+    assert t("Partly down").lower() in failures(newest, t)[0].text
 
     page.goto("/simulate?cut_address=server-mobile&cut_line=unicom")
     expect(page.locator(".effects")).to_contain_text(f"{t('Down for some lines')}{t(': ')}server-mobile ({mobile}, ")

@@ -9,9 +9,10 @@ import pytest
 import given
 from trunkline.console.canvas.graph import Card, Edge, Graph
 from trunkline.console.pages.access_domain import line_path
-from trunkline.console.parts.state import UP, line_state
+from trunkline.console.parts.search_words import search_filter
+from trunkline.console.parts.state import UP, line_state, state_of
 from trunkline.documents.config import Config
-from trunkline.results.status import LineStatus
+from trunkline.results.status import AddressStatus, LineStatus
 
 
 def line_of(config: Config, down: str = "") -> LineStatus:
@@ -50,3 +51,16 @@ def test_the_path_of_a_line_has_only_the_fastest_of_the_pools_with_its_address()
     members = tuple(Edge(("pool", one.name), server.id, UP) for one in pools)
     graph = Graph(((), (), (), (server,), ()), ((), (), members, ()))
     assert line_path(line_of(config), graph) == {("pool", "near"), server.id}
+
+
+@pytest.mark.parametrize(("status", "down", "label"), [("unavailable", "", "Forced down"), ("available", "a", "Forced up")])
+def test_an_address_that_is_set_by_hand_has_that_state(status: str, down: str, label: str) -> None:
+    config = given.config(given.monitor(), given.address("a", monitors=["web"], mode="manual", manual_status=status))
+    found = given.availability(config, down).addresses["a"]
+    row = AddressStatus("a", "192.0.2.1", True, str(found.health), found.available, "", found.reason, ())
+    assert state_of(row).label == label
+
+
+@pytest.mark.parametrize(("typed", "sought"), [("test", "test"), ("fast", "fast policy:fastest"), ("rain", "rain")])
+def test_the_end_of_a_label_does_not_select_the_rows_with_that_label(typed: str, sought: str) -> None:
+    assert search_filter(typed) == {"mentions": (sought,)}

@@ -10,7 +10,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import document_title, domain_list, object_path, shorten_list
 from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
 from trunkline.console.parts.relative_time import format_time
-from trunkline.console.parts.state import DRAINING, FORCED_DOWN, FORCED_UP, State, chip, state_of
+from trunkline.console.parts.state import DOWN_FOR_SOME, DRAINING, FORCED_DOWN, FORCED_UP, State, chip, state_of
 from trunkline.documents.contact_group import BAD
 from trunkline.documents.differences import FieldChange, body_changes, value_text
 from trunkline.documents.kinds import SECTION_OF
@@ -85,11 +85,13 @@ def changed_answers(t: Translator, one: ChangedAnswers, moment: LoggedMoment) ->
 
 def health(row: LoggedStatus, t: Translator) -> Markup:
     """A new status of an address or a pool."""
-    texts = [t("available") if row.available else t("not available"), *([t("held by the brake")] if row.held else [])]
+    state = state_of(row)
+    texts = [] if state is DOWN_FOR_SOME else [t("available") if row.available else t("not available")]
+    texts += [t("held by the brake")] if row.held else []
     title = html_tag(
         "a", {"class": "name", "href": object_path(row.kind, row.key)}, document_title(t, row.kind, row.key)
     )
-    return _entry(t, row.at, state_of(row), title, f" · {', '.join(texts)}", _line(t.reason(row.reason), "quiet"))
+    return _entry(t, row.at, state, title, *(f" · {one}" for one in texts), _line(t.reason(row.reason), "quiet"))
 
 
 def write(row: HistoryEntry, t: Translator) -> Markup:

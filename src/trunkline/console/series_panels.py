@@ -16,6 +16,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import shorten_list
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup
+from trunkline.console.parts.state import DOWN, DOWN_FOR_SOME, state_of
 from trunkline.console.parts.widgets import Text, named, title_row
 from trunkline.console.traffic import present_markup
 from trunkline.errors import TrunklineError
@@ -212,12 +213,10 @@ def _sums(rows: Sequence[Values]) -> Values:
 
 
 def failures(log: Iterable[LoggedStatus], t: Translator) -> list[Mark]:
-    """The addresses that went down by themselves."""
-    return [
-        Mark(row.at, t("{name} down: {why}", name=row.key, why=t.reason(row.reason)))
-        for row in log
-        if row.enabled and row.health == "exceptional"
-    ]
+    """The addresses that went down by themselves, for all lines or some."""
+    texts = {DOWN: "{name} down: {why}", DOWN_FOR_SOME: "{name} partly down: {why}"}
+    found = ((row, texts.get(state_of(row))) for row in log)
+    return [Mark(row.at, t(text, name=row.key, why=t.reason(row.reason))) for row, text in found if text]
 
 
 def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
@@ -233,6 +232,7 @@ def uptime_strip(t: Translator, day: Day, uptime: Values) -> tuple[Markup, ...]:
     """The share of checks after which the address was up, and a coloured strip for the time of the chart above."""
     known = [one for one in uptime if one is not None]
     share = 100 * sum(known) / len(known) if known else 0.0
+    share = min(share, 99.99) if any(one < 1 for one in known) else share  # rounding must not hide an outage
     shown = uptime[-Axis.of(day, [Curve("", uptime)]).steps :]
     parts = [strip_part(state, len([*steps])) for state, steps in groupby(map(_state, shown))]
     text = t("Up after {share} % of the checks", share=f"{share:.2f}".rstrip("0").rstrip("."))

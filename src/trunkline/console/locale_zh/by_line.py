@@ -16,4 +16,5 @@ WORDS = {
     "Fastest": "最快",
     "Fastest members": "最快的成员",
     "Fastest: by the time measured from the client's line": "最快：按客户端线路的实测耗时",
+    "{name} partly down: {why}": "{name} 对部分线路异常：{why}",
 }

@@ -9,7 +9,7 @@ from re import sub
 from trunkline.client import Json
 from trunkline.console.i18n import CHINESE, REASONS
 from trunkline.console.parts.formatting import POLICIES
-from trunkline.console.parts.state import BY_CODE
+from trunkline.console.parts.state import BY_CODE, DOWN_FOR_SOME
 from trunkline.documents.words import words_of
 
 MAX_WORDS, MAX_LENGTH = 20, 255
@@ -17,11 +17,12 @@ MAX_WORDS, MAX_LENGTH = 20, 255
 _LABELS = {
     **{f"state:{code}": state.label for code, state in BY_CODE.items()},
     **{f"policy:{code}": label for code, label in POLICIES.items()},
+    "reason:up_for": DOWN_FOR_SOME.label,
 }
 
 _TEXTS = {
-    **{code: f"{label} {CHINESE[label]}".casefold() for code, label in _LABELS.items()},
     **{f"reason:{code}": sub("[ -~]+", " ", template) for code, template in REASONS["zh"].items()},
+    **{code: f" {label} {CHINESE[label]}".casefold() for code, label in _LABELS.items()},
 }
 """Code → what pages show for it. The node itself searches the English sentences of reasons."""
 
@@ -34,4 +35,5 @@ def search_filter(typed: str | None) -> Mapping[str, Json]:
 @lru_cache(256)
 def _alternatives(word: str) -> str:
     ttl = [f"ttl:{word}"] if word.isdecimal() else []
-    return " ".join([word, *ttl, *(code for code, text in _TEXTS.items() if word in text)])
+    sought = f" {word}" if word.isascii() else word  # from the beginning of a word: "test" does not mean "Fastest"
+    return " ".join([word, *ttl, *(code for code, text in _TEXTS.items() if sought in text)])

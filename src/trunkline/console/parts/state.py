@@ -74,16 +74,20 @@ def urgency(state: State) -> int:
 
 
 def state_of(row: ObjectStatus | LoggedStatus) -> State:
-    """The state of a status row. An override of an address takes precedence over its health."""
+    """The state of a status row. What an operator set for an address takes precedence over its health."""
     if isinstance(row, MonitorStatus):
         return UNKNOWN if row.health == "ok_no_monitor" else _BY_HEALTH.get(row.health, UNKNOWN)
     if not row.enabled:
         return DISABLED
     if isinstance(row, AddressStatus) and row.override:
         return _BY_OVERRIDE[row.override.state]
+    if isinstance(row, AddressStatus) and row.reason.code == "manual":
+        return FORCED_UP if row.available else FORCED_DOWN
     if isinstance(row, AddressStatus) and row.held:
         return HELD_BY_BRAKE
     if isinstance(row, AddressStatus | PoolStatus) and row.lines:
+        return DOWN_FOR_SOME
+    if isinstance(row, LoggedStatus) and next(_steps(row.reason), "") == "up_for":  # entries have no `lines`
         return DOWN_FOR_SOME
     return _BY_HEALTH.get(row.health, UNKNOWN)
 
