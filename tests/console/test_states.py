@@ -8,10 +8,13 @@ import pytest
 
 import given
 from trunkline.console.canvas.graph import Card, Edge, Graph
+from trunkline.console.i18n import Translator
 from trunkline.console.pages.access_domain import line_path
+from trunkline.console.pages.settings import agent_state
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.parts.state import UP, line_state, state_of
 from trunkline.documents.config import Config
+from trunkline.results.checks import LocationStatus
 from trunkline.results.status import AddressStatus, LineStatus
 
 
@@ -53,7 +56,9 @@ def test_the_path_of_a_line_has_only_the_fastest_of_the_pools_with_its_address()
     assert line_path(line_of(config), graph) == {("pool", "near"), server.id}
 
 
-@pytest.mark.parametrize(("status", "down", "label"), [("unavailable", "", "Forced down"), ("available", "a", "Forced up")])
+@pytest.mark.parametrize(
+    ("status", "down", "label"), [("unavailable", "", "Forced down"), ("available", "a", "Forced up")]
+)
 def test_an_address_that_is_set_by_hand_has_that_state(status: str, down: str, label: str) -> None:
     config = given.config(given.monitor(), given.address("a", monitors=["web"], mode="manual", manual_status=status))
     found = given.availability(config, down).addresses["a"]
@@ -64,3 +69,20 @@ def test_an_address_that_is_set_by_hand_has_that_state(status: str, down: str, l
 @pytest.mark.parametrize(("typed", "sought"), [("test", "test"), ("fast", "fast policy:fastest"), ("rain", "rain")])
 def test_the_end_of_a_label_does_not_select_the_rows_with_that_label(typed: str, sought: str) -> None:
     assert search_filter(typed) == {"mentions": (sought,)}
+
+
+@pytest.mark.parametrize(
+    ("is_node", "tasks", "heard", "label", "explanation"),
+    [
+        (True, 0, None, "No checks", "No monitor"),
+        (True, 3, None, "Reporting", "another node"),
+        (False, 0, None, "No agent", "No agent"),
+        (False, 0, 1.0, "No checks", "No monitor"),
+        (False, 3, 1.0, "Reporting", "The agent"),
+    ],
+)
+def test_only_a_location_that_is_no_node_can_lack_an_agent(
+    is_node: bool, tasks: int, heard: float | None, label: str, explanation: str
+) -> None:
+    state, text = agent_state(Translator(), LocationStatus("b", "", "", "", False, tasks, heard, False, is_node))
+    assert (state.label, explanation in text) == (label, True)

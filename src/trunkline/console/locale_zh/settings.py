@@ -202,4 +202,7 @@ WORDS = {
     "Its health checks no longer count. If it still runs, it joins again.": "不再采用该节点的健康检查结果。如果该节点仍在运行，会重新加入。",
     "This node answers differently from the others at the same revision. See its log.": "配置版本相同，但应答与其他节点不一致。请查看该节点的日志。",
     "{count} revisions behind": "落后 {count} 个配置版本",
+    "No checks": "无检查任务",
+    "No monitor checks an address from this location": "没有监控从该探测点检查地址",
+    "Checks run in another node": "由另一个节点执行检查",
 }

@@ -36,6 +36,8 @@ NOT_REPORTING = State("down", "cancel", "Not reporting")
 
 NO_AGENT = State("unknown", "pending", "No agent")
 
+NO_CHECKS = State("unknown", "pending", "No checks")
+
 EXAMPLE = "https://ns1.example.com:8443"
 """In place of a URL that only leads to the node on its own machine."""
 
@@ -96,20 +98,26 @@ def _draw_choices(t: Translator) -> None:
 
 def _draw_locations(ctx: PageContext) -> None:
     """The list of locations. Operators can add, change and delete them."""
-    t, own = ctx.t, {one.name for one in ctx.state.locations if one.here}
+    t = ctx.t
     note = t("A server can be down for one network and up for others, so agents check it from several locations.")
 
-    def draw_actions(name: str) -> None:
+    def draw_actions(name: str) -> Callable[[LocationStatus], None]:
         delete = partial(delete_document, ctx, "place", name, t("The results of its agent are no longer used."))
         with ui.element("td").classes("number"):
-            if name in own:
-                return
-            widgets.row_button(
+            start = widgets.row_button(
                 t("Start an agent for {name}", name=name), partial(show_start, ctx, name), t("Start an agent")
             )
-            if ctx.has_role("operator"):
-                widgets.row_button(t("Edit {name}", name=name), partial(edit_location, ctx, name), t("Edit"))
-                widgets.row_button(t("Delete {name}", name=name), delete, t("Delete"))
+            changes = (
+                widgets.row_button(t("Edit {name}", name=name), partial(edit_location, ctx, name), t("Edit")),
+                widgets.row_button(t("Delete {name}", name=name), delete, t("Delete")),
+            )
+
+        def show(location: LocationStatus) -> None:
+            start.set_visibility(not (location.here or location.node))
+            for button in changes:  # the location of a node needs no document
+                button.set_visibility(ctx.has_role("operator") and name in ctx.state.of_kind(Location))
+
+        return show
 
     with ui.element("section").classes("panel"):
         with widgets.title_row(t("Locations")):
@@ -192,9 +200,11 @@ def agent_state(t: Translator, location: LocationStatus) -> tuple[State, str]:
         return REPORTING, t("Checks run in the node itself")
     if location.silent:
         return NOT_REPORTING, t("Checks are assigned, but there are no recent reports")
-    if location.heard is None:
+    if location.heard is None and not location.node:
         return NO_AGENT, t("No agent has reported yet")
-    return REPORTING, t("The agent reports results")
+    if not location.tasks:
+        return NO_CHECKS, t("No monitor checks an address from this location")
+    return REPORTING, t("Checks run in another node" if location.node else "The agent reports results")
 
 
 def _draw_about(ctx: PageContext) -> None:
