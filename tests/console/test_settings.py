@@ -10,19 +10,11 @@ from playwright.sync_api import Page, expect
 from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.client import Client
+from trunkline.console.forms.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.pages.settings import ROLES, commands, expiry_text
 from trunkline.console.parts.fields import Schema
-from trunkline.console.server_options import (
-    EVENTS,
-    GROUPS,
-    LABELS,
-    OPTIONS,
-    body_of,
-    parse_value,
-    setting_fields,
-    value_at,
-)
+from trunkline.console.server_options import body_of, parse_value, setting_fields, value_at
 from trunkline.documents.contact_group import Event
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Role

@@ -15,6 +15,7 @@ from nicegui import ui
 from trunkline.client import Client, Json
 from trunkline.console.console_state import stored_document
 from trunkline.console.drafts.draft import values_of
+from trunkline.console.forms.setting_labels import EVENTS
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts.confirm import confirm_by_name
@@ -23,7 +24,6 @@ from trunkline.console.parts.fields import Fields, edit_document
 from trunkline.console.parts.markup import Markup, MarkupElement, facts, html_tag, item, span, with_note
 from trunkline.console.parts.state import State, chip
 from trunkline.console.parts.widgets import Text, named, on_page, row_button, title_row
-from trunkline.console.server_options import EVENTS
 from trunkline.documents.alert_services import CHATS, MAIL, WEBHOOK, channel_url, describe
 from trunkline.documents.contact_group import Channel, ContactGroup, Severity
 from trunkline.documents.reading.read import read_data

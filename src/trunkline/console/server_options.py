@@ -9,7 +9,7 @@ from nicegui import ui
 
 from trunkline.client import Fetched, Json
 from trunkline.console.console_state import stored_document
-from trunkline.console.forms import layout
+from trunkline.console.forms.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import Fields, Schema, input_text, review_and_save
 from trunkline.console.parts.formatting import field_label
@@ -138,62 +138,3 @@ def body_of(values: Mapping[str, Json], remark: str) -> dict[str, Json]:
 def parse_value(schema: Schema, text: str) -> Json:
     """The value of an input; empty means the default."""
     return schema.read(text) if text.strip() or schema.type == "array" else schema.default
-
-
-EVENTS = {**layout.EVENTS, "node_problem": "Node problem", "node_recovered": "Node problem solved"}
-
-OPTIONS = {"down": "It counts as down", "keep": "It keeps its last status"}
-"""Choice → label."""
-
-GROUPS = {
-    "limits": "Reference limits",
-    "brake": "Brake",
-    "tie": "Health checks",
-    "by_line": "Health by line",
-    "rollout": "Staged rollout",
-    "retention": "Retention of history and logs",
-    "floods": "Rate limits",
-    "dns": "DNS server",
-    "": "Alerts",
-    "alerts": "Content and frequency of alerts",
-}
-
-LABELS = {
-    "limits.pools_per_access_domain": "Pools per access domain",
-    "limits.addresses_per_pool": "Addresses per pool",
-    "limits.monitors_per_address": "Monitors per address",
-    "limits.ports_per_address": "Checked ports per address",
-    "limits.references_per_monitor": "Addresses per monitor",
-    "limits.references_per_pool": "Access domains per pool",
-    "limits.references_per_address": "Pools per address",
-    "brake.per_cent": "Largest share of answers that may change (%)",
-    "brake.window": "Time window (seconds)",
-    "tie": "If half of the locations find a server down",
-    "by_line": "The locations on a client's line decide what is up for that client",
-    "rollout.first": "Nodes that apply changes first, one per line",
-    "rollout.wait": "Alert after (seconds)",
-    "retention.history_days": "Change history (days)",
-    "retention.alert_days": "Alert log (days)",
-    "retention.switch_days": "Answer log (days)",
-    "retention.node_days": "Nodes that cannot be reached (days)",
-    "retention.log_megabytes": "All logs (MB)",
-    "floods.alike_per_second": "Identical responses per second and network",
-    "floods.responses_per_second": "All responses per second and network",
-    "floods.slip": "Truncated responses over the limit: one in",
-    "floods.connections": "TCP connections",
-    "floods.connections_per_network": "TCP connections per network",
-    "floods.query_seconds": "TCP query timeout (seconds)",
-    "floods.exempt": "Exempt resolvers, one prefix per line",
-    "dns.version": "Version shown to clients",
-    "dns.hostname": "Show the node's name by hostname.bind",
-    "dns.nsid": "Show the node's name by NSID",
-    "dns.cookies": "DNS cookies",
-    "dns.extended_errors": "Extended DNS errors",
-    "dns.tcp_idle": "TCP idle timeout (seconds)",
-    "dns.query_log": "Query log: one query in",
-    "alert_groups": "Contact groups",
-    "alert_events": "Alert events",
-    "alerts.console_url": "URL of the console",
-    "alerts.time_zone": "Time zone",
-    "alerts.flapping_seconds": "Flapping (seconds)",
-}
