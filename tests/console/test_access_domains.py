@@ -157,6 +157,7 @@ def test_the_search_finds_what_rows_show_and_exactly_those_are_changed(
     page.get_by_label(t("Search"), exact=True).fill(f"{t('Weighted')} old")
     page.get_by_role("checkbox", name=t("Select all {count}", count=2), exact=True).click()
     button(page, t("Disable")).click()
+    expect(page.locator(".plan-fields")).to_have_text({"en": "enabled true → false", "zh": "启用 开 → 关"}[t.language])
     agree(page, t)
     expect(page.locator("tbody .chip")).to_contain_text([t("Disabled")] * 2)
     assert [one.name for one in client.statuses(DomainStatus, enabled=False)] == [

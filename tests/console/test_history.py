@@ -12,7 +12,7 @@ from console.conftest import Open
 from console.console_server import TutorialConsole
 from trunkline.client import Client
 from trunkline.console.event_markup import SIGNS, differences
-from trunkline.console.i18n import CHINESE, KINDS
+from trunkline.console.i18n import CHINESE, KINDS, Translator
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.documents import RecordedChange
@@ -40,7 +40,7 @@ from trunkline.results.documents import RecordedChange
     ],
 )
 def test_differences_are_listed_by_field(kind: str, before: Any, after: Any, found: list[tuple[str, ...]]) -> None:
-    assert [*differences(RecordedChange(kind, "name", before, after))] == found
+    assert [*differences(RecordedChange(kind, "name", before, after), Translator())] == found
 
 
 def test_every_kind_of_document_has_a_name_in_both_languages() -> None:

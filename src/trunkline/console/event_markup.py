@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from datetime import datetime
 
+from trunkline.console.forms.field_names import translated_change
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import document_title, domain_list, object_path, shorten_list
 from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
@@ -107,8 +108,7 @@ def _change(t: Translator, change: RecordedChange) -> Markup:
     title = " · ".join((document_title(t, change.kind, change.key), *([t(state.label)] if state else []), t(kind)))
     sign = html_tag("span", {"class": f"sign {kind}", "aria-hidden": "true"}, SIGNS[kind])
     fields = []
-    for field, *sides in differences(change):
-        before, after = (_local(t, text) if (change.kind, field) in TIMES else text for text in sides)
+    for field, before, after in differences(change, t):
         shown = f"{before or '–'} → {after or '–'}" if kind == "changed" else before or after
         fields.append(_line(join_markup(span(f"{field}: ", "quiet"), span(shown, "answer"))))
     hidden = _line(t("The history does not show its content."), "quiet")
@@ -129,16 +129,18 @@ def change_kind(change: RecordedChange) -> str:
     return "deleted" if change.after is None else "changed"
 
 
-def differences(change: RecordedChange) -> list[tuple[str, str, str]]:
-    """The changed fields, as in previews: the dotted path, and the values before and after, empty if there is none."""
-    found = body_changes(change.kind, change.before, change.after)
-    return [(one.field, _text(one, one.before), _text(one, one.after)) for one in found]
+def differences(change: RecordedChange, t: Translator) -> Iterator[tuple[str, str, str]]:
+    """The changed fields, as in previews: the name, and the values before and after, empty if there is none."""
+    for one in body_changes(change.kind, change.before, change.after):
+        shown = translated_change(t, change.kind, one)
+        sides = (one.before, shown.before), (one.after, shown.after)
+        texts = ("" if value is None else _text(one, translated) for value, translated in sides)
+        before, after = (_local(t, text) if (change.kind, one.field) in TIMES else text for text in texts)
+        yield shown.field, before, after
 
 
 def _text(change: FieldChange, value: object) -> str:
     """A list item without fields of its own is shown by its name."""
-    if value is None:
-        return ""
     return value_text(value) if value != {} else change.field.rpartition(".")[2]
 
 

@@ -206,7 +206,7 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
     t = session.ctx.t
     change = next(one for one in row.changes if (one.kind, one.key) == id)
     before, after = change.before, change.after
-    names = past_fields(t, before, after) if before and after else t(change_kind(change))
+    names = past_fields(t, id[0], before, after) if before and after else t(change_kind(change))
     with ui.element("li"):
         MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {names}"))
         if row.why:

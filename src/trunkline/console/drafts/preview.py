@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from trunkline.console.forms.field_names import change_line, field_title
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import document_title, domain_list
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, join_markup, span
 from trunkline.console.parts.widgets import Text, named
-from trunkline.documents.differences import difference_lines
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ChangeKind, DocumentChange, Plan, RecordChange, ZoneChange
 
@@ -74,7 +74,7 @@ def draw_documents(t: Translator, plan: Plan) -> None:
     with_records = {zone.zone for zone in plan.zones[:MAX_ZONES] if zone.records}
     for one in plan.documents:
         if one.what != ChangeKind.UNCHANGED:
-            lines = _lines(one, has_records=one.kind == "zone" and one.key in with_records)
+            lines = _lines(t, one, has_records=one.kind == "zone" and one.key in with_records)
             own = "" if one.kind == "access_domain" else one.key
             groups.setdefault((one.kind, own, one.what, one.timing, lines), []).append(one.key)
     if not groups:
@@ -90,8 +90,9 @@ def draw_documents(t: Translator, plan: Plan) -> None:
             MarkupElement("ul", *map(item, lines), classes="plan-fields mono")
 
 
-def _lines(change: DocumentChange, *, has_records: bool) -> tuple[str, ...]:
+def _lines(t: Translator, change: DocumentChange, *, has_records: bool) -> tuple[str, ...]:
     """Without the record sets, if `draw_records` lists them. Only their names contain a space."""
-    if has_records:
-        return tuple(difference_lines([one for one in change.differences if " " not in one.field], ()))
-    return tuple(difference_lines(change.differences, change.fields))
+    if not (change.differences or has_records):
+        return tuple(field_title(t, change.kind, name) for name in change.fields)
+    shown = (one for one in change.differences if not (has_records and " " in one.field))
+    return tuple(change_line(t, change.kind, one) for one in shown)

@@ -6,9 +6,10 @@ from collections.abc import Iterator, Mapping
 
 from trunkline.client import Json
 from trunkline.console.drafts.draft import changed_fields, values_of
+from trunkline.console.forms.field_names import translated_change
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.formatting import document_title, field_label
-from trunkline.documents.differences import value_text
+from trunkline.documents.differences import FieldChange, value_text
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Override
 
@@ -19,32 +20,37 @@ def planned_change(t: Translator, before: Document | None, after: Document) -> s
         what = t({"drain": "will be drained", "down": "will be forced down", "up": "will be forced up"}[after.state])
         return f"{document_title(t, 'address', after.key)}{t(': ')}{what}"
     switched = t("will be enabled" if getattr(after, "enabled", True) else "will be disabled")
-    what = t(", ").join(_fields(t, values_of(before), values_of(after), switched)) if before else t("will be created")
+    fields = _fields(t, after.kind, values_of(before), values_of(after), switched)
+    what = t(", ").join(fields) if before else t("will be created")
     return f"{document_title(t, after.kind, after.key)}{t(': ')}{what}"
 
 
 def past_change(t: Translator, kind: str, key: str, before: Document | None, now: Document | None) -> str:
     """What another user did: `Pool Mobile: was disabled`."""
     if before and now:
-        what = past_fields(t, values_of(before), values_of(now))
+        what = past_fields(t, kind, values_of(before), values_of(now))
     else:
         what = t("was created" if now else "was deleted")
     return f"{document_title(t, kind, key)}{t(': ')}{what}"
 
 
-def past_fields(t: Translator, before: Mapping[str, Json], after: Mapping[str, Json]) -> str:
+def past_fields(t: Translator, kind: str, before: Mapping[str, Json], after: Mapping[str, Json]) -> str:
     """What a write did to the fields of a document: `was disabled, TTL 60 → 30`."""
-    return t(", ").join(_fields(t, before, after, t("was enabled" if after.get("enabled", True) else "was disabled")))
+    switched = t("was enabled" if after.get("enabled", True) else "was disabled")
+    return t(", ").join(_fields(t, kind, before, after, switched))
 
 
-def _fields(t: Translator, old: Mapping[str, Json], new: Mapping[str, Json], switched: str) -> Iterator[str]:
+def _fields(t: Translator, kind: str, old: Mapping[str, Json], new: Mapping[str, Json], switched: str) -> Iterator[str]:
     """The name of a field alone could be read as its value. `switched` is the text for the field `enabled`."""
     for name in changed_fields(old, new):
         sides = old.get(name), new.get(name)
+        shown = translated_change(t, kind, FieldChange(name, *sides))
+        label = field_label(t, name) if shown.field == name else shown.field
         if name == "enabled":
             yield switched
         elif name == "remark" or any(side is None or isinstance(side, list | dict) for side in sides):
-            yield t("{field} changed", field=field_label(t, name))
+            yield t("{field} changed", field=label)
         else:
-            one, other = (t("on" if side else "off") if isinstance(side, bool) else value_text(side) for side in sides)
-            yield f"{field_label(t, name)} {one} → {other}"
+            values = shown.before, shown.after
+            one, other = (t("on" if side else "off") if isinstance(side, bool) else value_text(side) for side in values)
+            yield f"{label} {one} → {other}"

@@ -1,0 +1,94 @@
+"""Changed fields in the user's language. In English they are as in files; in Chinese they have the labels of forms."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from trunkline.client import Json
+from trunkline.console.forms import setting_labels
+from trunkline.console.forms.layout import LAYOUTS, Field
+from trunkline.console.i18n import Translator
+from trunkline.console.locale_zh.fields import FIELDS
+from trunkline.console.parts.formatting import policy_name
+from trunkline.console.parts.state import BY_CODE
+from trunkline.documents.differences import FieldChange, change_text
+from trunkline.documents.reading.secret_values import HIDDEN
+
+OWN_KEYS = ("headers", "header_env")
+"""Fields whose keys the user chooses."""
+
+_INPUTS: Mapping[tuple[str, str], Field] = {
+    (kind, one.name): one for kind, layout in LAYOUTS.items() for one in (*layout.head, *layout.first, *layout.others)
+}
+
+_CHOICES: Mapping[str, Mapping[Json, str]] = {
+    "state": {code: state.label for code, state in BY_CODE.items()},
+    "tie": setting_labels.OPTIONS,
+    "events": setting_labels.EVENTS,
+    "alert_events": setting_labels.EVENTS,
+    "severity": {"warning": "Warning", "critical": "Critical"},
+}
+
+
+def change_line(t: Translator, kind: str, change: FieldChange) -> str:
+    """`ttl 60 → 30`, `+ 地址池 North (权重 2)`."""
+    one = translated_change(t, kind, change)
+    if change.before == change.after == HIDDEN:
+        return f"{one.field} {t('changed (hidden)')}"
+    text = change_text(one.field, one.before, one.after)
+    return f"{one.field} {t('order changed')}" if text == f"{one.field} order changed" else text
+
+
+def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldChange:
+    """With the labels of its field and values. Names that users gave stay, also if a field has the same name."""
+    sides = change.before, change.after
+    if t.language == "en" or (kind == "zone" and " " in change.field):  # the names of record sets have a space
+        return change
+    first, _, rest = change.field.partition(".")
+    member, _, last = rest.rpartition(".")
+    if not rest or kind == "settings":
+        title, name = field_title(t, kind, change.field), first
+    elif first in OWN_KEYS or any(isinstance(side, Mapping) for side in sides):  # `rest` is a name as a whole
+        title, name = f"{field_title(t, kind, first)} {rest}", ""
+    else:
+        title, name = " ".join(filter(None, (field_title(t, kind, first), member, FIELDS.get(last, last)))), last
+    is_added_or_removed = None in sides and any(isinstance(side, Mapping | list) for side in sides)
+    values = (side if is_added_or_removed and not side else _value(t, kind, name, side) for side in sides)
+    return FieldChange(title, *values)
+
+
+def field_title(t: Translator, kind: str, path: str) -> str:
+    """Of a top-level field or a setting; its name if it has no label."""
+    if t.language == "en":
+        return path
+    if found := _INPUTS.get((kind, path)):
+        return t(found.label)
+    labels = {**setting_labels.GROUPS, **setting_labels.LABELS} if kind == "settings" else {}
+    title = FIELDS.get(path) or t(labels.get(path, "")) or path
+    group = path.rpartition(".")[0]
+    return f"{field_title(t, kind, group)} {title}" if group and path in labels else title
+
+
+def _value(t: Translator, kind: str, name: str, value: Json) -> Json:
+    if isinstance(value, Mapping):
+        if name in OWN_KEYS or not value:
+            return value
+        prefix = f"{name}." if kind == "settings" else ""
+        return {
+            field_title(t, kind, prefix + key) if prefix else FIELDS.get(key, key): _value(t, kind, key, one)
+            for key, one in value.items()
+        }
+    if value in (None, "", []):
+        return t("none")
+    if isinstance(value, list):
+        return [_value(t, kind, name, one) for one in value]
+    if isinstance(value, bool):
+        return t("on" if value else "off")
+    if value == HIDDEN:
+        return t(HIDDEN)
+    if name == "policy":
+        return policy_name(t, value)
+    if name == "lines":
+        return t.line(value)
+    choices = _CHOICES.get(name) or _INPUTS.get((kind, name), Field(name, "")).choices
+    return t(choices[value]) if value in choices else value

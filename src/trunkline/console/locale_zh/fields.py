@@ -1,0 +1,65 @@
+"""Fields in lists of changes, if no form has a suitable label for them."""
+
+FIELDS = {
+    "name": "名称",
+    "remark": "备注",
+    "title": "显示名称",
+    # References
+    "pools": "地址池",
+    "pool": "地址池",
+    "addresses": "地址",
+    "address": "地址",
+    "monitors": "监控",
+    "monitor": "监控",
+    "serial": "顺序",
+    "weight": "权重",
+    "lines": "线路",
+    "port": "端口",
+    # Overrides and maintenance
+    "state": "状态",
+    "reason": "原因",
+    "by": "操作人",
+    "since": "开始时间",
+    "starts": "开始时间",
+    "expires": "结束时间",
+    "ends": "结束时间",
+    "alert": "期间仍发送告警",
+    # Lines, locations and contact groups
+    "networks": "网段",
+    "asns": "AS 号",
+    "city": "城市",
+    "carrier": "运营商",
+    "channels": "渠道",
+    "url": "URL",
+    "url_env": "URL 所在的环境变量",
+    "severity": "告警级别",
+    "events": "事件",
+    # Zones
+    "ttl": "TTL",
+    "min_ttl": "最小 TTL",
+    "records": "解析记录",
+    "dynamic_records": "动态更新写入的记录",
+    "type": "类型",
+    "data": "记录值",
+    "dnssec": "DNSSEC 签名",
+    "primaries": "主服务器",
+    "secondaries": "辅助服务器",
+    "tsig": "TSIG 密钥",
+    "updates": "动态更新权限",
+    "key": "TSIG 密钥",
+    "algorithm": "算法",
+    "secret": "密钥内容",
+    "names": "名称",
+    "types": "记录类型",
+    # Settings
+    "rollout.first": "先行应用变更的节点",
+    "brake": "切换保护",
+    "rate_limit": "限速",
+}
+
+WORDS = {
+    "none": "无",
+    "order changed": "顺序有改动",
+    "changed (hidden)": "有改动（内容不显示）",
+    "(hidden)": "（内容不显示）",
+}
