@@ -41,21 +41,21 @@ def agree(page: Page) -> None:
     expect(plan(page)).to_have_count(0)
 
 
-def drain(page: Page, name: str) -> None:
+def begin_drain(page: Page, name: str) -> Locator:
     choose(page, "Addresses", name).get_by_role("button", name="Drain").click()
     dialog = page.get_by_role("dialog", name=f"Drain {name}")
     dialog.get_by_label("Reason").fill("a new power supply")
-    dialog.get_by_role("button", name="Preview").click()
+    return dialog
 
 
-def test_an_address_is_drained_after_a_preview_and_restored_by_undo(open_page: Open, console: TutorialConsole) -> None:
+def test_an_address_is_drained_in_one_dialog_and_restored_by_undo(open_page: Open, console: TutorialConsole) -> None:
     page = open_page(CANVAS)
-    drain(page, "server-unicom")
-    row = plan(page).get_by_role("row", name=re.compile("China Unicom"))
+    dialog = begin_drain(page, "server-unicom")
+    row = dialog.get_by_role("row", name=re.compile("China Unicom"))
     expect(row).to_contain_text("127.3.3.3")
     expect(row).to_contain_text("127.1.1.1")
     assert console.tutorial.node.answers()["unicom"] == {"127.3.3.3"}
-    agree(page)
+    dialog.get_by_role("button", name="Drain").click()
     expect(card(page, "Addresses", "server-unicom")).to_contain_text("Draining")
     expect(card(page, "Lines", "China Unicom")).to_contain_text("127.1.1.1")
     assert console.tutorial.node.answers()["unicom"] == {"127.1.1.1"}
@@ -192,13 +192,24 @@ def test_writes_of_others_while_a_form_is_open_are_a_conflict(open_page: Open, c
 
 def test_an_open_dialog_remains_while_others_change_the_document(open_page: Open, client: Client) -> None:
     page = open_page(CANVAS)
-    choose(page, "Addresses", "server-unicom").get_by_role("button", name="Drain").click()
-    dialog = page.get_by_role("dialog", name="Drain server-unicom")
-    dialog.get_by_label("Reason").fill("a new power supply")
+    dialog = begin_drain(page, "server-unicom")
     client.patch("address", "server-unicom", {"enabled": False})
     expect(details(page).get_by_text("Enable", exact=True)).to_be_attached()
-    dialog.get_by_role("button", name="Preview").click()
-    expect(plan(page)).to_contain_text("server-unicom · created")
+    dialog.get_by_role("button", name="Drain").click()
+    expect(dialog).to_have_count(0)
+    assert client.get("override", "server-unicom").body["reason"] == "a new power supply"
+
+
+def test_an_override_leaves_the_draft_unapplied(open_page: Open, client: Client) -> None:
+    page, pools = open_page(CANVAS), shares_of(client)
+    choose(page, "Pools", "Mobile").get_by_role("button", name="Move down").click()
+    choose(page, "Addresses", "server-unicom").get_by_role("button", name="Force down").click()
+    dialog = page.get_by_role("dialog", name="Force server-unicom down")
+    dialog.get_by_label("Reason").fill("wrong pages")
+    dialog.get_by_role("button", name="Force down").click()
+    expect(card(page, "Addresses", "server-unicom")).to_contain_text("Forced down")
+    expect(page.get_by_role("region", name="Draft")).to_contain_text("not applied yet: Access domain")
+    assert shares_of(client) == pools
 
 
 def test_a_button_keeps_its_position_while_others_change_the_document(open_page: Open, client: Client) -> None:
@@ -213,13 +224,11 @@ def test_a_button_keeps_its_position_while_others_change_the_document(open_page:
 
 def test_concurrent_overrides_of_an_address_conflict(open_page: Open, client: Client) -> None:
     page = open_page(CANVAS)
-    choose(page, "Addresses", "server-unicom").get_by_role("button", name="Drain").click()
-    dialog = page.get_by_role("dialog", name="Drain server-unicom")
-    dialog.get_by_label("Reason").fill("mine")
+    dialog = begin_drain(page, "server-unicom")
     client.put(Override(name="server-unicom", state="up", reason="theirs"))
     expect(details(page).get_by_text("Remove override")).to_be_attached()
-    dialog.get_by_role("button", name="Preview").click()
-    expect(page.get_by_text("Changed by another user in the meantime: Override server-unicom")).to_be_visible()
+    dialog.get_by_role("button", name="Drain").click()
+    expect(dialog).to_contain_text("Another user changed this")
     assert client.get("override", "server-unicom").body["reason"] == "theirs"
 
 

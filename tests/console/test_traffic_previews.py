@@ -64,8 +64,6 @@ def test_a_simulation_and_a_preview_show_where_queries_move(
     busy.go(page, "/addresses/server-telecom")
     expect(page.locator(".load-rates")).to_have_text(re.compile(f"^{now}"))
     page.get_by_role("button", name=drain).click()
-    page.get_by_role("dialog").get_by_role("textbox").first.fill("new disks")
-    page.get_by_role("dialog").get_by_role("button", name=re.compile("Preview|预览")).click()
     check_failover(page.get_by_role("dialog").filter(has=page.locator("table.loads")), warning)
     assert findings(page, "[role=dialog]") == []
 

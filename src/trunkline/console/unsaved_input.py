@@ -6,7 +6,7 @@ from nicegui import ui
 
 SCRIPT = """<script>
   (() => {
-    const forms = ".dialog:not(.plan, .kept), .settings-form, tr.editing", changed = new Set();
+    const forms = ".filled-in, .dialog:not(.plan, .kept), .settings-form, tr.editing", changed = new Set();
     addEventListener("input", (event) => event.target.closest(forms) && changed.add(event.target), true);
     addEventListener("click", (event) => {
       const form = event.target.closest("[role=option]") && document.querySelector(forms);

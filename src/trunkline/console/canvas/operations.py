@@ -21,7 +21,7 @@ from trunkline.console.drafts.draft import (
     values_of,
     with_members,
 )
-from trunkline.console.drafts.session import DraftSession, Update
+from trunkline.console.drafts.session import AppliedDraft, DraftSession, Update
 from trunkline.console.forms.dialog import FormDialog, SavedForm
 from trunkline.console.forms.layout import NEW_LABELS, Values
 from trunkline.console.forms.related import RelatedDocuments
@@ -54,7 +54,8 @@ HOURS = (0, 1, 4, 24, 168)
 
 
 class OperationButtons:
-    """Enable, disable, override, move, delete. Most actions change the draft and show its preview.
+    """Enable, disable, override, move, delete. Most actions change the draft and show its preview; an override is
+    written at once, and leaves the draft as it is.
 
     `domain` is the access domain in which pools and addresses can be moved, if there is one."""
 
@@ -89,6 +90,8 @@ class OperationButtons:
         t = self._t
         if self._session.document(("override", name)) is not None:
             return {t("Remove override"): partial(self._remove_override, name)}
+        if ("address", name) not in self._session.state.documents:  # it is new in the draft
+            return {}
         return {
             t("Drain …"): partial(self._override, name, "drain"),
             t("Force down …"): partial(self._override, name, "down"),
@@ -109,12 +112,8 @@ class OperationButtons:
             await self._session.review()
 
     async def _override(self, name: str, state: Forced) -> None:
-        session, id = self._session, ("override", name)
-        before = session.draft.original(session.state, id)
-        if override := await ask_override(session.ctx, name, state):
-            session.add_change(Change(before, override))
-            if not session.draft.conflicts(session.state):
-                await session.review(override.reason)
+        if applied := await override_address(self._session.ctx, name, state):
+            self._session.offer_undo(applied)
 
     async def _remove_override(self, name: str) -> None:
         session, id = self._session, ("override", name)
@@ -215,26 +214,28 @@ class FormButtons:
             self._session.add_change(change)
 
 
-async def ask_override(ctx: PageContext, name: str, state: Forced) -> Override | None:
-    """Opens the dialog for an override of the address; None if the user cancelled."""
-    title, meaning = _override_texts(ctx.t, name, state)
-    return await fill_in(ctx, title, ctx.t("Preview"), partial(_draw_override, ctx.t, name, state, meaning))
-
-
-def _override_texts(t: Translator, name: str, state: Forced) -> tuple[str, str]:
+def _override_texts(t: Translator, name: str, state: Forced) -> tuple[str, str, str]:
+    """The title of the dialog, its button, and what the override does."""
     return {
         "drain": (
             t("Drain {name}", name=name),
+            t("Drain"),
             t("DNS stops answering with it. Clients that know it already can use it until the TTL expires."),
         ),
-        "down": (t("Force {name} down", name=name), t("It is treated as down, whatever its health checks report.")),
-        "up": (t("Force {name} up", name=name), t("It is treated as up, whatever its health checks report.")),
+        "down": (
+            t("Force {name} down", name=name),
+            t("Force down"),
+            t("It is treated as down, whatever its health checks report."),
+        ),
+        "up": (
+            t("Force {name} up", name=name),
+            t("Force up"),
+            t("It is treated as up, whatever its health checks report."),
+        ),
     }[state]
 
 
-def _draw_override(
-    t: Translator, name: str, state: Forced, meaning: str, fields: Fields
-) -> Callable[[], Awaitable[Override]]:
+def _draw_override(t: Translator, name: str, state: Forced, meaning: str, fields: Fields) -> Callable[[], Override]:
     """Returns the function that reads the inputs, and raises DocumentError."""
     Text("p", meaning)
     reason = fields.text("reason", t("Reason (visible to all users)")).props("autofocus")
@@ -242,7 +243,7 @@ def _draw_override(
     until = ui.select(lengths, value=0, label=t("Duration")).classes("wide")
     alert = ui.checkbox(t("Send alerts about it meanwhile")).set_visibility(state == "drain")
 
-    async def read() -> Override:
+    def read() -> Override:
         if not reason.value.strip():
             raise DocumentError([Problem("", "reason", text(t("Say why, so that others know when it may end.")))])
         end = round(time.time()) + until.value * HOUR if until.value else None
@@ -252,24 +253,26 @@ def _draw_override(
     return read
 
 
-async def drain_address(ctx: PageContext, name: str) -> None:
-    """Drains the address after one dialog, which asks for the reason and shows what changes."""
+async def override_address(ctx: PageContext, name: str, state: Forced = "drain") -> AppliedDraft | None:
+    """Writes an override after one dialog, which asks for the reason and shows what changes. None if the user
+    cancelled."""
     t, client = ctx.t, ctx.client
-    title, meaning = _override_texts(t, name, "drain")
-    plan = await ctx.call(client.plan, [Override(name=name, state="drain", reason="…")])
+    title, action, meaning = _override_texts(t, name, state)
+    plan = await ctx.call(client.plan, [Override(name=name, state=state, reason="…")])
 
-    def draw(fields: Fields) -> Callable[[], Awaitable[object]]:
-        read = _draw_override(t, name, "drain", meaning, fields)
+    def draw(fields: Fields) -> Callable[[], Awaitable[AppliedDraft]]:
+        read = _draw_override(t, name, state, meaning, fields)
         draw_answers(t, plan.answers)
         draw_consequences(t, plan)
 
-        async def write() -> object:
-            override = await read()
-            return await ctx.write(client.put, override, why=override.reason, expected=0)
+        async def write() -> AppliedDraft:
+            override = read()
+            done = await ctx.write(client.put, override, why=override.reason, expected=0)
+            return AppliedDraft(Draft().with_change(Change(None, override)), done.revision, plan.revision)
 
         return write
 
-    await fill_in(ctx, title, t("Drain"), draw, "plan")
+    return await fill_in(ctx, title, action, draw, "plan")
 
 
 async def put_back(ctx: PageContext, name: str) -> None:
@@ -283,7 +286,7 @@ def draw_out_and_back(ctx: PageContext, name: str) -> Callable[[ObjectStatus], N
     """The cell of an address in a list, with the button that drains it or puts it back. Returns its update."""
     t = ctx.t
     with ui.element("td"):
-        out = row_button(t("Drain {name}", name=name), partial(drain_address, ctx, name), t("Drain …"))
+        out = row_button(t("Drain {name}", name=name), partial(override_address, ctx, name), t("Drain …"))
         back = row_button(t("Put {name} back", name=name), partial(put_back, ctx, name), t("Put back …"))
 
     def show(row: ObjectStatus) -> None:

@@ -89,15 +89,21 @@ class DraftSession:
         self._stored.save(draft.to_json())
         self._show_draft(draft)
 
+    def offer_undo(self, applied: AppliedDraft) -> None:
+        """For what was written apart from the draft, unless the bar has a draft to show."""
+        if not self.draft.changes:
+            self.replace_draft(self.draft, applied)
+            self._bar.focus()
+
     def _show_draft(self, draft: Draft) -> None:
         """Also called when another tab of this browser changes the draft."""
         self.draft = draft
         self._redraw()
         self._updates.request()
 
-    async def review(self, why: str = "") -> None:
+    async def review(self) -> None:
         """Shows a preview and applies the draft if the user agrees."""
-        await self._run(partial(self._review, why))
+        await self._run(self._review)
 
     async def undo(self) -> None:
         """Undoes the last applied draft, and only that, after a preview. Overrides are removed or restored."""
@@ -118,9 +124,9 @@ class DraftSession:
                 finally:
                     self._bar.focus()
 
-    async def _review(self, why: str) -> None:
+    async def _review(self) -> None:
         plan = await self.ctx.call(self.ctx.client.plan, self.draft.documents())
-        await confirm_plan(self.ctx.t, plan, self._write, why)
+        await confirm_plan(self.ctx.t, plan, self._write)
 
     async def _write(self, why: str) -> None:
         self._is_writing = True
@@ -196,7 +202,7 @@ class DraftBar:
                 self._drop_button = ui.button(t("Use their version"), on_click=self._drop_own).props("flat")
                 self._discard = ui.button(t("Discard"), on_click=lambda: session.replace_draft(Draft())).props("flat")
                 self._undo = ui.button(t("Undo"), icon="undo", on_click=session.undo).props("flat")
-                self._review = ui.button(t("Review and apply"), on_click=lambda: session.review())
+                self._review = ui.button(t("Review and apply"), on_click=session.review)
 
     def show(self) -> None:
         """Updates the texts and buttons."""

@@ -66,7 +66,7 @@ WORDS = {
     "Until you enable it again, DNS answers with the zone's own records for this name, if there are any.": "重新启用之前，DNS 只返回区域中该名称的普通记录（如有）。",
     "Drain …": "排空…",
     "Drain {name}": "排空 {name}",
-    "DNS stops answering with it. Clients that know it already can use it until the TTL expires.": "DNS 应答将不再包含此对象；已缓存应答的客户端在 TTL 过期前仍可使用。",
+    "DNS stops answering with it. Clients that know it already can use it until the TTL expires.": "DNS 应答将不再包含此地址；已缓存应答的客户端在 TTL 过期前仍可使用。",
     "Force down …": "强制下线…",
     "Force {name} down": "将 {name} 强制下线",
     "It is treated as down, whatever its health checks report.": "无论健康检查结果如何，一律视为不可用。",

@@ -11,7 +11,7 @@ from urllib.parse import quote, unquote
 from nicegui import ui
 
 from trunkline.client import Client, Json, StatusPage
-from trunkline.console.canvas.operations import drain_address, put_back
+from trunkline.console.canvas.operations import override_address, put_back
 from trunkline.console.console_state import CACHED_STATES, DocumentId, row_key
 from trunkline.console.drafts.kept import draft_paths
 from trunkline.console.event_markup import changed_answers
@@ -314,7 +314,8 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
         cause, effect = MarkupElement("p", classes="incident-cause"), MarkupElement("div", classes="incident-effect")
         with ui.element("div").classes("row incident-actions"):
             canvas = ui.button(t("Canvas")).props("outline dense")
-            drain = ui.button(t("Drain …"), on_click=on_page(partial(drain_address, ctx, name))).props("outline dense")
+            drain = ui.button(t("Drain …"), on_click=on_page(partial(override_address, ctx, name)))
+            drain.props("outline dense")
             back = ui.button(t("Put back …"), on_click=on_page(partial(put_back, ctx, name))).props("outline dense")
             edit = ui.button(t("Edit …"), on_click=on_page(partial(open_form, ctx, *id))).props("outline dense")
             events = ui.button(t("Events")).props("outline dense")

@@ -176,7 +176,7 @@ async def fill_in(
 ) -> T | None:
     """Opens a form. `draw` draws its inputs and returns what the button `action` does: the result closes the form,
     unless it is None. Errors are shown at their fields. Returns None if the user cancelled."""
-    with titled_dialog(title, classes) as dialog:
+    with titled_dialog(title, f"filled-in {classes}") as dialog:
         fields = Fields(ctx.t)
 
         async def submit() -> None:
