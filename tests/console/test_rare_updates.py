@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from console.conftest import Open
-from console.console_server import TutorialConsole, running_console
+from console.console_server import READY, TutorialConsole, running_console
 from console.test_canvas import CANVAS, card
 from console.test_editing import agree, choose, plan
 from trunkline.client import Client
@@ -72,3 +72,12 @@ def test_a_write_of_others_can_be_reverted_before_the_page_is_updated(open_page:
     expect(panel).to_contain_text("a better text")
     panel.get_by_role("button", name="Restore previous version").first.click()
     expect(page.get_by_role("region", name="Draft")).to_contain_text("Pool Unicom: Remark changed")
+
+
+def test_a_page_that_is_opened_starts_from_the_present_documents(open_page: Open, client: Client) -> None:
+    page = open_page(CANVAS)
+    client.patch("pool", "Global", {"remark": "after the first page has read it"})
+    page.reload()
+    page.wait_for_function(READY)
+    switch(page, "Disable")
+    assert client.get("pool", "Global").body["remark"] == "after the first page has read it"

@@ -78,6 +78,11 @@ class NodeReader:
         Documents that do not exist are left out."""
         return self._once(state.read_at, frozenset(ids), lambda: self.read_documents(state, ids))
 
+    def forget_documents(self, ids: Collection[DocumentId]) -> None:
+        """Makes the next call of `documents` with these ask the node."""
+        with self._lock:
+            self._known.pop(frozenset(ids), None)
+
     def read_documents(self, state: ConsoleState, ids: Iterable[DocumentId]) -> ConsoleState:
         """The same as they are now."""
         by_kind: dict[str, list[str]] = {}

@@ -71,7 +71,10 @@ class DocumentUpdates(RefreshTask):
         self._shown: ConsoleState | None = None
 
     async def _read(self) -> None:
-        found = await self._ctx.call(self._ctx.feed.reader.documents, self._ctx.state, frozenset(self._ids()))
+        reader, ids = self._ctx.feed.reader, frozenset(self._ids())
+        if self._shown is None:  # what other pages have read can be seconds old, and a draft of it would conflict
+            reader.forget_documents(ids)
+        found = await self._ctx.call(reader.documents, self._ctx.state, ids)
         if found is not self._shown and (self._shown is None or found.read_at >= self._shown.read_at):
             self._shown = found
             self._show(found)
