@@ -125,7 +125,7 @@ def test_names_are_filtered_sorted_and_selected_one_by_one(
     for name in ("site7", "shop3"):
         page.get_by_role("checkbox", name=f"Select {name}.example.com A").click()
     expect(page.get_by_text("2 selected")).to_be_visible()
-    button(page, "Disable").click()
+    button(page, "Disable").evaluate("one => { one.click(); one.click() }")  # both before the preview opens
     agree(page, EN)
     expect(page.get_by_text("Applied as revision")).to_be_visible()
     filters.get_by_role("combobox", name="State").click()

@@ -3,6 +3,7 @@ which is read, checked by the node, previewed and saved."""
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from typing import Protocol, TypeVar, cast
@@ -177,12 +178,13 @@ async def fill_in(
     """Opens a form. `draw` draws its inputs and returns what the button `action` does: the result closes the form,
     unless it is None. Errors are shown at their fields. Returns None if the user cancelled."""
     with titled_dialog(title, f"filled-in {classes}") as dialog:
-        fields = Fields(ctx.t)
+        fields, working = Fields(ctx.t), asyncio.Lock()
 
         async def submit() -> None:
-            result = await fields.attempt(work())
-            if result is not None:
-                dialog.submit(result)
+            if not working.locked():  # a second click has no effect meanwhile
+                async with working:
+                    if (result := await fields.attempt(work())) is not None:
+                        dialog.submit(result)
 
         fields.submit = submit
         work = draw(fields)

@@ -104,11 +104,17 @@ def dialog_buttons(
 
 
 async def dialog_result(dialog: ui.dialog) -> Any:
-    """Opens the dialog, returns what it is submitted with (None after Escape), and deletes it."""
-    result = await dialog
+    """Opens the dialog, returns what it is submitted with (None after Escape), and deletes it. It does not open above
+    one of its kind, as it would after a double click."""
+    others = (one for one in dialog.client.layout if isinstance(one, ui.dialog) and one.value)
+    result = None if _kind(dialog) in map(_kind, others) else await dialog
     if not dialog.is_deleted:  # it is deleted already if the page was closed meanwhile
         dialog.delete()
     return result
+
+
+def _kind(dialog: ui.dialog) -> tuple[str, list[str]]:
+    return dialog.props["aria-label"], [*dialog.default_slot.children[0].classes]
 
 
 def copy_button(t: Translator, field: ui.element, copied: Text) -> ui.button:
