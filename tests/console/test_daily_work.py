@@ -140,6 +140,11 @@ def test_viewers_are_offered_no_change(visit: Open, t: Translator, console: Tuto
         console.go(page, path)
         expect(page.locator("main")).to_contain_text("server-unicom")
         expect(page.locator("main button.q-btn:visible")).to_have_count(0)
+    client.delete("access_domain", "gtm.example.com/A")
+    expect(page.locator("main")).not_to_contain_text("gtm.example.com")
+    console.go(page, "/")
+    expect(page.locator("main")).to_contain_text(t("No access domains yet"))
+    expect(button(page, t("Get started"))).to_have_count(0)
 
 
 def test_mistakes_are_explained_below_their_field_and_the_text_stays(
@@ -231,6 +236,8 @@ def test_enter_takes_the_suggestion_for_words_in_any_order(
         enter(field, typed)
         expect(chips).to_have_count(count)
         expect(field).to_be_focused()
+    enter(field, "中国联通，广东联通")  # the second has all words of the first
+    expect(chips).to_have_count(7)
     field.fill("浙江")
     expect(form.get_by_role("option").nth(1)).to_contain_text("浙江")
     second = form.get_by_role("option").nth(1).locator("span").first.inner_text()
@@ -260,6 +267,9 @@ def test_the_first_setup_takes_chinese_commas_and_shows_mistakes_at_their_field(
     page.get_by_label(t("Standby addresses")).fill("127.0.1.3、127.0.1.4")
     button(page, t("Preview")).click()
     expect(page.locator(".created-documents .mono:not(:empty)")).to_have_text([f"127.0.1.{at}" for at in (1, 2, 3, 4)])
+    page.get_by_label(t("Standby addresses")).fill("127.0.1.5")
+    button(page, t("Create")).click()  # shows first what it would create now
+    expect(page.locator(".created-documents .mono:not(:empty)")).to_have_text([f"127.0.1.{at}" for at in (1, 2, 5)])
 
 
 def test_times_in_reasons_are_in_the_time_zone_of_the_browser_from_the_first_page_on(

@@ -11,6 +11,7 @@ from processes import eventually
 import given
 from console.accessibility import findings_in_both_themes
 from console.test_canvas import CANVAS, card
+from console.test_daily_work import enter
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.series_panels import failures
@@ -106,3 +107,14 @@ def test_commands_api_and_metrics_say_the_same(cut, console):
     ).text
     assert 'trunkline_address_up_for_line{address="server-mobile",line="mobile"} 0.0' in metrics
     assert 'trunkline_address_up_for_line{address="server-mobile",line="telecom"} 1.0' in metrics
+
+
+def test_a_simulation_that_is_refused_shows_no_earlier_result(cut, open_page):
+    page = open_page("/simulate?cut_address=server-mobile")
+    expect(page.get_by_text("Choose both an address and a line")).to_be_visible()
+    lines = page.get_by_role("combobox", name="Lines that lose them")
+    enter(lines, "unicom")
+    expect(page.locator(".effects")).to_be_visible()
+    enter(lines, "edu")
+    expect(page.get_by_role("alert").filter(has_text="no location")).to_be_visible()
+    expect(page.locator(".effects")).to_be_hidden()

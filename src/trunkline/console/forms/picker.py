@@ -125,8 +125,11 @@ class Picker:
     async def _values(self, text: str, must_be_exact: bool) -> list[str]:
         """What the text means. If that is not clear, the user is asked, and the result is empty."""
         found = {text: await self._suggest(text)}
-        if not found[text] and (items := items_of(text)):
-            found = {one: await self._suggest(one) for one in items}
+        if (items := items_of(text)) and items != [text] and not _exact(found[text]):
+            each = {one: await self._suggest(one) for one in items}
+            # "web1, web10" has the words of web10, but that alone would drop web1.
+            if not found[text] or found[text][0].value in (options[0].value for options in each.values() if options):
+                found = each
         for one, options in found.items():
             if not options:
                 self._show((), self._t("Nothing matches “{text}”. Check the spelling, or type less.", text=one))

@@ -17,4 +17,5 @@ WORDS = {
     "Fastest members": "最快的成员",
     "Fastest: by the time measured from the client's line": "最快：按客户端线路的实测耗时",
     "{name} partly down: {why}": "{name} 对部分线路异常：{why}",
+    "Choose both an address and a line that loses it.": "请同时选择地址和无法访问该地址的线路。",
 }

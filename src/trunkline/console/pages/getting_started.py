@@ -93,11 +93,11 @@ class _Steps:
         return {name: value for name, read in self.fields.items() if (value := read()) not in (None, "", [])}
 
     async def _show_preview(self) -> None:
-        t, client = self.ctx.t, self.ctx.client
+        t, client, parameters = self.ctx.t, self.ctx.client, self._parameters()
         self._inputs.clear_errors()
         self._preview.clear()
         try:
-            found = await self.ctx.call(client.set_up, self.preset, self._parameters(), dry_run=True)
+            found = await self.ctx.call(client.set_up, self.preset, parameters, dry_run=True)
         except TrunklineError as error:
             self._inputs.show_error(error)
             if self._inputs.has_error(*self._more_fields):
@@ -113,10 +113,13 @@ class _Steps:
                         Text("span", display_name(kind, key))
                         Text("span", one.endpoint if isinstance(one, Address) else "", "mono")
             with ui.element("div").classes("actions"):
-                ui.button(t("Create"), on_click=lambda: self._create(domain)).props("unelevated")
+                ui.button(t("Create"), on_click=lambda: self._create(domain, parameters)).props("unelevated")
 
-    async def _create(self, domain: AccessDomain) -> None:
-        parameters = self._parameters()
+    async def _create(self, domain: AccessDomain, parameters: dict[str, Json]) -> None:
+        """Creates only what the preview shows: after other input, that is shown first."""
+        if parameters != self._parameters():
+            await self._show_preview()
+            return
         why = self.ctx.t("created with Get started in the console")
         await self.ctx.call(self.ctx.client.set_up, self.preset, parameters, why=why)
         self.ctx.feed.refresh_now()

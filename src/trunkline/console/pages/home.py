@@ -97,6 +97,9 @@ async def build(ctx: PageContext) -> None:
 def _draw_welcome(ctx: PageContext) -> None:
     t = ctx.t
     with panel(t("No access domains yet")):
+        if not ctx.has_role("operator"):
+            Text("p", t("Your token is read-only. Log in with an operator token to set something up."))
+            return
         Text(
             "p", t("Set up the first one in a few steps: choose a scenario, then enter a domain name and your servers.")
         )

@@ -22,6 +22,7 @@ from trunkline.console.parts.fields import OFFERED
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, span
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.console.traffic import loads_markup
+from trunkline.errors import TrunklineError
 from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Simulation
 from trunkline.results.status import AddressStatus
@@ -117,21 +118,29 @@ class _Simulate:
     async def _ask(self) -> None:
         addresses, pools, lines = (self._fields[field].value for field in ("address", "pool", "line"))
         cuts = [f"{one}:{line}" for one in self._fields["cut_address"].value for line in self._fields["cut_line"].value]
-        chosen = bool(addresses or pools or lines or cuts)
-        self._answers.set_visibility(chosen)
-        self._effects.set_visibility(chosen)
-        if not chosen:
-            self._traffic.set_visibility(False)
-            self._status.set_text(self._t("Nothing selected."))
+        if not (addresses or pools or lines or cuts):
+            is_half = self._fields["cut_address"].value or self._fields["cut_line"].value
+            self._clear(self._t("Choose both an address and a line that loses it." if is_half else "Nothing selected."))
             return
-        found = await self._ctx.call(self._ctx.client.simulate, addresses, pools, lines, cuts)
+        try:
+            found = await self._ctx.call(self._ctx.client.simulate, addresses, pools, lines, cuts)
+        except TrunklineError:
+            self._clear("")  # the last result is that of another selection
+            raise
         groups = group_answers(found.answers).groups
         self._show(found, groups, await read_names(self._ctx, (one.access_domains[0] for one in groups[:DRAWN])))
+
+    def _clear(self, status: str) -> None:
+        self._status.set_text(status)
+        for section in (self._traffic, self._answers, self._effects):
+            section.set_visibility(False)
 
     def _show(self, found: Simulation, groups: tuple[AnswerGroup[AnswerChange], ...], names: ConsoleState) -> None:
         t, count = self._t, len(found.answers)
         few = t("No answers would change."), t("1 answer would change")
         self._status.set_text(few[count] if count < len(few) else t("{count} answers would change", count=count))
+        self._answers.set_visibility(True)
+        self._effects.set_visibility(True)
         self._pager.show(groups, restart=True)
         drawn = [_named(t, group, names) for group in groups[:DRAWN]]
         self._chart.options.clear()
