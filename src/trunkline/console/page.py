@@ -38,6 +38,9 @@ RESEND_CHECK_INTERVAL = 0.02
 ROLE_ORDER = ("viewer", "operator", "admin")
 """Roles, the weakest first. The API enforces them; pages only hide what it would refuse."""
 
+ADMIN_KINDS = ("settings", "contact_group")
+"""Kinds of the configuration that operators may not change."""
+
 
 class Group(StrEnum):
     """The groups of the menu, in their order, and their titles. Home has none."""
@@ -113,6 +116,10 @@ class PageContext:
     def has_role(self, role: str) -> bool:
         """Whether the user has that role or a stronger one."""
         return self.role in ROLE_ORDER and ROLE_ORDER.index(self.role) >= ROLE_ORDER.index(role)
+
+    def may_change(self, kind: str) -> bool:
+        """Whether the user may write documents of that kind."""
+        return self.has_role("admin" if kind in ADMIN_KINDS else "operator")
 
     async def call(self, work: Callable[P, T], *given: P.args, **named: P.kwargs) -> T:
         """Runs a method of the client in a thread and returns its result. Raises TrunklineError."""

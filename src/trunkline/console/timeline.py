@@ -49,13 +49,13 @@ class Query:
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """`number` is unique in its log; in the history it is the revision. `can_undo`: it changed the configuration."""
+    """`number` is unique in its log; in the history it is the revision. `undone` are the kinds that an undo changes."""
 
     log: str
     number: int
     at: float
     draw: Callable[[Translator], Markup]
-    can_undo: bool = False
+    undone: frozenset[str] = frozenset()
 
 
 def read_timeline(
@@ -127,5 +127,5 @@ def _writes(client: Client, query: Query) -> Iterator[Entry]:
         for write in writes:
             listed = named.get(write.revision, write).changes if write.left_out else write.changes
             one = replace(write, changes=listed, left_out=len(write.changes) + write.left_out - len(listed))
-            can_undo = any(change.kind in event_markup.UNDOABLE for change in write.changes)
-            yield Entry("writes", one.revision, one.at, partial(event_markup.write, one), can_undo)
+            undone = frozenset(change.kind for change in write.changes if change.kind in event_markup.UNDOABLE)
+            yield Entry("writes", one.revision, one.at, partial(event_markup.write, one), undone)

@@ -131,4 +131,5 @@ WORDS = {
     "Not delivered": "未送达",
     "Not delivered yet": "尚未送达",
     "No contact": "无联系人",
+    "This also changes {names}, which only admins may do. Ask an admin.": "此操作还会修改{names}，只有管理员可以执行。请联系管理员。",
 }

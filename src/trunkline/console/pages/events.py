@@ -136,7 +136,7 @@ class _Timeline:
             content = MarkupElement("div", classes="event")
             if entry.log == "writes" and self._ctx.has_role("operator"):
                 with ui.element("div").classes("event-actions"):
-                    if entry.can_undo:
+                    if entry.undone and all(map(self._ctx.may_change, entry.undone)):
                         row_button(t("Undo revision {n}", n=n), partial(self._undo, n), t("Undo"))
                     label = t("Roll back to revision {n}", n=n)
                     back = row_button(label, partial(self._roll_back, n), t("Roll back to this"))

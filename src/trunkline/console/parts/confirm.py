@@ -12,14 +12,14 @@ from trunkline.console.drafts.preview import draw_documents, draw_records
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext, Written
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
-from trunkline.console.parts.formatting import domain_list
+from trunkline.console.parts.formatting import document_title, domain_list, shorten_list
 from trunkline.console.parts.markup import MarkupElement, icon, span
 from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
 from trunkline.console.traffic import draw_changed_loads
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.errors import Problem
 from trunkline.results.answers import AnswerChange
-from trunkline.results.documents import Plan
+from trunkline.results.documents import ChangeKind, Plan
 
 T = TypeVar("T")
 
@@ -55,6 +55,10 @@ async def confirm_write(
 ) -> bool:
     """Shows a plan and calls `write` with the reason if the user agrees. Returns whether they did. Raises
     TrunklineError."""
+    if refused := [one for one in plan.documents if one.what != ChangeKind.UNCHANGED and not ctx.may_change(one.kind)]:
+        names = shorten_list([document_title(ctx.t, one.kind, one.key) for one in refused])
+        ctx.show_error_text(ctx.t("This also changes {names}, which only admins may do. Ask an admin.", names=names))
+        return False
     return await confirm_plan(ctx.t, plan, lambda why: ctx.write(write, *given, why=why, **named), reason) is not None
 
 
