@@ -166,6 +166,20 @@ def test_the_search_finds_what_rows_show_and_exactly_those_are_changed(
     ]
 
 
+def test_selected_names_that_have_left_the_list_are_not_changed(open_page: Open, client: Client) -> None:
+    page = open_page("/domains?pool=Old&search=shop4")
+    for name in ("shop4", "shop40", "shop41"):
+        page.get_by_role("checkbox", name=f"Select {name}.example.com A").click()
+    expect(page.get_by_text("3 selected")).to_be_visible()
+    client.patch("access_domain", "shop40.example.com/A", {"pools": ["Telecom"]})
+    client.delete("access_domain", "shop41.example.com/A")
+    expect(page.get_by_text("1 selected")).to_be_visible()
+    button(page, "Disable").click()
+    agree(page, EN)
+    expect(page.get_by_text("Applied as revision")).to_be_visible()
+    assert [one.name for one in client.statuses(DomainStatus, enabled=False)] == ["shop4.example.com"]
+
+
 def test_a_viewer_can_select_nothing(open_page: Open) -> None:
     page = open_page("/domains", role="viewer")
     expect(page.get_by_text("Access domains: 1")).to_be_visible()

@@ -9,7 +9,7 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.page import PageContext
-from trunkline.console.parts.confirm import confirm_write
+from trunkline.console.parts.confirm import confirm_plan
 from trunkline.console.parts.fields import OFFERED, Fields, fill_in, follow_typing, read_number
 from trunkline.console.parts.markup import MarkupElement, html_tag
 from trunkline.console.parts.widgets import Text
@@ -22,7 +22,7 @@ Work = Callable[[], Awaitable[bool | None]]
 
 @dataclass(frozen=True, slots=True)
 class Selection:
-    """`count` access domains: those with these `keys`, or else all that match the `filters` apart from `without`."""
+    """`count` access domains: those that match the `filters` and are among the `keys`, if any, but not in `without`."""
 
     count: int
     keys: Sequence[str] | None = None
@@ -38,7 +38,13 @@ async def review_edit(ctx: PageContext, selection: Selection, **changes: Json) -
     chosen = {"keys": selection.keys, "without": selection.without}
     plan = await ctx.call(ctx.client.plan_edit, chosen | changes, **selection.filters)
     keys = [one.key for one in plan.documents if one.kind == "access_domain"]
-    return await confirm_write(ctx, plan, ctx.client.edit_many, {"keys": keys, **changes}) or None
+    done = await confirm_plan(
+        ctx.t, plan, lambda why: ctx.write(ctx.client.edit_many, {"keys": keys, **changes}, why=why)
+    )
+    if done is None:
+        return None
+    ui.notify(ctx.t("Applied as revision {revision}.", revision=done.revision), type="positive")
+    return True
 
 
 async def change_ttl(ctx: PageContext, selection: Selection) -> bool | None:

@@ -137,9 +137,12 @@ class _DomainTable:
         self._show_selection()
 
     def _selection(self) -> Selection:
+        """Without marked rows that have left the list, for example because their state changed."""
+        shown = self._rows.current.keys()
+        listed = self._marked & shown if len(shown) == self._count else self._marked
         if self._is_all:
-            return Selection(max(self._count - len(self._marked), 0), None, [*self._marked], self._listed)
-        return Selection(len(self._marked), [*self._marked])
+            return Selection(max(self._count - len(listed), 0), None, [*self._marked], self._listed)
+        return Selection(len(listed), [*listed], filters=self._listed)
 
     def _show_selection(self) -> None:
         t, count = self._t, self._selection().count
@@ -163,7 +166,6 @@ class _DomainTable:
     async def _run(self, action: Callable[[Selection], Awaitable[bool | None]]) -> None:
         if await action(self._selection()):
             self._select(is_all=False, marked=set())
-            ui.notify(self._t("Applied as revision {revision}.", revision=self._ctx.state.revision), type="positive")
             focus(self._all)
 
     def _draw_row(self, key: str) -> Callable[[DomainStatus], None]:
