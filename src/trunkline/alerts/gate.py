@@ -135,12 +135,14 @@ class Gate:
     ) -> None:
         """Continues where an earlier process ended: with its alerts since that time, oldest first, and its last
         statuses. What this process knows already stays."""
-        statuses = {key: one for key, one in statuses.items() if key not in self._sent and key not in self._degraded}
         of_subject: dict[tuple[str, str], list[Alert]] = {}
         for alert in alerts:
             of_subject.setdefault((alert.kind, alert.key), []).append(alert)
         for subject, status in statuses.items():
             logged, sent = of_subject.get(subject, ()), _Sent()
+            may_wait = bool(status.lines) or is_degraded(subject[0], status)
+            if subject in self._sent or subject in self._degraded or not (logged or may_wait):
+                continue
             for alert in logged:
                 self._sent[subject], sent.is_flapping = sent, alert.is_flapping
                 if not alert.not_sent:
@@ -150,16 +152,9 @@ class Gate:
             if sent.is_flapping:
                 change = StatusChange(problem or _RECOVERIES[subject[0]], subject, status)
                 self._flapping[subject] = last + config.settings.alerts.flapping_seconds, change
-            elif (
-                problem
-                and not sent.severity
-                and last <= status.at
-                and (status.lines or is_degraded(subject[0], status))
-            ):
-                self._degraded[subject] = (
-                    status.at + _detection_time(subject, config),
-                    StatusChange(problem, subject, status, well),
-                )
+            elif problem and may_wait and not sent.severity and last <= status.at:
+                change = StatusChange(problem, subject, status, well)
+                self._degraded[subject] = status.at + _detection_time(subject, config), change
 
 
 def _remains_degraded(change: StatusChange, since: float) -> bool:
