@@ -120,6 +120,10 @@ STORIES = {
         ["a is down", "a is up again", "a is flapping", "pool A is available again"],
     ),
     "a drain begins while the other monitor has time": ("a/http,~a a/http,~a a/http +60", []),
+    "flapping ends degraded": (
+        "a,,a,a/http,a/http +300",
+        ["a is down", "a is up again", "a is flapping", "a is degraded (+1 more)"],
+    ),
     "rare failures": ("a,,a +300", ["a is down", "a is up again", "a is down"]),
     "flapping becomes critical": (
         "a,,a,,b,a b,b,a b",

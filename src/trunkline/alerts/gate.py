@@ -100,12 +100,15 @@ class Gate:
                 del known[subject]
 
     def _due(self, config: Config, availability: Availability, now: float) -> Iterator[StatusChange]:
-        """A drain may have begun while they waited."""
-        for waiting in (self._degraded, self._flapping):
-            for subject in [subject for subject, (due, _) in waiting.items() if due <= now]:
-                _, change = waiting.pop(subject)
-                status = replace(change.status, at=now, planned=in_maintenance(*subject, config, availability))
-                yield replace(change, status=status, is_stable=waiting is self._flapping)
+        """One change for each subject; a degraded state is newer than the last change of flapping. A drain may have
+        begun while they waited."""
+        stable, degraded = (
+            {subject: waiting.pop(subject)[1] for subject, (due, _) in [*waiting.items()] if due <= now}
+            for waiting in (self._flapping, self._degraded)
+        )
+        for subject, change in (stable | degraded).items():
+            status = replace(change.status, at=now, planned=in_maintenance(*subject, config, availability))
+            yield replace(change, status=status, is_stable=subject in stable)
 
     def decide(self, change: StatusChange, severity: Severity, window: float) -> Decision:
         """A recovery has the severity of its failure, so that it reaches the same channels. A subject flaps if it fails
