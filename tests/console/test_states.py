@@ -72,7 +72,7 @@ def test_the_end_of_a_label_does_not_select_the_rows_with_that_label(typed: str,
 
 
 @pytest.mark.parametrize(
-    ("is_node", "tasks", "heard", "label", "explanation"),
+    ("is_node", "tasks", "contact", "label", "explanation"),
     [
         (True, 0, None, "No checks", "No monitor"),
         (True, 3, None, "Reporting", "another node"),
@@ -82,7 +82,7 @@ def test_the_end_of_a_label_does_not_select_the_rows_with_that_label(typed: str,
     ],
 )
 def test_only_a_location_that_is_no_node_can_lack_an_agent(
-    is_node: bool, tasks: int, heard: float | None, label: str, explanation: str
+    is_node: bool, tasks: int, contact: float | None, label: str, explanation: str
 ) -> None:
-    state, text = agent_state(Translator(), LocationStatus("b", "", "", "", False, tasks, heard, False, is_node))
+    state, text = agent_state(Translator(), LocationStatus("b", "", "", "", False, tasks, contact, False, is_node))
     assert (state.label, explanation in text) == (label, True)
