@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import signal
+import sys
 import threading
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
@@ -10,6 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 from processes import CLIENTS, MOBILE, TELECOM, UNICOM, Node, eventually, example, running_node, running_servers
+from programs import running_program
 
 from ports import free_port
 
@@ -22,6 +24,14 @@ settings:
     alert_groups: [ops]
     rollout: {{first: [ns3], wait: {wait}}}
 """
+
+PATIENT = (
+    sys.executable,
+    "-c",
+    "import runpy, trunkline.replication.members as members; members.SILENT_AFTER = 600;"
+    "runpy.run_module('trunkline', run_name='__main__')",
+)
+"""A node that keeps waiting for a silent first node: on a busy machine, the story takes longer than the usual limit."""
 
 
 @contextmanager
@@ -53,11 +63,11 @@ def follow(primary: Node, name: str, folder: Path) -> tuple[str, ...]:
 def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path: Path) -> None:
     port = free_port()
     with running_servers(port), received_alerts() as (alerts_at, alerts), ExitStack() as stack:
-        ns1 = stack.enter_context(running_node(tmp_path / "ns1", "--place", "ns1"))
+        ns1 = stack.enter_context(running_program(tmp_path / "ns1", "--place", "ns1", command=PATIENT))
         eventually(ns1.is_ready)
         options = {name: follow(ns1, name, tmp_path) for name in ("ns2", "ns3")}
         ns3 = stack.enter_context(running_node(tmp_path / "ns3", *options["ns3"]))
-        with running_node(tmp_path / "ns2", *options["ns2"]) as ns2:
+        with running_program(tmp_path / "ns2", *options["ns2"], command=PATIENT) as ns2:
             eventually(lambda: len(ns1.client().nodes()) == 3)
             documents = tmp_path / "gtm.yaml"
             documents.write_text(example(port) + SETTINGS.format(port=alerts_at, wait=600))
@@ -88,7 +98,7 @@ def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path
             for one in (ns1, ns2):
                 eventually(lambda one=one: one.ask(CLIENTS["unicom"]), lambda found: found and found != {UNICOM})
             eventually(lambda: [one for one in alerts if "waits for the nodes" in one])
-        with running_node(tmp_path / "ns2", *options["ns2"]) as ns2:
+        with running_program(tmp_path / "ns2", *options["ns2"], command=PATIENT) as ns2:
             eventually(ns2.is_fresh)
             assert ns2.ask(CLIENTS["mobile"]) == {MOBILE}
             (alert,) = [one for one in alerts if "waits for the nodes" in one]

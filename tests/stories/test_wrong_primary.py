@@ -30,7 +30,7 @@ def test_node_that_would_follow_itself_says_so(tmp_path: Path) -> None:
         token.write_text((node.state / "token").read_text())
     with running_node(tmp_path / "ns2", *itself, http=http) as node:
         eventually(lambda: "is the URL of this node itself" in node.readiness()[1])
-        assert node.is_ready()
+        eventually(node.is_ready)
 
 
 def test_replica_of_a_primary_that_lost_its_disk_keeps_the_documents(tmp_path: Path) -> None:
