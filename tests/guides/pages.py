@@ -11,6 +11,9 @@ BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.DOTALL | re.MULTILINE)
 SHELL = ("sh", "console")
 """Languages of blocks with commands. In `console` they follow a prompt, and the other lines are their output."""
 
+PYTHON = "pycon"
+"""A session in Python, which tests/api/test_client_forms.py runs."""
+
 FILES = ("yaml", "json", "ini", "text")
 OMITTED = "…"
 """In shown output: any text, or as a whole line any number of lines."""

@@ -12,7 +12,7 @@ import pytest
 
 from guides.machine import Machine, running_machine
 from guides.not_run import LISTED, NOT_RUN, bare
-from guides.pages import FILES, PAGES, ROOT, SHELL, Command, Page
+from guides.pages import FILES, PAGES, PYTHON, ROOT, SHELL, Command, Page
 from guides.reader import Reader
 from guides.stories import STORIES, example_node
 
@@ -37,7 +37,7 @@ def test_the_commands_of_a_page_run_when_pasted(name: str, machine: Machine, tmp
 
 
 def test_every_block_is_marked_as_commands_or_as_a_file() -> None:
-    assert {language for page in PAGES.values() for language, _ in page.blocks} <= {*SHELL, *FILES}
+    assert {language for page in PAGES.values() for language, _ in page.blocks} <= {*SHELL, *FILES, PYTHON}
 
 
 def test_every_story_and_listed_command_is_on_a_page() -> None:

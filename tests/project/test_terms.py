@@ -28,6 +28,7 @@ TERM = re.compile(rf"(?<![a-zA-Z])({'|'.join(REPLACED)})(?![a-zA-Z])", re.IGNORE
 PUBLIC = (
     r"""(?<=["'`.])(asker|asker_lines|heard|standings?)(?=["'`\]]|\b)""",  # fields, and the name of a log
     r"(?<!\w)(asker|asker_lines|heard)(?=: |=)",  # the same as fields of dataclasses, and as their arguments
+    r"(?<=def )asker(?=\(self)",  # a method of the Python client
     r"/standings\b|log[ =]standings\b",  # routes and commands
     r"\.tell\(\)",  # the position in a file
 )

@@ -15,13 +15,13 @@ import httpx
 from trunkline.cli.errors import print_error
 from trunkline.cli.node_address import POLL_INTERVAL, START_TIME, NodeAddress
 from trunkline.client import Client, Json
+from trunkline.client.json_results import join
 from trunkline.errors import NotTrunkline, Problem, StoreUnreadable, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
 
 if TYPE_CHECKING:
     from _typeshed import DataclassInstance
 
-T = TypeVar("T")
 R = TypeVar("R", bound="DataclassInstance")
 
 NOTICE_AFTER = 5.0
@@ -38,23 +38,13 @@ class NodeClient(Client):
     """A client for one command. With `keeps_json`, results can be printed as they came."""
 
     def __init__(self, node: NodeAddress, token: str | None, *, timeout: float, keeps_json: bool = False) -> None:
-        super().__init__(node.url, token, timeout=timeout, direct=node.is_from_folder)
-        self._noticed, self._keeps_json = False, keeps_json
-        self._received: dict[int, tuple[object, Json]] = {}
-
-    def decode(self, response: httpx.Response, shape: type[T]) -> T:
-        """See HttpConnection.decode."""
-        result = super().decode(response, shape)
-        if self._keeps_json:
-            body = response.json()
-            rows = zip(result, body, strict=True) if isinstance(result, tuple) else [(result, body)]
-            self._received |= {id(row): (row, received) for row, received in rows}
-        return result
+        super().__init__(node.url, token, timeout=timeout, direct=node.is_from_folder, keeps_json=keeps_json)
+        self._noticed = False
 
     def json_of(self, result: Any) -> Json:
         """A result as it came, including fields that this release does not know."""
-        if id(result) in self._received:
-            return self._received[id(result)][1]
+        if isinstance(result, dict):
+            return dict.copy(result)
         if isinstance(result, Problem):
             return asdict(result.texts)
         if isinstance(result, Reason):
@@ -64,13 +54,11 @@ class NodeClient(Client):
     def replace(self, result: R, **changes: Any) -> R:
         """The result with other values, also as JSON."""
         changed = replace(result, **changes)
-        if self._keeps_json:
-            names = (one.name for one in fields(result) if getattr(result, one.name) != getattr(changed, one.name))
-            self._received[id(changed)] = (
-                changed,
-                self.json_of(result) | {name: getattr(changed, name) for name in names},
-            )
-        return changed
+        if not self._keeps_json:
+            return changed
+        attributes = {field.name: getattr(changed, field.name) for field in fields(changed)}
+        differences = {name: value for name, value in attributes.items() if value != getattr(result, name)}
+        return join(type(changed), attributes, self.json_of(result) | differences)
 
     def request(self, method: str, path: str, **options: Any) -> httpx.Response:
         """See HttpConnection.request. Waits for a node that has just started."""

@@ -1,15 +1,17 @@
-"""The HTTP API in Python: one method for each route. Results have the types in `trunkline.results`.
+"""The HTTP API in Python: one method for each route. Results have the types in `trunkline.results`, and
+are also the JSON that they came from.
 
 with Client("http://127.0.0.1:8300", token) as gtm:
     gtm.apply(documents, why="move to the new data centre")
     for row in gtm.probe("www.example.com"):
-        print(row.line, row.answer)
+        print(row.line, row["answer"])
 """
 
 from trunkline.client.client import STATUS_TYPES as STATUS_TYPES
 from trunkline.client.client import Client as Client
 from trunkline.client.client import StatusPage as StatusPage
 from trunkline.client.documents import Fetched as Fetched
+from trunkline.client.documents import read_documents as read_documents
 from trunkline.client.documents import sections_of as sections_of
 from trunkline.client.http import ONCE as ONCE
 from trunkline.client.http import Json as Json

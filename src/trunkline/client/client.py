@@ -4,15 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar, overload
 
 import httpx
 
 from trunkline.client.decode import rows_of
 from trunkline.client.documents import DocumentClient, path_of, segment
 from trunkline.client.http import NOT_MODIFIED, Json, body_of, idempotency_key
+from trunkline.client.json_results import ResultList
+from trunkline.client.keywords import also_named
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.token import Role
+from trunkline.errors import NotFound
 from trunkline.results.answers import Incidents, Traffic
 from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
 from trunkline.results.diagnostics import Delegation, Explanation, ParentDs, ProbeRow, Simulation
@@ -80,10 +83,13 @@ LOGS: Mapping[Any, str] = {
 }
 """Types of log entries, and the logs that have them."""
 
+_LOG_TYPES = {name: shape for shape, name in LOGS.items()}
+
 
 class Client(DocumentClient):
     """The API of one node. Raises Unreachable if there is no response, and the node's own errors."""
 
+    @also_named(asker="client")
     def explain(self, name: str, client: str, type: str = "A", *, at: float | None = None) -> Explanation:
         """How the answer for a client is chosen, or was chosen `at` a time in seconds since the epoch."""
         return self.read(Explanation, "GET", "/v1/explain", {"name": name, "from": client, "type": type, "at": at})
@@ -132,7 +138,7 @@ class Client(DocumentClient):
         """Lets the old key be deleted when no cache needs it. Raises DocumentError while the parent does."""
         return self.write(Retired, "POST", f"{path_of('zone', zone)}/dnssec/retire", {"why": why, **servers})
 
-    def probe(self, name: str, type: str = "A", lines: Sequence[str] = ()) -> tuple[ProbeRow, ...]:
+    def probe(self, name: str, type: str = "A", lines: Sequence[str] = ()) -> Sequence[ProbeRow]:
         """The answer on each line, as the node's DNS port returns it."""
         return self.read(tuple[ProbeRow, ...], "GET", "/v1/probe", {"name": name, "type": type, "line": [*lines]})
 
@@ -144,7 +150,7 @@ class Client(DocumentClient):
         """What is wrong now, by cause, the worst first: since when, why, and what clients get instead."""
         return self.read(Incidents, "GET", "/v1/incidents", {"limit": limit})
 
-    def checks(self, addresses: Sequence[str], *, last: int = 120) -> tuple[CheckedTask, ...]:
+    def checks(self, addresses: Sequence[str], *, last: int = 120) -> Sequence[CheckedTask]:
         """The results of the last checks of these addresses, by task and location, oldest first."""
         return self.read(tuple[CheckedTask, ...], "GET", "/v1/checks", {"address": [*addresses], "last": last})
 
@@ -164,7 +170,7 @@ class Client(DocumentClient):
         """A query that the node answers correctly; raises NotReady if it does not."""
         return self.read(Answering, "GET", "/healthz/dns")
 
-    def nodes(self, revision: int | None = None, wait: float | None = None) -> tuple[Member, ...]:
+    def nodes(self, revision: int | None = None, wait: float | None = None) -> Sequence[Member]:
         """The status of every node that shares these documents. With `revision`, waits until all reachable nodes use
         it, at most `wait` seconds."""
         return self.read(tuple[Member, ...], "GET", "/v1/nodes", {"revision": revision, "wait": wait})
@@ -195,23 +201,50 @@ class Client(DocumentClient):
         ranged = {} if within == DEFAULT_RANGE else {"range": within}  # older nodes refuse unknown parameters
         return self.read(Day, "GET", "/v1/series", {"kind": [*kinds], "key": [*keys], "limit": limit, **ranged})
 
-    def statuses(self, shape: type[T], **filters: Json) -> Sequence[T]:
-        """Every status of this type, such as AddressStatus, or those that match the filters."""
-        return tuple(row for page in self.status_pages(shape, **filters) for row in self.decode(page, rows_of(shape)))
+    @overload
+    def statuses(self, kind: type[T], **filters: Json) -> Sequence[T]: ...
 
-    def status_page(self, shape: type[T], *, limit: int, **selection: Json) -> StatusPage[T]:
+    @overload
+    def statuses(self, kind: str, **filters: Json) -> Sequence[Any]: ...
+
+    @also_named(shape="kind")
+    def statuses(self, kind: type[Any] | str, **filters: Json) -> Sequence[Any]:
+        """Every status of a kind, such as "address" or AddressStatus, or those that match the filters."""
+        shape = rows_of(_status_type(kind))
+        rows = [row for page in self.status_pages(kind, **filters) for row in self.decode(page, shape)]
+        return ResultList(rows) if self._keeps_json else tuple(rows)
+
+    @overload
+    def status_page(self, kind: type[T], *, limit: int, **selection: Json) -> StatusPage[T]: ...
+
+    @overload
+    def status_page(self, kind: str, *, limit: int, **selection: Json) -> StatusPage[Any]: ...
+
+    @also_named(shape="kind")
+    def status_page(self, kind: type[Any] | str, *, limit: int, **selection: Json) -> StatusPage[Any]:
         """The first rows of these. `order="severity"` returns problems first, `skip` leaves out so many rows."""
+        shape = _status_type(kind)
         query = {name: value for name, value in selection.items() if value not in (None, "")}
         response = self.request("GET", _STATUS_PATHS[shape], params={"limit": limit, **query})
         return StatusPage(self.decode(response, rows_of(shape)), int(response.headers["x-total-count"]))
 
-    def status_pages(self, shape: type[object], **filters: Json) -> Iterator[httpx.Response]:
+    @also_named(shape="kind")
+    def status_pages(self, kind: type[object] | str, **filters: Json) -> Iterator[httpx.Response]:
         """The same in pages, for `Rows`, which decodes only the rows that changed."""
-        return self.pages(_STATUS_PATHS[shape], filters)
+        return self.pages(_STATUS_PATHS[_status_type(kind)], filters)
 
-    def log(self, shape: type[T], *, limit: int = 100, **filters: Json) -> Sequence[T]:
-        """The log with entries of this type, such as LoggedAlert, newest first; filters are `key`, `since` …"""
-        return self.read(rows_of(shape), "GET", f"/v1/logs/{LOGS[shape]}", {"limit": limit, **filters})
+    @overload
+    def log(self, name: type[T], *, limit: int = 100, **filters: Json) -> Sequence[T]: ...
+
+    @overload
+    def log(self, name: str, *, limit: int = 100, **filters: Json) -> Sequence[Any]: ...
+
+    @also_named(shape="name")
+    def log(self, name: type[Any] | str, *, limit: int = 100, **filters: Json) -> Sequence[Any]:
+        """A log, such as "alerts" or LoggedAlert, newest first; filters are `key`, `since` …"""
+        log_name = name if isinstance(name, str) else LOGS[name]
+        shape = rows_of(_LOG_TYPES.get(log_name, dict))  # a newer node may have further logs
+        return self.read(shape, "GET", f"/v1/logs/{segment(log_name)}", {"limit": limit, **filters})
 
     def brake(self) -> BrakeStatus:
         """The changes of answers that the brake holds."""
@@ -229,15 +262,15 @@ class Client(DocumentClient):
         """Replaces the secret of DNS cookies, on every node."""
         return self.write(Rolled, "POST", "/v1/cookies/roll", {"why": why})
 
-    def test_contact_group(self, name: str) -> tuple[DeliveryResult, ...]:
+    def test_contact_group(self, name: str) -> Sequence[DeliveryResult]:
         """Sends a message to each channel of the group, and returns the results."""
         return self.read(tuple[DeliveryResult, ...], "POST", f"{path_of('contact_group', name)}/test")
 
-    def test_unsaved_contact_group(self, group: Mapping[str, Json]) -> tuple[DeliveryResult, ...]:
+    def test_unsaved_contact_group(self, group: Mapping[str, Json]) -> Sequence[DeliveryResult]:
         """The same for a contact group that need not be saved."""
         return self.read(tuple[DeliveryResult, ...], "POST", "/v1/contact_groups/test", json=dict(group))
 
-    def catalogue(self) -> tuple[CatalogueLine, ...]:
+    def catalogue(self) -> Sequence[CatalogueLine]:
         """Every line that pools can serve."""
         return self.read(tuple[CatalogueLine, ...], "GET", "/v1/catalogue")
 
@@ -249,11 +282,15 @@ class Client(DocumentClient):
         """The lines of an address, and the layers of the line table that they come from."""
         return self.read(ClientLines, "GET", "/v1/line_table/at", {"address": address})
 
+    def asker(self, address: str) -> ClientLines:
+        """Another name of `lines_of`."""
+        return self.lines_of(address)
+
     def coverage(self, line: str | None = None) -> TableCoverage:
         """The address space of each line, or of one line and those below it; raises NotFound."""
         return self.read(TableCoverage, "GET", "/v1/line_table/coverage", {"line": line})
 
-    def test_resolvers(self, rows: str | None = None) -> tuple[TestedResolver, ...]:
+    def test_resolvers(self, rows: str | None = None) -> Sequence[TestedResolver]:
         """Whether resolvers are on the lines of their carriers: well-known ones, or those in a CSV text with the
         columns address, line and name."""
         shape, path = tuple[TestedResolver, ...], "/v1/line_table/test"
@@ -269,7 +306,7 @@ class Client(DocumentClient):
         """Records a login to the console with the client's own token."""
         self.request("POST", "/v1/logins")
 
-    def tokens(self) -> tuple[TokenInfo, ...]:
+    def tokens(self) -> Sequence[TokenInfo]:
         """All tokens, without their secrets."""
         return self.read(tuple[TokenInfo, ...], "GET", "/v1/tokens")
 
@@ -285,6 +322,7 @@ class Client(DocumentClient):
         """Revokes a token; raises NotFound."""
         self.request("DELETE", f"/v1/tokens/{segment(name)}", headers=idempotency_key())
 
+    @also_named(place="location")
     def assignments(self, location: str, *, known: str = "", wait: float = 0.0) -> tuple[Json, str] | None:
         """The checks that a location is to run, and their ETag. With `known`, an earlier ETag, None if there was no
         change within `wait` seconds. Raises NotFound if there is no such location."""
@@ -292,6 +330,16 @@ class Client(DocumentClient):
         response = self.request("GET", "/v1/assignments", params={"place": location, "wait": wait}, headers=headers)
         return None if response.status_code == NOT_MODIFIED else (body_of(response), response.headers.get("etag", ""))
 
+    @also_named(place="location")
     def report(self, location: str, reports: Sequence[Json]) -> AcceptedReports:
         """Sends check results of a location; returns how many were accepted and how many ignored."""
         return self.read(AcceptedReports, "POST", "/v1/reports", json={"place": location, "reports": [*reports]})
+
+
+def _status_type(kind: type[Any] | str) -> type[Any]:
+    """Raises NotFound for a kind that has no status."""
+    if not isinstance(kind, str):
+        return kind
+    if kind not in STATUS_TYPES:
+        raise NotFound(f"there is no status of the kind {kind}: write one of {', '.join(STATUS_TYPES)}")
+    return STATUS_TYPES[kind]

@@ -137,7 +137,7 @@ class DocumentClient(HttpConnection):
         """What `edit_many` would change, without a write."""
         return self.read(Plan, "POST", "/v1/plan/access_domains", filters, json=dict(edit))
 
-    def scenarios(self) -> tuple[Preset, ...]:
+    def scenarios(self) -> Sequence[Preset]:
         """The preset scenarios: name, summary, and the JSON schema of the parameters."""
         return self.read(tuple[Preset, ...], "GET", "/v1/scenarios")
 
@@ -160,7 +160,7 @@ class DocumentClient(HttpConnection):
 
     def history(
         self, kind: str | None = None, key: str | None = None, *, limit: int = 100, **filters: Json
-    ) -> tuple[HistoryEntry, ...]:
+    ) -> Sequence[HistoryEntry]:
         """All writes, newest first. `before` is a revision, `since` and `until` are seconds since the epoch, `by` is
         the name of a token. `changes` limits those of each write, and leaves out fields that did not change."""
         query = {"kind": kind, "key": key, "limit": limit, **filters}
@@ -169,6 +169,14 @@ class DocumentClient(HttpConnection):
     def _change(self, method: str, path: str, why: str, expected: int | None, **options: Any) -> ApplyResult:
         headers = {**options.pop("headers", {}), **_condition(expected)}
         return self.write(ApplyResult, method, path, {"why": why}, headers=headers, **options)
+
+
+def read_documents(text: str, source: str = "text") -> list[Document]:
+    """The objects in a text of YAML or JSON, for `apply`, `plan` and `put`. Raises DocumentError, whose problems name
+    `source` and a line."""
+    from trunkline.documents.reading.read import read_texts  # most commands read no files
+
+    return [parsed.document for parsed in read_texts([(source, text)])]
 
 
 def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:

@@ -4,16 +4,18 @@ from __future__ import annotations
 
 import ssl
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from email.utils import parsedate_to_datetime
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Generic, Self, TypeVar, cast, overload
 from uuid import uuid4
 
 import httpx
 from pydantic_core import from_json
 
 from trunkline.client.decode import decode, read_problems, rows_of
+from trunkline.client.json_results import register_with_yaml, with_json
+from trunkline.client.keywords import also_named
 from trunkline.client.tls import tls_context
 from trunkline.errors import DocumentError, NotTrunkline, TrunklineError, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason, read_reason
@@ -56,9 +58,14 @@ class HttpConnection:
         timeout: float = 60.0,
         transport: httpx.BaseTransport | None = None,
         direct: bool = False,
+        keeps_json: bool = True,
     ) -> None:
         """`url` can name a Unix socket: unix:/run/trunkline/api.sock. `timeout` is in seconds, for each request.
-        `transport` replaces the network in tests. `direct` ignores proxies, which is always so on this machine."""
+        `transport` replaces the network in tests. `direct` ignores proxies, which is always so on this machine.
+        Without `keeps_json`, results have only attributes, which is faster for long lists."""
+        self._keeps_json = keeps_json
+        if keeps_json:
+            register_with_yaml()
         self._clock_ahead = 0.0
         self._base = url.rstrip("/")
         self.url = shown_url(self._base)
@@ -102,21 +109,32 @@ class HttpConnection:
         """The response, decoded to a type of `results`. Query parameters that are None or empty are left out."""
         return self.decode(self.request(method, path, params=_without_empty(query or {}), **options), shape)
 
+    @overload
     def write(
         self, shape: type[T], method: str, path: str, query: Mapping[str, Any] | None = None, **options: Any
-    ) -> T:
-        """As `read` for a write, which is made once even if it is sent several times."""
+    ) -> T: ...
+
+    @overload
+    def write(self, method: str, path: str, query: Mapping[str, Any] | None = None, **options: Any) -> Json: ...
+
+    def write(self, *arguments: Any, **options: Any) -> Any:
+        """As `read`, or without a type as `json`, for a write, which is made once even if it is sent several times."""
         headers = {**options.pop("headers", {}), **idempotency_key()}
-        return self.read(shape, method, path, query, headers=headers, **options)
+        has_shape = not isinstance(arguments[0], str) if arguments else "shape" in options
+        send: Callable[..., Any] = self.read if has_shape else self.json
+        return send(*arguments, headers=headers, **options)
 
     def decode(self, response: httpx.Response, shape: type[T]) -> T:
-        """See `decoded`. The command line also keeps the body as it came."""
-        return decoded(response, shape)
+        """The body as this type, and as JSON; raises NotTrunkline if it is something else."""
+        result = decoded(response, shape)
+        return with_json(result, body_of(response)) if self._keeps_json else result
 
+    @also_named(asked="query")
     def json(self, method: str, path: str, query: Mapping[str, Any] | None = None, **options: Any) -> Json:
         """The body of the response. Query parameters that are None or empty are left out."""
         return body_of(self.request(method, path, params=_without_empty(query or {}), **options))
 
+    @also_named(wanted="query")
     def pages(self, path: str, query: Mapping[str, Json]) -> Iterator[httpx.Response]:
         """The pages of a list, one after the other."""
         page = self.request("GET", path, params={"limit": PAGE, **_without_empty(query)})
@@ -138,6 +156,10 @@ class HttpConnection:
             return response
         raise error_of(response)
 
+    def ask(self, method: str, path: str, **options: Any) -> httpx.Response:
+        """Another name of `request`."""
+        return self.request(method, path, **options)
+
     def _request_with_retries(self, method: str, path: str, **options: Any) -> httpx.Response:
         """Only requests that read, and writes with an idempotency key, are sent again."""
         delays = RETRY_DELAYS if method == "GET" or ONCE in options.get("headers", {}) else ()
@@ -152,10 +174,13 @@ class HttpConnection:
 
 
 class Rows(Generic[T]):
-    """For a list that is read repeatedly: a row that did not change is not decoded, but the same object again."""
+    """For a list that is read repeatedly: a row that did not change is not decoded, but the same object again.
 
-    def __init__(self, shape: type[T]) -> None:
-        self._shape = shape
+    Rows have the type `shape`, with attributes only. Without one they are JSON.
+    """
+
+    def __init__(self, shape: type[T] | None = None) -> None:
+        self._shape = shape or cast(type[T], dict)
         self._known: dict[bytes, T] = {}
 
     def of(self, pages: Iterable[httpx.Response]) -> list[T]:

@@ -97,7 +97,7 @@ class Feeds:
         """The feed of that token; created if there is none."""
         feed = self._feeds.get(token)
         if feed is None:
-            feed = self._feeds[token] = Feed(Client(self._url, token))
+            feed = self._feeds[token] = Feed(Client(self._url, token, keeps_json=False))
             finalize(feed, feed.client.close)
         return feed
 

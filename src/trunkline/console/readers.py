@@ -209,7 +209,7 @@ class RecentActivityReader:
                 return self._recent
             switches, writes = self._recent.switches, self._recent.writes
             if revision != self._revision:
-                writes = self._client.history(limit=MAX_ENTRIES, changes=MAX_CHANGES)
+                writes = tuple(self._client.history(limit=MAX_ENTRIES, changes=MAX_CHANGES))
             if seen != self._seen:
                 switches = tuple(self._client.log(LoggedMoment, limit=MAX_ENTRIES))
             self._revision, self._seen = revision, seen if is_logged else -1.0

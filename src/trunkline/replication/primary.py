@@ -91,7 +91,7 @@ class PrimaryNode:
         connection error."""
         request = replace(request, token=request.token or ClientToken.of(str(uuid4()), b""))
         sent: dict[str, Any] = {"content": REQUEST.dump_json(request), "headers": {"Content-Type": "application/json"}}
-        return await in_daemon_thread(partial(self._http.write, int, "POST", "/v1/replication/writes", **sent))
+        return await in_daemon_thread(lambda: self._http.write(int, "POST", "/v1/replication/writes", **sent))
 
     async def revision(self) -> Revision:
         """See Source.revision."""

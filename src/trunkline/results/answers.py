@@ -11,7 +11,7 @@ from trunkline.reasons.reason import Reason
 State = Literal["down", "forced_down", "drain", "held", "degraded", "empty"]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class AnswerChange:
     """The answer for clients on one line before and after: the zone's own records if the name is not steered.
 
@@ -29,7 +29,7 @@ class AnswerChange:
     ttl_after: int | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class DomainQueries:
     """The number of queries for one access domain."""
 
@@ -38,7 +38,7 @@ class DomainQueries:
     queries: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Traffic:
     """Counters since the process started, at the time `at` (seconds since the epoch): two of these make a rate.
 
@@ -53,7 +53,7 @@ class Traffic:
     lines: Mapping[str, int]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Incident:
     """Something that fails or is not available, and what clients get because of it.
 
@@ -88,7 +88,7 @@ class Incident:
     lines: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Incidents:
     """The worst incidents, and the number of all."""
 
@@ -96,7 +96,7 @@ class Incidents:
     incidents: tuple[Incident, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class AnswerEffect:
     """Clients on `lines` of so many access domains get `after`, and would get `before` without the incident. The line
     "any" is all clients. If more than a thousand different settings are concerned, not all are counted."""

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class CheckedTask:
     """The last results of one health check at one location, the oldest first."""
 
@@ -17,7 +17,7 @@ class CheckedTask:
     checks: tuple[Check, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Check:
     """One check: its time (seconds since the epoch), its latency in seconds (None if there was no response) and the
     state of the task after it."""
@@ -35,7 +35,7 @@ class TaskState(StrEnum):
     NO_DATA = "no_data"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LocationStatus:
     """A location; `tasks` is the number of health checks that it runs, `heard` when it last sent anything (seconds
     since the epoch).
@@ -56,7 +56,7 @@ class LocationStatus:
     lines: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class AcceptedReports:
     """How many reports were accepted, and how many ignored because the location does not run that check now."""
 

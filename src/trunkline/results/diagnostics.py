@@ -10,7 +10,7 @@ from trunkline.results.answers import AnswerChange
 from trunkline.results.traffic import Loads
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Considered:
     """A pool or an address that could have been chosen: whether it was, its health, and why."""
 
@@ -25,7 +25,7 @@ class Considered:
     addresses: tuple[Considered, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Explanation:
     """Why a client gets its answer. `answer` is what the engine returns: one text per record.
 
@@ -59,7 +59,7 @@ class Explanation:
     drain_or_disable_reason: Reason | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ProbeRow:
     """One row of the network probe: a client on a line, and its answer.
 
@@ -79,7 +79,7 @@ class ProbeRow:
     rule_name: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LostLine:
     """Clients of a line that are served on their own line now, and would not be: their new answer, the rule and the
     reason."""
@@ -93,7 +93,7 @@ class LostLine:
     reason: Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Fallback:
     """An access domain that would have nothing available, and what it would answer then."""
 
@@ -105,7 +105,7 @@ class Fallback:
     reason: Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Simulation:
     """What would happen if some addresses failed, with the configuration of `revision` and the current health.
 
@@ -132,7 +132,7 @@ class Simulation:
     ignored_cuts: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class NameServer:
     """One name server of a zone: its addresses, whether it answers authoritatively, and its SOA serial."""
 
@@ -144,7 +144,7 @@ class NameServer:
     serial: int | None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Delegation:
     """Whether a zone is delegated correctly: the name servers in the parent zone, those in the zone, and the state of
     each."""
@@ -158,7 +158,7 @@ class Delegation:
     servers: tuple[NameServer, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ParentDs:
     """The DS records of a zone at its parent: the data of each, and their TTL.
 

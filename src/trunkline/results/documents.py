@@ -23,7 +23,7 @@ class ChangeKind(StrEnum):
     UNCHANGED = "unchanged"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class DocumentChange:
     """The change of one object.
 
@@ -46,7 +46,7 @@ class DocumentChange:
     timing: Reason | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class RecordChange:
     """The data and TTL of a record set before and after a change. With `steered`, clients get neither, because an
     access domain answers in its place."""
@@ -61,7 +61,7 @@ class RecordChange:
     steered: bool
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ZoneChange:
     """How the answers of a zone change: the numbers of its record sets that are deleted, added and changed, and in
     `records` these sets, the deleted ones first; at most 1,000 of all zones together.
@@ -80,7 +80,7 @@ class ZoneChange:
     transferred: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Plan:
     """What a change would do to objects and answers, and the revision that it was compared with.
 
@@ -105,7 +105,7 @@ class Plan:
         object.__setattr__(self, "warning_reasons", tuple(one.reason for one in self.warnings))
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ApplyResult:
     """The result of a change, and its revision; `published` says that the engine answers from it.
 
@@ -122,7 +122,7 @@ class ApplyResult:
         object.__setattr__(self, "warning_reasons", tuple(one.reason for one in self.warnings))
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class RecordedChange:
     """An object before and after a write, None if there was none. Both are empty if the reader may not see them."""
 
@@ -132,7 +132,7 @@ class RecordedChange:
     after: Mapping[str, Any] | None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class HistoryEntry:
     """One write: who, when (seconds since the epoch), why, and each object before and after. `left_out` is the number
     of changes that are missing, because fewer were requested."""
@@ -145,7 +145,7 @@ class HistoryEntry:
     left_out: int = 0
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Referrer:
     """An object that depends on another. `through` names the one in between, empty for a direct reference."""
 
@@ -154,7 +154,7 @@ class Referrer:
     through: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class References:
     """All objects that depend on one: direct references first, then references to those, and so on."""
 
@@ -163,7 +163,7 @@ class References:
     referrers: tuple[Referrer, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Preset:
     """A scenario: its name in the path, its purpose, and the JSON schema of its parameters."""
 
@@ -172,21 +172,21 @@ class Preset:
     parameters: dict[str, Any]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Released:
     """The revision of the release; the changes that were held are in effect."""
 
     revision: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Rolled:
     """The revision of the new secret."""
 
     revision: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Retransferred:
     """What a primary server has sent: the serial and the number of record sets. `serial_before` is the serial of the
     records before, null if there were none; `changed` says whether others have taken their place."""
@@ -200,7 +200,7 @@ class Retransferred:
     revision: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ScenarioSetUp:
     """The documents of a scenario by section, the result of writing them, if they were written, and the steps left to
     do."""

@@ -11,7 +11,7 @@ from trunkline.reasons.reason import Reason
 State = Literal["running", "done", "refused", "failed"]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LayerValue:
     """What one layer of the line table contains for a client, and for all others from `first` to `last`.
 
@@ -27,7 +27,7 @@ class LayerValue:
     last: str
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ClientLines:
     """The lines of a client, best first, which are the same from `first` to `last`; the resulting value of each field;
     and the value of every layer, the top one first."""
@@ -40,7 +40,7 @@ class ClientLines:
     layers: tuple[LayerValue, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class JobStatus:
     """The state of a job on the line table.
 
@@ -73,7 +73,7 @@ class JobStatus:
     waits: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LineImpact:
     """How many clients a line gains and loses: IPv4 addresses, and IPv6 /48 networks."""
 
@@ -84,7 +84,7 @@ class LineImpact:
     v6_lost: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class DomainImpact:
     """Clients of an access domain that would get other answers: IPv4 addresses and IPv6 /48 networks, their shares (0
     to 1) of all in either table, and a sentence with the largest change."""
@@ -98,7 +98,7 @@ class DomainImpact:
     reason: Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class TableImpact:
     """The shares (0 to 1) of clients that move to other lines, of all in either table; the changes by line, the largest
     first; and the access domains whose answers change."""
@@ -109,7 +109,7 @@ class TableImpact:
     access_domains: tuple[DomainImpact, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LayerStatus:
     """A layer of the line table: its source, the date of its data (YYYY-MM-DD) and age, the fields that it has values
     for, and its number of ranges. `imported` is False for layers of the package."""
@@ -128,7 +128,7 @@ class LayerStatus:
     v6_ranges: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class TableStatus:
     """The line table in use with custom lines: its layers, the top one first, and its size.
 
@@ -144,7 +144,7 @@ class TableStatus:
     previous: bool
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LineCoverage:
     """What a line matches, as the best line or not: IPv4 addresses, IPv6 /48 networks, and prefixes."""
 
@@ -156,7 +156,7 @@ class LineCoverage:
     v6_prefixes: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class TableCoverage:
     """The coverage of each line, the largest first, and how many public IPv4 addresses and IPv6 /48 networks match only
     `default`. Most of the public IPv6 space is unassigned."""
@@ -169,7 +169,7 @@ class TableCoverage:
     lines: tuple[LineCoverage, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class TestedResolver:
     """A known resolver, the line that it should be on (empty: no carrier's line), its operator, and the lines that the
     table has for it."""
@@ -183,7 +183,7 @@ class TestedResolver:
     reason: Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Progress:
     """The current step, and how much of it is done: `done` of `of`, both 0 if unknown."""
 
@@ -192,7 +192,7 @@ class Progress:
     of: int = 0
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class TableInfo:
     """How a table was created: kind of job, author, reason, time (seconds since the epoch), and versions.
 
@@ -208,7 +208,7 @@ class TableInfo:
     layers: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class CatalogueLine:
     """A line that pools may serve, published or custom. `aliases` are other codes for it; `matched` says whether the
     line table has clients on it. `known` is for lines within a carrier, such as Telecom in Guangdong: of which part of
@@ -224,14 +224,14 @@ class CatalogueLine:
     known: float | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Used:
     """The line table that is in use now."""
 
     version: str
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class FieldAgreement:
     """One field in one `family` (4 or 6): of the addresses for which they have a value, how many have the same value
     in the table (`alike`), another one (`otherwise`) or none (`silent`). In IPv4 addresses or IPv6 /48 networks."""
@@ -243,7 +243,7 @@ class FieldAgreement:
     silent: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Difference:
     """A pair of different values: how many addresses have it, and the largest network among them."""
 
@@ -255,7 +255,7 @@ class Difference:
     network: str
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class FileComparison:
     """Counts by field and family, and the largest differences, the largest first."""
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from trunkline.reasons.reason import Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Logged:
     """An entry of a log: its number, which only grows, its time (seconds since the epoch), and the document
     concerned."""
@@ -18,7 +18,7 @@ class Logged:
     key: str
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LoggedAlert(Logged):
     """An alert, and the contact groups that it was sent to.
 
@@ -37,7 +37,7 @@ class LoggedAlert(Logged):
     follows: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LoggedDelivery(Logged):
     """The result of sending alert number `alert` through one channel of a contact group."""
 
@@ -49,7 +49,7 @@ class LoggedDelivery(Logged):
     detail: str
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LoggedSwitch(Logged):
     """The answers for clients of one line, before and since then, and why they changed."""
 
@@ -60,7 +60,7 @@ class LoggedSwitch(Logged):
     reason: Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ChangedAnswers:
     """The same change on one line of `count` access domains; `access_domains` are the first of them."""
 
@@ -73,7 +73,7 @@ class ChangedAnswers:
     access_domains: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LoggedMoment(Logged):
     """All answers that changed at one time, of `count` access domains.
 
@@ -87,7 +87,7 @@ class LoggedMoment(Logged):
     left_out: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LoggedStatus(Logged):
     """The status of an address or a pool since then, by its checks. `held`: the brake kept the answers as they were."""
 
@@ -99,7 +99,7 @@ class LoggedStatus(Logged):
     held: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LoggedTable(Logged):
     """Who changed a node's line table, why, and to which version; `key` is the job, such as "import provinces"."""
 
@@ -108,7 +108,7 @@ class LoggedTable(Logged):
     why: str
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class DeliveryResult:
     """The result of sending an alert through one channel of a group, after so many `tries`.
 

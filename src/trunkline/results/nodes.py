@@ -26,7 +26,7 @@ class RolloutState(StrEnum):
     HELD = "held"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Member:
     """The status of a node. All times are in seconds since the epoch.
 
@@ -77,7 +77,7 @@ class Member:
         return max(self.published, self.overrides)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Promoted:
     """The primary, and the revision from which on it decides about writes.
 
@@ -91,7 +91,7 @@ class Promoted:
     silent: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class RemovedNode:
     """The node, and the revision without it."""
 

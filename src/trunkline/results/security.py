@@ -8,7 +8,7 @@ from trunkline.documents.token import Role
 from trunkline.reasons.reason import Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class CookieStatus:
     """Whether clients get cookies, and since when the current secret is used, in seconds since the epoch."""
 
@@ -16,7 +16,7 @@ class CookieStatus:
     since: float | None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class TokenInfo:
     """A token without its secret. Times are seconds since the epoch; `expires` None is never.
 
@@ -34,7 +34,7 @@ class TokenInfo:
     last_address: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class KeyStatus:
     """A key of a signed zone: its tag, when it was created, and the data of its DS and DNSKEY records.
 
@@ -48,7 +48,7 @@ class KeyStatus:
     ends: float | None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ZoneSigningStatus:
     """Whether a zone is signed, since when, its keys from the oldest to the newest, and the next step.
 
@@ -64,7 +64,7 @@ class ZoneSigningStatus:
     reason: Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Retired:
     """The revision of the change, and when the old key is deleted, in seconds since the epoch."""
 
@@ -72,14 +72,14 @@ class Retired:
     ends: float
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class KeyAdded:
     """The revision of the new key; the zone is signed with it."""
 
     revision: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class MadeToken:
     """A new token. The secret cannot be read again; it is None if the request is a repetition."""
 
@@ -90,7 +90,7 @@ class MadeToken:
     place: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Holder:
     """Who sends a request: the name of the token, its role, and when it expires (seconds since the epoch; None is
     never). `place` is the only location that it may report for, if there is one."""

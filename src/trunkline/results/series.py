@@ -28,7 +28,7 @@ class SeriesKind(StrEnum):
     POOL_QUERIES = "pool_queries"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Series:
     """The value of each step, the oldest first; null where there is none. `key` is a line, NAME/TYPE,
     NAME/TYPE/LINE, an address or a pool."""
@@ -38,7 +38,7 @@ class Series:
     values: tuple[float | None, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Day:
     """Series of one range. `start` is when the first step began, in seconds since the epoch; each takes `step`
     seconds. The last step is not over yet."""

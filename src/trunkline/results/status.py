@@ -12,7 +12,7 @@ from typing import Any
 from trunkline.reasons.reason import Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LocationReport:
     """The last report of one location on a health check; `since` is None before it has a result.
 
@@ -27,7 +27,7 @@ class LocationReport:
     counts: bool
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class TaskStatus:
     """A health check: one monitor on one address; `since` is None before the first result.
 
@@ -44,7 +44,7 @@ class TaskStatus:
     places: tuple[LocationReport, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class OverrideStatus:
     """An operator's override of an address; `expires` None is never.
 
@@ -61,7 +61,7 @@ class OverrideStatus:
     drained_at: float | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class DirectReferrers:
     """How many objects refer to one directly, and the keys of some of them."""
 
@@ -72,7 +72,7 @@ class DirectReferrers:
 NO_REFERRERS = DirectReferrers(0, ())
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class MonitorStatus:
     """A monitor, and how many of its health checks succeed and fail. Others have no result yet.
 
@@ -91,7 +91,7 @@ class MonitorStatus:
     referrers: DirectReferrers
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class UnconfirmedSerial:
     """A secondary server that has not confirmed the present serial of the zone, and why."""
 
@@ -100,7 +100,7 @@ class UnconfirmedSerial:
     reason: Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ZoneStatus:
     """A zone, and the numbers of its record sets and access domains.
 
@@ -114,7 +114,7 @@ class ZoneStatus:
     unconfirmed: tuple[UnconfirmedSerial, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LineHealth:
     """An address or a pool for the clients on one line. The first of a client's lines that has a row counts."""
 
@@ -125,7 +125,7 @@ class LineHealth:
     reason: Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class AddressStatus:
     """An address with its health; `tasks` has the result of each monitor, `referrers` are pools.
 
@@ -148,7 +148,7 @@ class AddressStatus:
     lines: tuple[LineHealth, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class PoolStatus:
     """A pool with its health and the names of its addresses; `referrers` are access domains.
 
@@ -170,7 +170,7 @@ class PoolStatus:
     lines: tuple[LineHealth, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LineStatus:
     """The current answer for clients of one line, and why."""
 
@@ -182,7 +182,7 @@ class LineStatus:
     reason: Reason
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class DomainStatus:
     """An access domain with its health and its answer for each line; none while it is disabled.
 
@@ -209,7 +209,7 @@ class DomainStatus:
     queries_per_second: float | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ChangedStatuses:
     """The rows that may have changed since a given time."""
 
@@ -218,7 +218,7 @@ class ChangedStatuses:
     access_domains: tuple[DomainStatus, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ProblemStatus:
     """A part of the node that does not work: a `code` for programs, a message with what still works, and since when."""
 
@@ -228,7 +228,7 @@ class ProblemStatus:
     since: float
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class XdpStatus:
     """An interface that is served through AF_XDP. `mode` is "zero-copy", "native" or "generic"."""
 
@@ -237,7 +237,7 @@ class XdpStatus:
     queues: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class NodeStatus:
     """The status of the node: whether it is ready, and the revision that it answers from. `stale` says that its answers
     may be outdated.
@@ -260,7 +260,7 @@ class NodeStatus:
     dns_xdp: tuple[XdpStatus, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class BrakeStatus:
     """Whether the brake holds changes: since when, why, and of which addresses.
 
@@ -277,7 +277,7 @@ class BrakeStatus:
     window: float
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class StatusCount:
     """How many there are, how many of them are enabled, and how many of these are available."""
 
@@ -286,7 +286,7 @@ class StatusCount:
     available: int
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Summary:
     """The number of objects by section, and of health checks.
 
@@ -301,14 +301,14 @@ class Summary:
     status: dict[str, StatusCount] = field(default_factory=dict)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Alive:
     """The process runs."""
 
     alive: bool
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Ready:
     """Whether the node answers DNS queries, and why. `problems` are the parts of it that do not work now, `revision` is
     that of its newest configuration."""
@@ -319,14 +319,14 @@ class Ready:
     revision: int = 0
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Answering:
     """The node answered this query correctly."""
 
     query: str
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Changes:
     """The newest configuration is at `revision`; `status` is that of the node.
 
@@ -340,7 +340,7 @@ class Changes:
     touched: ChangedStatuses | None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class StatusRows:
     """The rows of the status lists."""
 
@@ -350,7 +350,7 @@ class StatusRows:
     access_domains: tuple[DomainStatus, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Dependencies:
     """Objects by section, and the status of those that have one."""
 

@@ -10,7 +10,7 @@ NEARLY_FULL = 0.8
 """The part of its capacity from which an address has a warning."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Load:
     """The queries per second whose answer begins with this address, or with one from this pool.
 
@@ -41,7 +41,7 @@ class Load:
         return self.rate / self.capacity if self.capacity else 0.0
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Loads:
     """How the present answers divide the queries that this node counted in the last `seconds`, about a minute. Queries
     at other nodes are not included.
