@@ -10,7 +10,9 @@
 //!                 └─ merged once: a few thousand ranges ─► answer, line, scope; small enough for the CPU caches
 //! ```
 //!
-//! Neighbouring ranges with one answer have one scope, whatever their lines.
+//! Neighbouring ranges with one answer have one scope, whatever their lines, unless they are in different groups: these
+//! are clients whose answers can differ after a change of health. Some resolvers refresh an answer by asking for its
+//! scope, so they would keep one answer for all of them.
 
 use std::collections::HashMap;
 use std::mem;
@@ -21,9 +23,9 @@ use crate::error::Unreadable;
 use crate::ip::{Family, Ip};
 use crate::range_index::Candidates;
 pub use crate::segments::Match;
-use crate::segments::{all_have, segments, set_private_answer, AnswerAndLine, Segments};
+use crate::segments::{all_share_scope, join_private, merge, ClassEntry, Segments};
 
-/// The answer and the line of each client class.
+/// The answer, the line and the group of each client class.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct PlanInput {
     /// The index of each class's answer.
@@ -32,14 +34,17 @@ pub struct PlanInput {
     pub line_of_class: Box<[u16]>,
     /// Codes of these lines; never empty.
     pub lines: Box<[Box<str>]>,
+    /// The index of each class's group. If it is empty, all are in one group.
+    pub group_of_class: Box<[u16]>,
 }
 
 impl PlanInput {
-    /// The answer and the line of each class.
-    fn of_classes(&self) -> Vec<AnswerAndLine> {
-        let both = self.answer_of_class.iter().zip(&self.line_of_class);
-        both.map(|(&answer, &line)| AnswerAndLine::new(answer, line))
-            .collect()
+    fn entries(&self) -> Vec<ClassEntry> {
+        let entries = (0..self.answer_of_class.len()).map(|class| {
+            let group = self.group_of_class.get(class).copied().unwrap_or(0);
+            ClassEntry::new(group, self.answer_of_class[class], self.line_of_class[class])
+        });
+        entries.collect()
     }
 
     /// Counts all classes under the line `default`.
@@ -48,6 +53,7 @@ impl PlanInput {
             line_of_class: vec![0; answer_of_class.len()].into(),
             answer_of_class,
             lines: ["default".into()].into(),
+            group_of_class: Box::default(),
         }
     }
 }
@@ -63,40 +69,39 @@ pub struct Plan {
     pub highest_answer: u16,
     /// For queries that are sent from a private address. In `v4` and `v6` such addresses are only marked, because a
     /// client subnet there is ignored.
-    private: AnswerAndLine,
+    private: ClassEntry,
 }
 
 impl Plan {
     /// `input` has one answer and one line for each class of `client_classes`.
     pub fn new(client_classes: &ClientClasses, input: &PlanInput) -> Result<Self, Unreadable> {
         let classes = client_classes.classes as usize;
-        if input.answer_of_class.len() != classes || input.line_of_class.len() != classes {
+        let groups_fit = [0, classes].contains(&input.group_of_class.len());
+        if input.answer_of_class.len() != classes || input.line_of_class.len() != classes || !groups_fit {
             return Err(Unreadable::new("a plan does not fit the client classes"));
         }
         let highest_line = input.line_of_class.iter().copied().max().unwrap_or(0);
         if usize::from(highest_line) >= input.lines.len() {
             return Err(Unreadable::new("a plan refers to a line that it does not have"));
         }
-        let mut of_class = input.of_classes();
+        let mut of_class = input.entries();
         let private_class = client_classes
             .private
             .and_then(|class| of_class.get_mut(usize::from(class)));
         let private = match private_class {
-            Some(of_private) => mem::replace(of_private, AnswerAndLine::PRIVATE),
-            None => AnswerAndLine::new(0, 0),
+            Some(of_private) => mem::replace(of_private, ClassEntry::PRIVATE),
+            None => ClassEntry::new(0, 0, 0),
         };
-        let (mut v4, mut v6) = (
-            segments(&client_classes.v4, &of_class),
-            segments(&client_classes.v6, &of_class),
-        );
-        // If every client gets the same answer, it does not matter which address decides, and the scope can be 0.
-        if all_have(private.answer(), &v4) && all_have(private.answer(), &v6) {
-            set_private_answer(private.answer(), &mut v4);
-            set_private_answer(private.answer(), &mut v6);
+        let mut v4 = merge(&client_classes.v4, &of_class);
+        let mut v6 = merge(&client_classes.v6, &of_class);
+        // If all clients are alike, it does not matter which address decides, and the scope can be 0.
+        if all_share_scope(private, &v4) && all_share_scope(private, &v6) {
+            join_private(private, &mut v4);
+            join_private(private, &mut v6);
         }
         Ok(Self {
-            v4: Segments::of(v4),
-            v6: Segments::of(v6),
+            v4: Segments::of(&v4),
+            v6: Segments::of(&v6),
             lines: input.lines.clone(),
             highest_answer: input.answer_of_class.iter().copied().max().unwrap_or(0),
             private,
@@ -225,6 +230,18 @@ mod tests {
         assert_eq!((below.line, inside.line, above.line), (0, 1, 2));
         assert_eq!((below.answer, inside.answer, above.answer), (0, 0, 1));
         assert_eq!((below.scope, inside.scope, above.scope), (7, 8, 8));
+    }
+
+    #[test]
+    fn ranges_in_different_groups_have_their_own_scopes_although_the_answer_is_the_same() {
+        let input = PlanInput {
+            group_of_class: [0, 1, 1].into(),
+            ..answers(&[4, 4, 4])
+        };
+        let plan = Plan::new(&table(), &input).unwrap();
+        assert_eq!(find(&plan, [9, 0, 0, 0]), (4, 7));
+        assert_eq!(find(&plan, [10, 0, 0, 0]), (4, 7));
+        assert_eq!(find(&plan, [200, 0, 0, 0]), (4, 1));
     }
 
     #[test]

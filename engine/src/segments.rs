@@ -9,16 +9,21 @@ use crate::range_index::{Address, Candidates};
 /// nothing about the client, so the source address of the query decides. No answer or line has this index.
 const PRIVATE: u16 = u16::MAX;
 
-/// The indexes of an answer and of a line. They are one number, so that neighbouring ranges are compared in one step.
+/// What a plan contains for a client class: the indexes of its group, its answer and its line. They are one number, so
+/// that neighbouring ranges are compared in one step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct AnswerAndLine(u32);
+pub struct ClassEntry(u64);
 
-impl AnswerAndLine {
+impl ClassEntry {
     /// For private addresses.
-    pub const PRIVATE: Self = Self::new(PRIVATE, PRIVATE);
+    pub const PRIVATE: Self = Self::new(PRIVATE, PRIVATE, PRIVATE);
 
-    pub const fn new(answer: u16, line: u16) -> Self {
-        Self((answer as u32) << 16 | line as u32)
+    pub const fn new(group: u16, answer: u16, line: u16) -> Self {
+        Self((group as u64) << 32 | (answer as u64) << 16 | line as u64)
+    }
+
+    fn group(self) -> u16 {
+        (self.0 >> 32) as u16
     }
 
     pub fn answer(self) -> u16 {
@@ -28,6 +33,18 @@ impl AnswerAndLine {
     pub fn line(self) -> u16 {
         self.0 as u16
     }
+
+    /// Whether one scope may contain the clients of both.
+    fn shares_scope_with(self, other: Self) -> bool {
+        self.group() == other.group() && self.answer() == other.answer()
+    }
+}
+
+/// An address range of a plan that is being built. It ends where the next one starts.
+#[derive(Debug, Clone, Copy)]
+pub struct MergedRange<A> {
+    start: A,
+    entry: ClassEntry,
 }
 
 /// What a plan contains for an address.
@@ -48,15 +65,15 @@ pub struct Match {
 /// Packed: otherwise a third of it would be padding for IPv6.
 #[derive(Debug, Clone, Copy)]
 #[repr(C, packed(4))]
-pub struct Segment<A> {
+struct Segment<A> {
     start: A,
     answer: u16,
     line: u16,
 }
 
-/// A run of neighbouring segments with the same answer: the index of the first, and the index after the last.
+/// Neighbouring segments with the same group and answer: the index of the first, and the index after the last.
 #[derive(Debug, Clone, Copy)]
-struct SameAnswer {
+struct Run {
     first: u32,
     after: u32,
 }
@@ -67,18 +84,26 @@ pub struct Segments<A: Address> {
     index: A::Index,
     segments: Box<[Segment<A>]>,
     /// For each segment, the run that it belongs to. Empty if no two neighbours have the same answer.
-    same_answer: Box<[SameAnswer]>,
+    runs: Box<[Run]>,
 }
 
 impl<A: Address> Segments<A> {
-    pub fn of(segments: Box<[Segment<A>]>) -> Self {
+    pub fn of(ranges: &[MergedRange<A>]) -> Self {
+        let segments = ranges.iter().map(|range| Segment {
+            start: range.start,
+            answer: range.entry.answer(),
+            line: range.entry.line(),
+        });
+        let has_equal_neighbours = ranges
+            .windows(2)
+            .any(|pair| pair[0].entry.answer() == pair[1].entry.answer());
         Self {
-            index: A::index(segments.iter().map(|segment| segment.start)),
-            same_answer: match segments.windows(2).any(|pair| pair[0].answer == pair[1].answer) {
-                true => same_answer_runs(&segments),
+            index: A::index(ranges.iter().map(|range| range.start)),
+            segments: segments.collect(),
+            runs: match has_equal_neighbours {
+                true => runs(ranges),
                 false => Box::default(),
             },
-            segments,
         }
     }
 
@@ -92,8 +117,8 @@ impl<A: Address> Segments<A> {
         candidates
     }
 
-    /// Finds the segment of `address`, and the shortest prefix around the address in which every client gets the same
-    /// answer.
+    /// Finds the segment of `address`, and the shortest prefix around the address in which every client is in the same
+    /// group and gets the same answer.
     #[inline(always)]
     pub fn find(&self, address: A, candidates: Candidates) -> Match {
         let candidates = candidates.range();
@@ -103,14 +128,11 @@ impl<A: Address> Segments<A> {
         let at = (candidates.start + not_above).saturating_sub(1);
         let Segment { answer, line, .. } = self.segments[at];
         let differs = |other: Option<&Segment<A>>| other.is_none_or(|other| other.answer != answer);
-        // `same_answer` is read only if a neighbour has the same answer: otherwise it may be empty.
+        // `runs` is read only if a neighbour has the same answer: otherwise it may be empty.
         let (first, after) =
             match differs(self.segments.get(at.wrapping_sub(1))) && differs(self.segments.get(at + 1)) {
                 true => (at, at + 1),
-                false => (
-                    self.same_answer[at].first as usize,
-                    self.same_answer[at].after as usize,
-                ),
+                false => (self.runs[at].first as usize, self.runs[at].after as usize),
             };
         // The prefix must be long enough to exclude the addresses just before and just after these segments.
         let mut scope = 0;
@@ -130,43 +152,44 @@ impl<A: Address> Segments<A> {
 }
 
 /// Replaces the class of each range by what `of_class` has for it, and merges neighbouring ranges where that is equal.
-pub fn segments<A: Address>(ranges: &Ranges<A>, of_class: &[AnswerAndLine]) -> Box<[Segment<A>]> {
-    let segments = change_points(&ranges.values, of_class).into_iter().map(|at| {
-        let found = of_class[usize::from(ranges.values[at as usize])];
-        Segment {
+pub fn merge<A: Address>(ranges: &Ranges<A>, of_class: &[ClassEntry]) -> Vec<MergedRange<A>> {
+    let merged = change_points(&ranges.values, of_class)
+        .into_iter()
+        .map(|at| MergedRange {
             start: ranges.starts[at as usize],
-            answer: found.answer(),
-            line: found.line(),
-        }
-    });
-    segments.collect()
+            entry: of_class[usize::from(ranges.values[at as usize])],
+        });
+    merged.collect()
 }
 
-/// Whether every address but private ones has this answer.
-pub fn all_have<A: Address>(answer: u16, segments: &[Segment<A>]) -> bool {
-    segments
+/// Whether all addresses but private ones may be in one scope with the clients of `entry`.
+pub fn all_share_scope<A: Address>(entry: ClassEntry, ranges: &[MergedRange<A>]) -> bool {
+    ranges
         .iter()
-        .all(|segment| segment.answer == answer || segment.answer == PRIVATE)
+        .all(|range| range.entry.shares_scope_with(entry) || range.entry == ClassEntry::PRIVATE)
 }
 
-/// Gives private addresses this answer, so that they can share a scope with others.
-pub fn set_private_answer<A: Address>(answer: u16, segments: &mut [Segment<A>]) {
-    for segment in segments.iter_mut().filter(|segment| segment.answer == PRIVATE) {
-        segment.answer = answer;
+/// Gives private addresses the group and the answer of `entry`, so that they can share a scope with others.
+pub fn join_private<A: Address>(entry: ClassEntry, ranges: &mut [MergedRange<A>]) {
+    for range in ranges
+        .iter_mut()
+        .filter(|range| range.entry == ClassEntry::PRIVATE)
+    {
+        range.entry = ClassEntry::new(entry.group(), entry.answer(), PRIVATE);
     }
 }
 
-/// The index of the first range, and of each range whose answer or line differs from that of the range before.
+/// The index of the first range, and of each range whose entry differs from that of the range before.
 ///
 /// Each index is written, and overwritten by the next one unless it is kept: a branch that cannot be predicted takes
 /// several times as long.
-fn change_points(classes: &[u16], of_class: &[AnswerAndLine]) -> Vec<u32> {
+fn change_points(classes: &[u16], of_class: &[ClassEntry]) -> Vec<u32> {
     let mut found = vec![0; classes.len()];
     let Some(&first) = classes.first() else {
         return found;
     };
     // Any value that differs from the first, so that the first range is kept.
-    let mut before = AnswerAndLine(!of_class[usize::from(first)].0);
+    let mut before = ClassEntry(!of_class[usize::from(first)].0);
     let mut count = 0;
     for (at, &class) in classes.iter().enumerate() {
         let here = of_class[usize::from(class)];
@@ -179,13 +202,13 @@ fn change_points(classes: &[u16], of_class: &[AnswerAndLine]) -> Vec<u32> {
 }
 
 /// For each segment, the run that it belongs to.
-fn same_answer_runs<A>(segments: &[Segment<A>]) -> Box<[SameAnswer]> {
-    let runs = segments.chunk_by(|one, next| one.answer == next.answer);
+fn runs<A>(ranges: &[MergedRange<A>]) -> Box<[Run]> {
+    let runs = ranges.chunk_by(|range, next| range.entry.shares_scope_with(next.entry));
     let mut after = 0;
     let of_each = runs.flat_map(|run| {
         let first = after;
         after += run.len() as u32;
-        std::iter::repeat_n(SameAnswer { first, after }, run.len())
+        std::iter::repeat_n(Run { first, after }, run.len())
     });
     of_each.collect()
 }

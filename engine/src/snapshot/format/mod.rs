@@ -17,6 +17,7 @@
 //!          11 sign zone     name n:u8 (tag:u16 private:32 bytes public:64 bytes)*n     a zone of this message
 //!          12 requests      kinds:u8                       that Python answers; see RequestKinds
 //!          13 change zone   name n:u32 (name n:u16 (type:u16 ttl:u32 rdatas)*)*         names without records go
+//!          14 grouped plan  as 5, and group:u16*n          a scope ends where the group changes
 //! list      draw:u8 n:u16 weight:u32*n (if selected by weight)             draw: 0 all, 1 rotate, 2 by weight;
 //!                                                                          3 SERVFAIL, for an answer with n = 0
 //! group     cname:u8 list rdata*
@@ -139,6 +140,10 @@ fn make(
                 Arc::make_mut(&mut after.zones).put(changed);
             }
             12 => Arc::make_mut(&mut after.server_options).requests = RequestKinds(steps.u8()?),
+            14 => {
+                let input = steps.grouped_plan()?;
+                numbered.push(builder.plans.intern(&after.client_classes, input)?);
+            }
             _ => return Err(Unreadable::new("it has an unknown step")),
         }
     }
@@ -176,6 +181,13 @@ impl<'a> Reader<'a> {
             answer_of_class,
             line_of_class,
             lines: lines.into(),
+            group_of_class: Box::default(),
         })
+    }
+
+    fn grouped_plan(&mut self) -> Result<PlanInput, Unreadable> {
+        let mut plan = self.plan()?;
+        plan.group_of_class = self.numbers(plan.answer_of_class.len() as u32, u16::from_le_bytes)?;
+        Ok(plan)
     }
 }
