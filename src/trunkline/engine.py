@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from trunkline import _engine
+from trunkline.lines.catalogue import lines_in
 from trunkline.snapshot.format import encode, split_frames
 from trunkline.snapshot.snapshot import Change
 
@@ -328,14 +329,20 @@ class Engine:
 
         At most 1024 wait. Further ones are lost, and counted in `samples_lost`.
         """
-        return [Sample(*one) for one in self._native.take_samples()]
+        samples = (Sample(*fields) for fields in self._native.take_samples())
+        return [sample._replace(line=lines_in(sample.line)[0]) if sample.line else sample for sample in samples]
 
     def queries_by_line(self) -> Mapping[str, int]:
         """The number of queries for steered names by line."""
-        return self._native.queries_by_line()
+        sums: dict[str, int] = {}
+        for counter, queries in self._native.queries_by_line().items():
+            line = lines_in(counter)[0]
+            sums[line] = sums.get(line, 0) + queries
+        return sums
 
     def queries_by_line_of(self, name: bytes, type_: int) -> Mapping[str, int] | None:
-        """The same for one steered name and type, since its lines last changed; None if it is not steered."""
+        """The queries for one name and type by line or combination of lines, since these last changed; None if it is
+        not steered."""
         counted = self._native.queries_by_line_of(name, type_)
         return None if counted is None else dict(counted)
 

@@ -44,6 +44,12 @@ class Steering:
         """The best line of the client that makes a difference here."""
         return next((line for line in lines if line in self.configured()), "default")
 
+    def group(self, lines: Sequence[str]) -> object:
+        """Equal for clients that try the same members in the same steps, in every list that has a choice."""
+        lists = [self.pools] if self.policy == "source_nearest" else []
+        lists += [pool.members for pool in self.pools if pool.policy == "source_nearest"]
+        return tuple(steps(members, lines, self.parent_lines) for members in lists if len(members) > 1)
+
     def answer(self, lines: Sequence[str], down: frozenset[str]) -> Answer:
         """The answer for a client on these lines, best first, while these addresses are down."""
         up = [pool for pool in self.pools if available(pool, down)]
@@ -74,10 +80,22 @@ def available(pool: Member, down: frozenset[str]) -> bool:
 def nearest(members: Sequence[Member], up: Sequence[Member], lines: Sequence[str], parent_lines: bool) -> Member:
     """The best line that anybody is on decides; if all of it is out: wider ones if that is wished, `default`, the first
     that is there."""
+    tried = tried_lines(members, lines, parent_lines)
+    return next((one for line in tried for one in up if line in one.lines), up[0])
+
+
+def tried_lines(members: Sequence[Member], lines: Sequence[str], parent_lines: bool) -> list[str]:
     matched = next((line for line in lines if any(line in one.lines for one in members)), None)
     wider = WIDER.get(matched or "", ()) if parent_lines else ()
-    tried = [matched, *wider, "default"] if matched else []
-    return next((one for line in tried for one in up if line in one.lines), up[0])
+    return [matched, *wider, "default"] if matched else []
+
+
+def steps(members: Sequence[Member], lines: Sequence[str], parent_lines: bool) -> object:
+    """The members that each tried line adds."""
+    tried = tried_lines(members, lines, parent_lines)
+    first_line = {one.name: next((line for line in tried if line in one.lines), None) for one in members}
+    added = (frozenset(name for name in first_line if first_line[name] == line) for line in dict.fromkeys(tried))
+    return tuple(filter(None, added))
 
 
 def make_answer(how: str, addresses: Sequence[tuple[str, int]]) -> Answer:

@@ -1,8 +1,8 @@
 """For random clients, the answer, the counted line and the scope (RFC 7871 section 7.2.1) equal those of a search
 through all networks.
 
-All addresses within a scope get the same answer, and no shorter scope would be correct. TRUNKLINE_SCOPE=SEED/WORLDS
-selects other random documents.
+All addresses within a scope get the same answer, whichever servers fail. No shorter scope contains only clients that
+try the same members. TRUNKLINE_SCOPE=SEED/WORLDS selects other random documents.
 """
 
 from __future__ import annotations
@@ -39,15 +39,16 @@ QUERIES = 120
 
 @dataclass(frozen=True)
 class Expected:
-    """The line that a query is counted for, and the answer."""
+    """The line that a query is counted for, the answer, and what all clients in its scope have in common."""
 
     line: str
     answer: Answer
+    group: object
 
     @classmethod
     def of(cls, steering: Steering, made: World, bits: int, address: int) -> Expected:
         lines = made.client_networks.lines(bits, address)
-        return cls(steering.counted_under(lines), steering.answer(lines, made.down))
+        return cls(steering.counted_under(lines), steering.answer(lines, made.down), steering.group(lines))
 
 
 @dataclass(frozen=True)
@@ -69,17 +70,17 @@ class Known:
         """Both families."""
         borders = {bits: made.client_networks.borders(bits) for bits in (32, 128)}
         got = {bits: [Expected.of(steering, made, bits, border) for border in borders[bits]] for bits in borders}
-        all_alike = len({one.answer for one in (*got[32], *got[128])}) == 1
+        all_alike = len({one.group for one in (*got[32], *got[128])}) == 1
         sender = Expected.of(steering, made, 32, LOOPBACK)
         for bits, here in borders.items():
             ignored = [made.client_networks.ignored(bits, border) for border in here]
             yield cls(bits, here, got[bits], ignored, sender, all_alike)
 
     @cached_property
-    def answers(self) -> list[Answer | None]:
-        """By client subnet; None if it is ignored and this makes a difference."""
+    def answers(self) -> list[object]:
+        """The answer and the group by client subnet; None if it is ignored and this makes a difference."""
         pairs = zip(self.got, self.ignored, strict=True)
-        return [None if ignored and not self.all_alike else got.answer for got, ignored in pairs]
+        return [None if ignored and not self.all_alike else (got.answer, got.group) for got, ignored in pairs]
 
     @cached_property
     def changes(self) -> list[int]:
@@ -139,16 +140,23 @@ def check_queries(engine: Engine, port: int, made: World, chance: Random) -> int
     known = {(one.name, each.bits): each for one in made.steered for each in Known.of(one, made)}
     questions = [question(made, known, chance) for _ in range(QUERIES)]
     over_udp = [one for one in questions if one.source]
-    counts = {one.name: Counter(engine.queries_by_line_of(text_to_wire(one.name), 1)) for one in made.steered}
+    counts = {one.name: queries_by_first_line(engine, one.name) for one in made.steered}
     for one, reply in zip(over_udp, query_over_udp(port, over_udp), strict=True):
         judge(one, reply, known[one.name, one.bits], made)
         counts[one.name][known[one.name, one.bits].by(one).line] += 1
     for name, expected in counts.items():
-        assert Counter(engine.queries_by_line_of(text_to_wire(name), 1)) == expected, f"lines of {name} in {made}"
+        assert queries_by_first_line(engine, name) == expected, f"lines of {name} in {made}"
     for one in questions:
         if not one.source:
             judge(one, query_directly(engine, one), known[one.name, one.bits], made)
     return len(questions)
+
+
+def queries_by_first_line(engine: Engine, name: str) -> Counter[str]:
+    sums = Counter[str]()
+    for counter, queries in engine.queries_by_line_of(text_to_wire(name), 1).items():
+        sums[counter.partition("+")[0]] += queries
+    return sums
 
 
 def judge(query: Question, reply: Reply, known: Known, made: World) -> None:

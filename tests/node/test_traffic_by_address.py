@@ -16,6 +16,7 @@ from in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
 from test_health_by_line import ONE, all_up, cut_mobile, started
 
 import given
+from line_table import table
 from trunkline.control.diagnostics.explain import client_query
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.documents.plan import plan, plan_rename
@@ -197,14 +198,28 @@ async def test_the_figures_follow_a_server_that_is_down_for_one_line(tmp_path: P
     async with harness.running():
         await all_up(harness)
         clients = Clients(harness, server)
-        clients.minute({MOBILE: 1, TELECOM: 1}, ONE)
+        clients.minute({MOBILE: 9, TELECOM: 1}, ONE)
+        forecast = (await simulate(harness.node, Failing(cuts=["left:mobile"]))).traffic
         await cut_mobile(harness)
-        before = clients.loads()
+        at_once = clients.loads()
         first = clients.minute({MOBILE: 3, TELECOM: 2}, ONE)
         after = clients.loads()
     harness.engine.stop()
-    assert before.estimated == 2  # until the cut, the access domain did not count by line
+    for loads in forecast, at_once:
+        assert (rates(loads.addresses), loads.estimated) == ({"left": 1, "right": 9}, 0)
     assert (rates(after.addresses), after.estimated) == ({"left": first["a"], "right": first["b"]}, 0)
+
+
+async def test_queries_are_counted_by_the_lines_of_both_levels_and_reported_under_the_first(tmp_path: Path) -> None:
+    by_region = [{"address": "a", "lines": ["cn_region_beijing"]}, {"address": "b", "lines": ["default"]}]
+    by_carrier = [{"pool": "P", "lines": ["mobile"]}, {"pool": "Q", "lines": ["default"]}]
+    lists = given.pool("P", by_region, policy="source_nearest"), given.pool("Q", "c")
+    networks = {"10.1.0.0/24": ["mobile", "cn_region_beijing"], "10.2.0.0/16": ["mobile", "cn_region_hebei"]}
+    async with serving(tmp_path, *lists, given.domain(GTM, by_carrier, policy="source_nearest")) as clients:
+        await clients.node.use_table(table(networks))
+        assert clients.minute({"10.1.0.1": 3, "10.2.0.1": 2, ABROAD: 1}) == {"a": 3, "b": 2, "c": 1}
+        assert (rates(clients.loads().addresses), clients.loads().estimated) == ({"a": 3, "b": 2, "c": 1}, 0)
+        assert clients.node.engine.queries_by_line() == {"mobile": 300, "default": 60}
 
 
 async def test_queries_leave_the_figures_after_a_minute(tmp_path: Path) -> None:

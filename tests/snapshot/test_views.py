@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from line_table import table
 from trunkline.lines.table import LineTable
 from trunkline.snapshot.views import Views
+from trunkline.steering.client_groups import LineUse
 
 TABLE = table({
     "10.1.0.0/16": ["cn_mobile_beijing", "cn_region_beijing"],
@@ -53,9 +54,10 @@ def test_without_configured_lines_there_is_one_view() -> None:
 def test_a_plan_gives_each_class_the_answer_of_its_view_and_equal_plans_are_one() -> None:
     views = Views.of(TABLE, frozenset({"mobile"}))
     answers = [10 * number for number in range(len(views.distinct))]
-    plan = views.plan(answers)
+    grouping = views.grouping(LineUse())
+    plan = views.plan(answers, grouping)
     assert plan.answer_of_class == tuple(10 * view for view in views.of_class)
-    assert views.plan(list(answers)) is plan
+    assert views.plan(list(answers), views.grouping(LineUse())) is plan
 
 
 @given(st.frozensets(st.sampled_from(LINES)))

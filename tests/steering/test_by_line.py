@@ -87,17 +87,24 @@ def test_without_the_setting_one_verdict_applies_to_all():
 
 
 @pytest.mark.parametrize("policy", ["source_nearest", "round_robin", "sequence", "fastest"])
-def test_if_all_locations_agree_answers_and_scopes_are_as_without_it(policy):
+def test_if_all_locations_agree_answers_are_as_without_it(policy):
     domain = given.tutorial_config().access_domains[KEY].model_copy(update={"policy": policy})
     for number in range(8):
         broken = {(place, one) for place in CARRIERS for bit, one in enumerate(CARRIERS) if number >> bit & 1}
-        assert responses(tutorial(domain), broken) == responses(tutorial(domain, by_line=False), broken)
+        with_it, without = (responses(tutorial(domain, by_line=by_line), broken) for by_line in (True, False))
+        assert [servers for servers, _ in with_it.values()] == [servers for servers, _ in without.values()]
+
+
+def test_scopes_stay_the_same_in_every_failure():
+    for config in tutorial(), tutorial(by_line=False):
+        for broken in map(broken_paths, (0, 1, 0b1001001, 0b110110110, 511)):
+            assert [responses(config, broken)[carrier][1] for carrier in CARRIERS] == [16, 16, 16]
 
 
 @pytest.mark.parametrize("policy", ["round_robin", "sequence", "weight"])
 def test_every_policy_depends_on_the_line_and_has_the_scope_for_it(policy):
     config = tutorial(given.domain(pools=["Mobile", "Telecom"], policy=policy))
-    assert {scope for _, scope in responses(config, set()).values()} == {0}
+    assert [responses(config, set())[carrier][1] for carrier in CARRIERS] == [16, 16, 16]
     found = responses(config, {("unicom", "mobile"), ("telecom", "telecom")})
     assert (found["unicom"][0], found["telecom"][0]) == ({"telecom"}, {"mobile"})
     assert found["unicom"][1] == found["telecom"][1] == 16

@@ -16,6 +16,7 @@ from threading import Lock
 
 from trunkline.engine import Engine
 from trunkline.health.recent import CheckCounts, Recent
+from trunkline.lines.catalogue import lines_in
 from trunkline.node.journal import write_whole
 from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import EVERY, QueryMeter, name_text, type_text
@@ -112,9 +113,9 @@ def divided_sums(counts: Counts, published: EngineState, seconds: float) -> dict
     """The queries by line of each access domain, and where the present answers send them; the largest of each kind."""
     lines = Counter[str]()
     for (key, codes), queries in counts.items():
-        for line, count in zip(codes, queries, strict=True):
+        for code, count in zip(codes, queries, strict=True):
             if count:
-                lines[f"{key}/{line}"] += count
+                lines[f"{key}/{lines_in(code)[0]}"] += count
     divided = divide(counts, published.compiled, published.compiler.table)
     found: dict[SeriesKind, Mapping[str, float]] = {
         SeriesKind.ACCESS_DOMAIN_LINE_QUERIES: lines,

@@ -32,12 +32,15 @@ from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import Reason
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity, limits_of, request_kinds, server_options_of
 from trunkline.snapshot.snapshot import Answer, Group, Plan, Snapshot, Steered, SteeredKey, ZoneRecords
-from trunkline.snapshot.views import View, Views
+from trunkline.snapshot.views import Grouping, View, Views
 from trunkline.snapshot.zone import compile_zone, with_serial
 from trunkline.steering.choice import Choice, ChosenPool, Draw
-from trunkline.steering.choose import active_member, choose_for_each, configured_lines, deciding_lines, ranking_of
+from trunkline.steering.choose import active_member, choose_for_each, configured_lines, ranking_of, split_lines
+from trunkline.steering.client_groups import LineUse, LocationLines, depends_on_locations, location_lines
 
 MOST_PASSING_VIEWS = 256
+
+MAX_CACHED_GROUPINGS = 4096
 
 Choices = Mapping[View, Choice]
 """The choices of an access domain, by view of the client's lines."""
@@ -139,6 +142,9 @@ class Compiler:
         has_new_table = before.snapshot.client_classes is not self.table.client_classes
         choices, steered, removed = dict[str, Choices](), dict[SteeredKey, Steered](), list[str]()
         served = dict[AnswerKey, Served]()
+        locations = location_lines(config)
+        if regrouped := _regrouped_domains(before.config, config):
+            keys = {*keys, *regrouped}
         for key in sorted_in_steps(keys):  # in the order of the documents in memory, which is much faster for very many
             domain = config.access_domains.get(key)
             if domain is None or not domain.enabled:
@@ -151,12 +157,13 @@ class Compiler:
                 found = served.get(settings)
                 if found is None:
                     earlier = before.choices.get(key) if before.config is config else None
-                    found = served[settings] = self._serve(domain, config, availability, earlier)
+                    found = served[settings] = self._serve(domain, config, availability, earlier, locations)
             except Exception as error:
                 failures[domain.kind, key] = internal_error(error)
                 if known and not has_new_table:
                     continue
-                found = _same_for_all(self.views(frozenset()), Draw.FAIL)  # resolvers then query another server
+                # Resolvers then query another server.
+                found = _same_for_all(self.views(frozenset()), self._grouping(LineUse()), Draw.FAIL)
             choices[key] = found.choices
             entry = Steered(*name, domain.ttl, found.plan, found.answers)
             if has_new_table or entry != known:
@@ -185,6 +192,10 @@ class Compiler:
         return lru_cache(MOST_PASSING_VIEWS)(partial(Views.of, self.table))
 
     @cached_property
+    def _grouping(self) -> Callable[[LineUse], Grouping]:
+        return lru_cache(MAX_CACHED_GROUPINGS)(lambda use: self.views(use.lines).grouping(use))
+
+    @cached_property
     def representatives(self) -> Mapping[str, str]:
         """For each line that is the best match of some client: the address of such a client."""
         return self.table.representatives()
@@ -195,16 +206,23 @@ class Compiler:
         return coverage(self.table)
 
     def _serve(
-        self, domain: AccessDomain, config: Config, availability: Availability, earlier: Choices | None
+        self,
+        domain: AccessDomain,
+        config: Config,
+        availability: Availability,
+        earlier: Choices | None,
+        locations: LocationLines,
     ) -> Served:
         """The answers of an enabled access domain.
 
         If it has no enabled address, the zone's own records of that type are returned, or NODATA if there are none.
         """
-        lines = deciding_lines(domain, config, availability)
-        views = self.views(lines) if lines == configured_lines(domain, config) else self._passing_views(lines)
+        configured = configured_lines(domain, config)
+        lines = configured | split_lines(domain, config, availability)
+        views = self.views(lines) if lines == configured else self._passing_views(lines)
+        grouping = self._grouping(LineUse.of(domain, config, locations))
         choices = choose_for_each(domain, views.distinct, config, availability, earlier)
-        return _served(views, choices, domain) if choices else _same_for_all(views, Draw.ALL)
+        return _served(views, grouping, choices, domain) if choices else _same_for_all(views, grouping, Draw.ALL)
 
     def _compile_zones(
         self, config: Config, copied: Mapping[str, int], failures: dict[Key, Reason]
@@ -254,16 +272,32 @@ def answer_key(domain: AccessDomain, config: Config) -> AnswerKey:
     )
 
 
-def _same_for_all(views: Views, draw: Draw) -> Served:
+def _regrouped_domains(before: Config, after: Config) -> list[str]:
+    """The access domains whose clients may be in other groups, because other locations decide for them."""
+    if before is after:
+        return []
+    locations = location_lines(after)
+    is_switched = bool(locations) and before.settings.by_line != after.settings.by_line
+    if locations == location_lines(before) and not is_switched:
+        return []
+    return [
+        key
+        for config in (before, after)
+        for key, domain in config.access_domains.items()
+        if depends_on_locations(domain, config)
+    ]
+
+
+def _same_for_all(views: Views, grouping: Grouping, draw: Draw) -> Served:
     """Without any choice: the zone's own records, or SERVFAIL."""
-    return Served({}, views.plan([0] * len(views.distinct)), (Answer(draw, ()),))
+    return Served({}, views.plan([0] * len(views.distinct), grouping), (Answer(draw, ()),))
 
 
-def _served(views: Views, choices: Choices, domain: AccessDomain) -> Served:
+def _served(views: Views, grouping: Grouping, choices: Choices, domain: AccessDomain) -> Served:
     """The answers for all views.
 
     Equal answers are stored once: the engine then sees that neighbouring networks get the same answer, and returns an
-    EDNS client subnet scope for all of them, so that resolvers can cache the answer for more clients.
+    EDNS client subnet scope for all that are in one group, so that resolvers can cache the answer for more clients.
     """
     numbers = dict[Answer, int]()
     number_of = dict[int, int]()  # by the identity of a choice, because hashing it is slow
@@ -271,7 +305,8 @@ def _served(views: Views, choices: Choices, domain: AccessDomain) -> Served:
         if id(choice) not in number_of:
             answer = answer_of(choice, names_apart=domain.type != "CNAME")
             number_of[id(choice)] = numbers.setdefault(answer, len(numbers))
-    return Served(choices, views.plan([number_of[id(choices[view])] for view in views.distinct]), tuple(numbers))
+    answer_of_view = [number_of[id(choices[view])] for view in views.distinct]
+    return Served(choices, views.plan(answer_of_view, grouping), tuple(numbers))
 
 
 def answer_of(choice: Choice, *, names_apart: bool) -> Answer:

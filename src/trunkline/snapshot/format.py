@@ -183,7 +183,9 @@ def _plan(plan: Plan) -> bytes:
     lines = column.pack(*plan.line_of_class) if plan.line_of_class else bytes(len(answers))
     codes = [code.encode() for code in plan.lines or (DEFAULT,)]
     texts = b"".join(_short(code) for code in codes)
-    return b"".join([b"\x05", _U32.pack(count), answers, lines, _U16.pack(len(codes)), texts])
+    groups = column.pack(*plan.group_of_class) if plan.group_of_class else b""
+    step = b"\x0e" if groups else b"\x05"
+    return b"".join([step, _U32.pack(count), answers, lines, _U16.pack(len(codes)), texts, groups])
 
 
 def _answer(answer: Answer) -> bytes:

@@ -44,12 +44,17 @@ class Plan:
     """For each client class of the line table, the index of its answer.
 
     `line_of_class` has the index in `lines` of the line that each class is counted under. Without lines, all classes
-    are counted under "default".
+    are counted under "default". A line may be a combination, such as `telecom+cn_region_xinan`: logs and metrics then
+    have the first one.
+
+    `group_of_class` has the group of each class: a client subnet scope ends where the answer or the group changes.
+    Without it, all classes are in one group.
     """
 
     answer_of_class: tuple[int, ...]
     line_of_class: tuple[int, ...] = ()
     lines: tuple[str, ...] = ()
+    group_of_class: tuple[int, ...] = ()
 
 
 class Steered(NamedTuple):

@@ -6,18 +6,20 @@ A query counts for the address that comes first in its answer, because most clie
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cache
 from typing import NamedTuple
 
-from trunkline.lines.catalogue import DEFAULT
+from trunkline.lines.catalogue import DEFAULT, lines_in
 from trunkline.lines.table import LineTable
 from trunkline.snapshot.compile import Choices, Compiled
 from trunkline.snapshot.views import View
 from trunkline.steering.choice import Choice, ChosenPool, Draw
 
 Lines = tuple[str, ...]
-"""All lines that the queries of an access domain were counted under: each under the best one that its client is on."""
+"""All lines that the queries of an access domain were counted under: each under the best one that its client is on.
+Some may be combinations of lines."""
 
 Counts = Mapping[tuple[str, Lines], Sequence[int]]
 """By the key of an access domain and its lines: the queries on each of these."""
@@ -98,6 +100,19 @@ def _by_choices(counts: Counts, compiled: Compiled) -> Iterable[tuple[Choices, L
     return ((choices, lines, [*map(sum, zip(*rows, strict=True))]) for (_, lines), (choices, rows) in alike.items())
 
 
+def _counter_finder(counters: Lines) -> Callable[[Sequence[str]], str]:
+    """A function from the lines of a client to the counter of its queries: the one with its most specific lines."""
+    lines_of = {counter: frozenset(lines_in(counter)) for counter in counters}
+    used = frozenset[str]().union(*lines_of.values())
+
+    @cache
+    def best_counter(client_lines: tuple[str, ...]) -> str:
+        matching = (counter for counter, lines in lines_of.items() if lines.issubset(client_lines))
+        return max(matching, key=lambda counter: [line in lines_of[counter] for line in client_lines], default=DEFAULT)
+
+    return lambda client_lines: best_counter(tuple(filter(used.__contains__, client_lines)))
+
+
 ClassesByView = dict[View, list[int]]
 
 
@@ -112,9 +127,11 @@ class _Clients:
         """For each of these lines the client classes that are counted under it, by the view that they have."""
         if (lines, views) not in self._known:
             found = self._known[lines, views] = {DEFAULT: {}}
-            counted, used = frozenset(lines), frozenset[str]().union(*views)
+            counter_of = _counter_finder(lines)
+            used = frozenset[str]().union(*views)
             for number, labels in enumerate(self.table.classes):
-                line, view = next(filter(counted.__contains__, labels), DEFAULT), (*filter(used.__contains__, labels),)
+                line = counter_of(labels)
+                view = tuple(filter(used.__contains__, labels))
                 if view in views:
                     found.setdefault(line, {}).setdefault(view, []).append(number)
         return self._known[lines, views]

@@ -2,16 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
 
-from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.table import LineTable
 from trunkline.snapshot.snapshot import Plan
+from trunkline.steering.client_groups import LineUse
 
 View = tuple[str, ...]
 """The configured lines of a client, best first. A choice depends on nothing else."""
+
+
+@dataclass(frozen=True, eq=False)
+class Grouping:
+    """The parts of a plan that do not depend on health; see `Plan`. Equal ones are the same object."""
+
+    group_of_class: tuple[int, ...]
+    line_of_class: tuple[int, ...]
+    lines: tuple[str, ...]
 
 
 @dataclass(frozen=True)
@@ -20,7 +28,8 @@ class Views:
 
     distinct: tuple[View, ...]
     of_class: tuple[int, ...]
-    _plans: dict[tuple[int, ...], Plan] = field(default_factory=dict, repr=False)
+    _plans: dict[tuple[tuple[int, ...], Grouping], Plan] = field(default_factory=dict, repr=False)
+    _groupings: dict[tuple[tuple[int, ...], tuple[str, ...]], Grouping] = field(default_factory=dict, repr=False)
 
     @classmethod
     def of(cls, table: LineTable, configured: frozenset[str]) -> Views:
@@ -31,19 +40,34 @@ class Views:
         """The views for a subset of the configured lines. Faster than `of`, as there are fewer views than classes."""
         numbers: dict[View, int] = {}
         of_view = [numbers.setdefault(tuple(filter(fewer.__contains__, view)), len(numbers)) for view in self.distinct]
-        return Views(tuple(numbers), tuple([of_view[view] for view in self.of_class]))
+        return Views(tuple(numbers), self._by_class(of_view))
 
-    def plan(self, answer_of_view: Sequence[int]) -> Plan:
+    def grouping(self, use: LineUse) -> Grouping:
+        """The group of each class, and the line that it is counted under. These must be the views for `use.lines`."""
+        group_of_view = _numbered(map(use.group_of, self.distinct))
+        line_of_view = tuple(map(use.counted_under, self.distinct))
+        key = group_of_view, line_of_view
+        if key not in self._groupings:
+            line_of_class = self._by_class(_numbered(line_of_view))
+            lines = tuple(dict.fromkeys(line_of_view))
+            self._groupings[key] = Grouping(self._by_class(group_of_view), line_of_class, lines)
+        return self._groupings[key]
+
+    def plan(self, answer_of_view: Sequence[int], grouping: Grouping) -> Plan:
         """The plan with the answer of each class. Equal plans are the same object."""
-        wanted = tuple(answer_of_view)
-        if wanted not in self._plans:
-            line_of_class, lines = self.counted
-            self._plans[wanted] = Plan(tuple(wanted[view] for view in self.of_class), line_of_class, lines)
-        return self._plans[wanted]
+        key = tuple(answer_of_view), grouping
+        if key not in self._plans:
+            answers = self._by_class(answer_of_view)
+            do_groups_share_answers = len({*zip(answers, grouping.group_of_class, strict=True)}) > len({*answers})
+            groups = grouping.group_of_class if do_groups_share_answers else ()
+            self._plans[key] = Plan(answers, grouping.line_of_class, grouping.lines, groups)
+        return self._plans[key]
 
-    @cached_property
-    def counted(self) -> tuple[tuple[int, ...], tuple[str, ...]]:
-        """The index of the line that each class is counted under (the best of its view), and these lines."""
-        numbers: dict[str, int] = {}
-        best = [numbers.setdefault(view[0] if view else DEFAULT, len(numbers)) for view in self.distinct]
-        return tuple(best[view] for view in self.of_class), tuple(numbers)
+    def _by_class(self, of_view: Sequence[int]) -> tuple[int, ...]:
+        return tuple([of_view[view] for view in self.of_class])
+
+
+def _numbered(values: Iterable[Hashable]) -> tuple[int, ...]:
+    """A number for each value, from 0 in the order of first occurrence."""
+    numbers: dict[Hashable, int] = {}
+    return tuple([numbers.setdefault(value, len(numbers)) for value in values])

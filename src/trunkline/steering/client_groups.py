@@ -1,0 +1,143 @@
+"""Sorts the clients of an access domain into groups that no change of health can separate.
+
+The groups follow from the configuration alone, so they stay the same in a failure. They are needed twice:
+
+- A client subnet scope never contains two groups, even while they get the same answer. Some resolvers refresh an answer
+  by asking for the scope that they were given, so all its clients would keep the answer for its first address.
+- Queries are counted by the lines that decide, so that a forecast knows how many would move.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Hashable, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.health.by_line import ByLine, locations_by_line, without_repeats
+from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, combine
+from trunkline.policies import find_policy
+
+MAX_COUNTED_LINES = 3
+"""Lines in the code of one counter, which has at most 255 bytes."""
+
+MemberLines = tuple[tuple[str, ...], ...]
+"""The lines of each member of a list, as operators wrote them."""
+
+LocationLines = ByLine[frozenset[str]]
+"""Lines with the locations on them."""
+
+
+@dataclass(frozen=True)
+class LineUse:
+    """Everything that makes the answers of an access domain depend on the client, now or after a change of health.
+
+    lists         the lists of pools or addresses whose policy uses lines
+    parent_lines  whether wider lines replace one that has no available member
+    locations     the locations that decide for the clients on their lines; empty if all decide for everybody
+    """
+
+    lists: tuple[MemberLines, ...] = ()
+    parent_lines: bool = False
+    locations: LocationLines = ()
+
+    @classmethod
+    def of(cls, domain: AccessDomain, config: Config, locations: LocationLines) -> LineUse:
+        """`locations` is the result of `location_lines`, which is the same for all access domains."""
+        lists: list[MemberLines] = []
+        if find_policy(domain.policy).by_line:
+            lists.append(tuple([ref.lines for ref in domain.pools]))
+        for ref in domain.pools:
+            pool = config.pools[ref.pool]
+            if find_policy(pool.policy).by_line:
+                lists.append(tuple([member.lines for member in pool.addresses]))
+        deciding = locations if locations and depends_on_locations(domain, config) else ()
+        return cls(tuple(lists), domain.parent_lines, deciding)
+
+    @cached_property
+    def lines(self) -> frozenset[str]:
+        """The lines that make a difference."""
+        return frozenset(self._locations_on).union(*self._members_on)
+
+    def group_of(self, client_lines: Sequence[str]) -> Hashable:
+        """Equal for clients that always get the same answer. Their lines begin with the most specific one."""
+        candidates = tuple(
+            self._candidates(members_on, client_lines)
+            for members, members_on in zip(self.lists, self._members_on, strict=True)
+            if len(members) > 1
+        )
+        return candidates, self._deciding_locations(client_lines)
+
+    def counted_under(self, client_lines: Sequence[str]) -> str:
+        """The client's best line in the lists. It is combined with other lines that decide, in lists or by their
+        locations."""
+        in_lists = {_best(members_on, client_lines) for members_on in self._members_on}
+        deciding = [line for line in client_lines if line in in_lists]
+        deciding.append(_best(self._locations_on, client_lines) or DEFAULT)
+        counted: list[str] = []
+        for line in deciding:
+            is_implied = line == DEFAULT or any(line in (known, *ancestors(known)) for known in counted)
+            if not is_implied:
+                counted.append(line)
+        return combine(counted[:MAX_COUNTED_LINES]) or DEFAULT
+
+    @cached_property
+    def _members_on(self) -> list[dict[str, frozenset[int]]]:
+        """For each list, the positions of the members on each line."""
+        return [_positions_by_line(members) for members in self.lists]
+
+    @cached_property
+    def _locations_on(self) -> dict[str, frozenset[str]]:
+        return dict(self.locations)
+
+    def _candidates(self, members_on: dict[str, frozenset[int]], client_lines: Sequence[str]) -> Hashable:
+        """The members that the client gets first, then those that replace them."""
+        best = _best(members_on, client_lines)
+        if best is None:
+            return ()
+        wider = ancestors(best) if self.parent_lines else (DEFAULT,)
+        return _each_once([members_on[line] for line in (best, *wider) if line in members_on])
+
+    def _deciding_locations(self, client_lines: Sequence[str]) -> Hashable:
+        """The locations that decide for the client, then those that do if these have no report."""
+        return _each_once([self._locations_on[line] for line in client_lines if line in self._locations_on])
+
+
+def location_lines(config: Config) -> LocationLines:
+    """The lines with locations, without those that have the same ones as the next wider line."""
+    by_line = locations_by_line({*config.locations, *config.found_lines}, config)
+    return without_repeats(dict(by_line), lambda places: places)
+
+
+def depends_on_locations(domain: AccessDomain, config: Config) -> bool:
+    """Whether the reports of the locations on a line can change the answer for that line alone."""
+    pools = [config.pools[ref.pool] for ref in domain.pools]
+    policies = {domain.policy, *(pool.policy for pool in pools)}
+    if not (config.settings.by_line or any(find_policy(policy).by_time for policy in policies)):
+        return False
+    addresses = {ref.address for pool in pools for ref in pool.addresses}
+    return len(addresses) > 1 and any(config.addresses[name].monitors for name in addresses)
+
+
+def _best(by_line: Container[str], client_lines: Sequence[str]) -> str | None:
+    return next((line for line in client_lines if line in by_line), None)
+
+
+def _positions_by_line(members: MemberLines) -> dict[str, frozenset[int]]:
+    positions: dict[str, set[int]] = {}
+    for position, lines in enumerate(members):
+        for line in lines:
+            positions.setdefault(canonical(line), set()).add(position)
+    return {line: frozenset(on_line) for line, on_line in positions.items()}
+
+
+def _each_once(sets: Sequence[frozenset[Hashable]]) -> tuple[frozenset[Hashable], ...]:
+    """Each set without the elements of earlier ones, which are tried first. Sets that become empty are left out."""
+    seen = frozenset[Hashable]()
+    remaining = []
+    for elements in sets:
+        if new := elements - seen:
+            remaining.append(new)
+            seen |= new
+    return tuple(remaining)

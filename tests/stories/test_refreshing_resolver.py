@@ -1,0 +1,95 @@
+"""PowerDNS Recursor refreshes a busy answer early, by asking for the scope that it was given."""
+
+import shutil
+import subprocess
+from contextlib import contextmanager
+
+import dns.edns
+import dns.exception
+import dns.message
+import dns.query
+import pytest
+from processes import CLIENTS, addresses_of, eventually, running_node
+
+import given
+from ports import free_port
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.settings import Settings
+
+pytestmark = pytest.mark.skipif(not shutil.which("pdns_recursor"), reason="needs PowerDNS Recursor")
+
+SERVERS = {"mobile": "192.0.2.1", "telecom": "192.0.2.2"}
+PLACES = ("mobile", "telecom", "unicom")
+NAMES = ("near.example.com", "sequence.example.com")
+TTL = 5
+
+
+def documents():
+    members = [{"address": line, "lines": [line, "default"]} for line in SERVERS]
+    return [
+        Settings(by_line=True),
+        given.zone(),
+        *(Location(name=line, lines=(line,)) for line in PLACES),
+        given.monitor(port=80, interval=600, places=PLACES),
+        *(given.address(line, endpoint, monitors=["web"]) for line, endpoint in SERVERS.items()),
+        given.pool("near", members, policy="source_nearest"),
+        given.pool("sequence", SERVERS, policy="sequence"),
+        *(given.domain(name, [name.partition(".")[0]], ttl=TTL) for name in NAMES),
+    ]
+
+
+def report(client, place, down=()):
+    fields = {"monitor": "web", "port": 80, "ago": 0, "lasts": 1800}
+    reports = [
+        {"address": name, "endpoint": endpoint, "state": "alert" if name in down else "ok", **fields}
+        for name, endpoint in SERVERS.items()
+    ]
+    client.request("POST", "/v1/reports", json={"place": place, "reports": reports})
+
+
+@contextmanager
+def running_resolver(folder, node):
+    """It knows only the node: no root hints, and no query for security updates."""
+    port = free_port()
+    settings = {
+        "local-address": f"127.0.0.1:{port}",
+        "query-local-address": "127.0.0.1",
+        "socket-dir": ".",
+        "hint-file": "no",
+        "dnssec": "off",
+        "security-poll-suffix": "",
+        "dont-query": "",
+        "threads": "1",
+        "disable-packetcache": "yes",
+        "forward-zones": f".=127.0.0.1:{node.dns}",
+        "use-incoming-edns-subnet": "yes",
+        "edns-subnet-allow-list": "127.0.0.1",
+        "refresh-on-ttl-perc": "90",
+    }
+    (folder / "recursor.conf").write_text("".join(f"{name}={value}\n" for name, value in settings.items()))
+    with subprocess.Popen(["pdns_recursor", f"--config-dir={folder}"], cwd=folder) as resolver:
+        try:
+            yield port
+        finally:
+            resolver.kill()
+
+
+def resolved(port, name, line):
+    query = dns.message.make_query(name, "A", options=[dns.edns.ECSOption(CLIENTS[line], 24)])
+    try:
+        return addresses_of(dns.query.udp(query, "127.0.0.1", timeout=1, port=port))
+    except dns.exception.Timeout:
+        return set()
+
+
+def test_the_users_of_a_carrier_leave_the_server_that_it_has_lost_and_come_back(tmp_path):
+    with running_node(tmp_path / "state") as node, running_resolver(tmp_path, node) as port:
+        eventually(node.is_ready)
+        with node.client() as client:
+            client.apply(documents())
+            report(client, "telecom")
+            report(client, "unicom")
+            for down, server in (((), "mobile"), (["mobile"], "telecom"), ((), "mobile")):
+                report(client, "mobile", down)
+                wanted = [{SERVERS[server]}] * len(NAMES)
+                eventually(lambda: [resolved(port, name, "mobile") for name in NAMES], wanted.__eq__)
