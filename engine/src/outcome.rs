@@ -18,6 +18,8 @@ pub struct Outcome {
     /// The offset of the name that rate limits count; see `Resolution`. It is in the question, so it is the same in
     /// query and response.
     pub counts_as: u16,
+    /// The name cannot be an invented one; see `Resolution`.
+    pub is_listed: bool,
 }
 
 impl Outcome {
@@ -31,13 +33,14 @@ impl Outcome {
             has_valid_cookie: false,
             signed: false,
             counts_as: QUESTION_AT as u16,
+            is_listed: true,
         }
     }
 
     /// Whether a query for a random name from a forged address can have this result: an error, or a name that no zone
     /// lists, such as one below a wildcard.
     pub fn is_expendable(&self) -> bool {
-        !self.has_valid_cookie && (self.code != rcode::NOERROR || usize::from(self.counts_as) != QUESTION_AT)
+        !self.has_valid_cookie && (self.code != rcode::NOERROR || !self.is_listed)
     }
 }
 
@@ -47,15 +50,15 @@ mod tests {
 
     #[test]
     fn errors_and_unlisted_names_are_expendable_unless_the_client_has_a_valid_cookie() {
-        for (code, counts_as, expected) in [
-            (rcode::NOERROR, 12, false),
-            (rcode::NOERROR, 20, true),
-            (rcode::NXDOMAIN, 20, true),
-            (rcode::REFUSED, 12, true),
+        for (code, is_listed, expected) in [
+            (rcode::NOERROR, true, false),
+            (rcode::NOERROR, false, true),
+            (rcode::NXDOMAIN, false, true),
+            (rcode::REFUSED, true, true),
         ] {
             let mut outcome = Outcome::new(code);
-            outcome.counts_as = counts_as;
-            assert_eq!(outcome.is_expendable(), expected, "{code} {counts_as}");
+            outcome.is_listed = is_listed;
+            assert_eq!(outcome.is_expendable(), expected, "{code} {is_listed}");
             outcome.has_valid_cookie = true;
             assert!(!outcome.is_expendable());
         }

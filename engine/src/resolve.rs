@@ -9,6 +9,7 @@
 //! | is at or below a delegation (a zone cut) | the name servers of the other zone |
 //! | is below a DNAME, or has a CNAME | this record, then the same search for its target |
 //! | has records of the type | these |
+//! | has a steered CNAME in place of its addresses | this CNAME, then the same search for its target |
 //! | exists, without such records | NODATA: no records, only the SOA record |
 //! | does not exist | NXDOMAIN and the SOA record |
 
@@ -44,6 +45,8 @@ pub struct Resolution {
     /// invented names is limited: it is the name above the wildcard, the origin of the zone that does not contain them,
     /// the delegation or the DNAME.
     pub counts_as: u16,
+    /// The first name cannot be an invented one: it exists without a wildcard, and is not below a delegation or DNAME.
+    pub is_listed: bool,
     /// Some of the names are in a signed zone.
     pub signed: bool,
     /// The offset of the name for which a negative answer was given.
@@ -73,6 +76,7 @@ pub fn resolve(
             scope: 0,
             steered: false,
             counts_as: QUESTION_AT as u16,
+            is_listed: true,
             signed: false,
             denied_at: None,
         },
@@ -173,7 +177,7 @@ impl<'w> Walk<'w, '_> {
         match self.snapshot.find(step.zone, name) {
             Some(here) => {
                 if let Some(encloser) = here.wildcard_of {
-                    self.count_as(step, encloser);
+                    self.count_unlisted_as(step, encloser);
                 }
                 match self.answer_alias(step, here) {
                     Some(next) => next,
@@ -182,9 +186,11 @@ impl<'w> Walk<'w, '_> {
                 }
             }
             None => {
-                // The name of a zone of ours exists, even if this zone does not delegate it.
-                if !self.snapshot.hosts(name) {
+                // A zone of ours exists even if this zone does not delegate it, and so do the names above it: NXDOMAIN
+                // would deny all names below (RFC 8020).
+                if !self.snapshot.hosts_at_or_below(name) {
                     self.found.code = rcode::NXDOMAIN;
+                    self.found.is_listed &= step.at != QUESTION_AT;
                 }
                 self.deny(step);
                 None
@@ -199,20 +205,48 @@ impl<'w> Walk<'w, '_> {
         }
     }
 
+    /// Like `count_as`, for a name that the zone does not list.
+    fn count_unlisted_as(&mut self, step: &Step<'w, '_>, above: usize) {
+        self.found.is_listed &= step.at != QUESTION_AT;
+        self.count_as(step, above);
+    }
+
     /// A steered CNAME answers queries of every type, like any CNAME, and hides the zone's own records of that name.
-    ///
-    /// The top of a zone and zone cuts keep their records: without them the zone could not be found (RFC 1912 section
-    /// 2.4).
     fn answer_alias(&mut self, step: &Step<'w, '_>, here: NameData<'w>) -> Option<Next> {
         let alias = here.steered?.find(kind::CNAME)?;
-        let is_cut = here.own.is_some_and(|node| node.find(kind::NS).is_some());
-        if is_cut || self.snapshot.hosts(step.name.as_wire()) || kind::coexists_with_cname(self.kind) {
+        if !self.may_answer_with_cname(step, here) {
             return None;
         }
         self.answer_steered(step, alias)
     }
 
-    /// Answers with records of the requested type, else with the zone's CNAME, else with NODATA.
+    /// Answers with the CNAME that this client gets in place of addresses. A name is an alias for all types or for none
+    /// (RFC 1034 section 3.6.2): with NODATA, the result at a resolver would depend on which type was queried first.
+    ///
+    /// An answer that is a CNAME for only a share of the queries does not count. Resolvers would cache the CNAME from
+    /// queries of other types too, and so change the shares.
+    fn answer_alias_of_addresses(&mut self, step: &Step<'w, '_>, here: NameData<'w>) -> Option<Next> {
+        for steered in here.steered?.iter().filter(|steered| steered.has_alias()) {
+            if !self.may_answer_with_cname(step, here) {
+                return None;
+            }
+            let found = steered.find_for_client(self.client);
+            self.found.scope = self.found.scope.max(found.scope);
+            if steered.is_alias(found) {
+                return self.answer_steered(step, steered);
+            }
+        }
+        None
+    }
+
+    /// The top of a zone and zone cuts keep their records: without them the zone could not be found (RFC 1912 section
+    /// 2.4).
+    fn may_answer_with_cname(&self, step: &Step<'w, '_>, here: NameData<'w>) -> bool {
+        let is_cut = here.own.is_some_and(|node| node.find(kind::NS).is_some());
+        !is_cut && !self.snapshot.hosts(step.name.as_wire()) && !kind::coexists_with_cname(self.kind)
+    }
+
+    /// Answers with records of the requested type, else with a CNAME, else with NODATA.
     fn answer(&mut self, step: &Step<'w, '_>, here: NameData<'w>) -> Next {
         let kind = self.kind;
         let steered = here.steered.filter(|_| kind != kind::CNAME);
@@ -228,6 +262,9 @@ impl<'w> Walk<'w, '_> {
             if kind::coexists_with_cname(kind) {
                 break;
             }
+        }
+        if let Some(next) = self.answer_alias_of_addresses(step, here) {
+            return next;
         }
         self.deny(step);
         None
@@ -328,7 +365,7 @@ impl<'w> Walk<'w, '_> {
         if step.at == QUESTION_AT {
             self.found.authoritative = false;
         }
-        self.count_as(step, cut.len());
+        self.count_unlisted_as(step, cut.len());
         let owner = step.owner_above(cut);
         let start = self.response.require(Section::Authority, owner, servers.iter());
         if let Some(start) = start {
@@ -345,7 +382,7 @@ impl<'w> Walk<'w, '_> {
 
     /// Every name below a DNAME is a CNAME, which is synthesized for the query (RFC 6672 section 3).
     fn redirect(&mut self, step: &Step<'w, '_>, above: &[u8], to: &'w Records) -> Next {
-        self.count_as(step, above.len());
+        self.count_unlisted_as(step, above.len());
         if !self.dnames.iter().any(|known| std::ptr::eq(*known, to)) {
             self.dnames.push(to);
             self.response

@@ -7,7 +7,7 @@
 
 use crate::client::{Client, ClientAddress, Transport};
 use crate::cookie::Validity;
-use crate::dnssec::complete::{complete, Request};
+use crate::dnssec::complete::{asks_for_proof, complete, Request};
 use crate::outcome::Outcome;
 use crate::query::Query;
 use crate::refusal::{Refusal, NOTHING_AVAILABLE, NOT_AUTHORITATIVE, NOT_SUPPORTED};
@@ -127,11 +127,12 @@ impl Query<'_> {
             worker,
         );
         let dnssec = self.edns.as_ref().filter(|edns| edns.dnssec_ok && found.signed);
-        if let Some(edns) = dnssec {
+        if dnssec.is_some() || (found.signed && asks_for_proof(question.kind, &found)) {
             let request = Request {
                 kind: question.kind,
                 question_end: question.end,
-                compact_ok: edns.compact_ok,
+                dnssec_ok: dnssec.is_some(),
+                compact_ok: dnssec.is_some_and(|edns| edns.compact_ok),
                 transport: client.transport,
             };
             complete(snapshot, request, &mut found, &mut response, worker);
@@ -152,6 +153,7 @@ impl Query<'_> {
             truncated,
             steered: found.steered,
             counts_as: found.counts_as,
+            is_listed: found.is_listed,
             ..options.outcome(found.code)
         }
     }
@@ -268,13 +270,13 @@ mod tests {
     }
 
     #[test]
-    fn a_pool_of_names_answers_address_queries_with_a_cname_chain() {
+    fn a_pool_of_names_answers_with_a_cname_chain() {
         let (outcome, response) = ask_example("names", 1, 10);
         // The first name of the pool has one address in the zone.
         assert_eq!((outcome.code, answers(&response, "names")), (0, (2, 5)));
         assert!(outcome.steered);
         let (_, other_type) = ask_example("names", 28, 10);
-        assert_eq!(other_type[7], 0);
+        assert_eq!(answers(&other_type, "names"), (1, 5));
     }
 
     #[test]
@@ -350,6 +352,14 @@ mod tests {
             let (outcome, response) = ask(&message).unwrap();
             let counts_as = &response[usize::from(outcome.counts_as)..QUESTION_AT + labels.len() + 13];
             assert_eq!(counts_as, [counted, &WWW[4..17]].concat(), "{why}");
+        }
+    }
+
+    #[test]
+    fn an_empty_answer_for_an_existing_name_is_not_expendable() {
+        for (label, expected) in [("www", false), ("mail", false), ("invented", true), ("sub", true)] {
+            let (outcome, response) = ask_example(label, kind::AAAA as u8, 10);
+            assert_eq!((response[7], outcome.is_expendable()), (0, expected), "{label}");
         }
     }
 

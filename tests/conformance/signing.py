@@ -53,6 +53,10 @@ class Validator:
             for rrset in section:
                 if rrset.rdtype != RdataType.RRSIG:
                     self._check_set(response, section, rrset)
+        for rrset in response.additional:
+            if rrset.rdtype == RdataType.RRSIG:
+                covered = response.find_rrset(response.additional, rrset.name, rrset.rdclass, rrset.covers)
+                self._check_set(response, response.additional, covered)
         self._check_proof(response)
 
     def _check_set(self, response: dns.message.Message, section: list[dns.rrset.RRset], rrset: dns.rrset.RRset) -> None:

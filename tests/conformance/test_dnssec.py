@@ -16,7 +16,7 @@ import dns.rdatatype
 import pytest
 from dns.rdatatype import RdataType
 from example_zones import CLIENTS, CONDUCT, STEERED, ZONES
-from hosting import Serve, change, client_table, is_authoritative, is_truncated, scope, texts
+from hosting import Serve, change, client_table, is_authoritative, is_truncated, scope, texts, zone
 from signing import NXNAME, Validator, listed_types, make_key, signed
 
 from trunkline.engine import Engine
@@ -79,11 +79,11 @@ def proof(response: dns.message.Message) -> tuple[str, set[int]]:
     return nsec.name.to_text(omit_final_dot=True), listed_types(nsec)
 
 
-def types(response: dns.message.Message) -> list[str]:
-    """The types in the answer section, signatures with the type that they cover."""
+def types(response: dns.message.Message, section: str = "answer") -> list[str]:
+    """The types in a section, signatures with the type that they cover."""
     return [
         dns.rdatatype.to_text(rrset.rdtype) + (f" {rrset.covers.name}" if rrset.covers else "")
-        for rrset in response.answer
+        for rrset in getattr(response, section)
     ]
 
 
@@ -96,6 +96,7 @@ def types(response: dns.message.Message) -> list[str]:
         ("*.wild.example.com", "A", ["A", "RRSIG A"]),
         ("WWW.Example.COM", "A", ["A", "RRSIG A"]),
         ("names.example.com", "A", ["CNAME", "RRSIG CNAME", "A", "RRSIG A"]),
+        ("names.example.com", "CNAME", ["CNAME", "RRSIG CNAME"]),
         ("tonet.example.com", "A", ["CNAME", "RRSIG CNAME", "A", "RRSIG A"]),
         ("abroad.example.com", "A", ["CNAME", "RRSIG CNAME"]),
         ("a.deep.moved.example.com", "A", ["DNAME", "RRSIG DNAME", "CNAME", "A", "RRSIG A"]),
@@ -157,6 +158,62 @@ def test_glue_is_not_signed_and_must_not_be_missing(ask: Ask) -> None:
         "ns.sub.example.com. 60 IN AAAA 2001:db8::53",
     ]
     assert is_truncated(ask("www.many.example.com", tcp=False))
+
+
+@pytest.mark.parametrize(
+    ("name", "type", "expected"),
+    [
+        ("example.com", "MX", ["A", "RRSIG A", "AAAA", "RRSIG AAAA"]),
+        ("example.com", "NS", ["A", "RRSIG A"]),
+        ("_sip._udp.example.com", "SRV", ["A", "RRSIG A", "AAAA", "RRSIG AAAA"]),
+        ("www.crowd.example.com", "A", ["A", "AAAA", "AAAA", "RRSIG AAAA"]),  # glue, then a host of the zone
+        ("child.example.com", "NS", ["A"]),
+    ],
+)
+def test_additional_records_of_a_signed_zone_are_signed(ask: Ask, name: str, type: str, expected: list[str]) -> None:
+    assert types(ask(name, type), "additional") == expected
+
+
+def test_addresses_below_another_delegation_are_not_signed() -> None:
+    records = "@ 60 SOA ns1 hostmaster 1 3600 600 86400 300\na 60 NS ns.b\nb 60 NS ns.b\nns.b 60 A 192.0.2.53"
+    host = engine([signed(zone("example.org", records), make_key())])
+    assert types(send(host, "www.a.example.org"), "additional") == ["A"]
+
+
+def test_signatures_of_additional_records_are_left_out_if_they_do_not_fit() -> None:
+    records = "@ 60 SOA ns1 hostmaster 1 3600 600 86400 300\n@ 60 MX 10 mail\nmail 60 A 192.0.2.25"
+    four_keys = signed(zone("a.org", records), *(make_key() for _ in range(4)))
+    response = send(engine([four_keys]), "a.org", "MX", payload=512, tcp=False)
+    assert (is_truncated(response), types(response, "additional")) == (False, ["A"])
+
+
+@pytest.mark.parametrize("edns", [-1, 0], ids=["without EDNS", "without DO"])
+@pytest.mark.parametrize(
+    ("name", "type", "code", "expected"),
+    [
+        ("www.example.com", "NSEC", "NOERROR", ["NSEC"]),
+        ("www.example.com", "RRSIG", "NOERROR", ["RRSIG NSEC"]),
+        ("alias.example.com", "NSEC", "NOERROR", ["NSEC"]),
+        ("a.wild.example.com", "NSEC", "NOERROR", ["NSEC"]),
+        ("a.deep.moved.example.com", "NSEC", "NOERROR", ["DNAME", "CNAME", "NSEC"]),
+        ("nothing.example.com", "NSEC", "NXDOMAIN", []),
+        ("www.sub.example.com", "RRSIG", "NOERROR", []),
+        ("www.child.example.com", "NSEC", "NOERROR", []),
+    ],
+)
+def test_queries_for_nsec_and_rrsig_need_no_flag(
+    name: str, type: str, code: str, expected: list[str], edns: int
+) -> None:
+    query = dns.message.make_query(name, type, use_edns=edns)
+    response = dns.message.from_wire(engine(SIGNED).answer(query.to_wire(), CLIENT) or b"")
+    assert (dns.rcode.to_text(response.rcode()), types(response)) == (code, expected)
+    assert types(response, "authority") in ([[]] if expected else [["SOA"], ["NS"]])
+
+
+def test_the_nsec_record_of_a_pool_of_names_lists_the_cname(ask: Ask) -> None:
+    """Otherwise resolvers would conclude from it that queries for other types have no answer (RFC 8198)."""
+    assert RdataType.CNAME in listed_types(ask("far.example.com", "NSEC").answer[0])
+    assert RdataType.CNAME not in proof(ask("far.example.com", "AAAA"))[1]
 
 
 @pytest.mark.parametrize("payload", [512, 1232])

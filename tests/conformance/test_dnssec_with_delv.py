@@ -23,6 +23,8 @@ EXAMPLE_COM = """
 @ 600 NS ns1
 ns1 600 A 127.0.0.1
 www 600 A 192.0.2.80
+www 600 HTTPS 1 . alpn=h2
+@ 600 MX 10 www
 zero 0 A 192.0.2.81
 a.tree 600 TXT "text"
 *.wild 600 A 192.0.2.82
@@ -66,6 +68,7 @@ def delv(serve: Serve, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cal
         signed(zone("example.com", EXAMPLE_COM.format(ds=ds("secure.example.com", child))), old, top),
         signed(zone("secure.example.com", CHILD), child),
         zone("insecure.example.com", CHILD),
+        zone("below.above.example.com", CHILD),
     ]
     engine = Engine()
     engine.publish(change(client_table({}), zones, STEERED), whole=True)
@@ -94,6 +97,12 @@ def delv(serve: Serve, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cal
         ("all.example.com", "A", [VALID]),
         ("weighted.example.com", "A", [VALID]),
         ("name.example.com", "A", [VALID]),
+        ("name.example.com", "HTTPS", [VALID]),
+        ("name.example.com", "CNAME", [VALID]),
+        ("name.example.com", "AAAA", [VALID]),
+        ("name.example.com", "KEY", [ABSENT]),
+        ("example.com", "MX", [VALID]),
+        ("above.example.com", "A", [ABSENT]),
         ("a.moved.example.com", "TXT", [VALID]),
         ("to-secure.example.com", "A", [VALID]),
         ("to-insecure.example.com", "A", [VALID, UNSIGNED]),

@@ -6,9 +6,12 @@ import dns.message
 import dns.rcode
 import dns.rdatatype
 import pytest
-from hosting import Host, is_authoritative
+from hosting import Host, change, client_table, is_authoritative, zone
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+
+from trunkline.engine import Engine
+from trunkline.snapshot.snapshot import Change
 
 
 @pytest.mark.parametrize(
@@ -85,6 +88,26 @@ def test_soa_is_that_of_the_zone_of_the_last_name(host: Host, name: str, soa: st
     """RFC 2308 section 2.1, RFC 6604: also after aliases; outside the hosted zones the result is unknown."""
     authority = [(rrset.name.to_text(), rrset.rdtype) for rrset in host.ask(name, "MX", tcp=tcp).authority]
     assert authority == ([] if soa is None else [(soa, dns.rdatatype.SOA)])
+
+
+def test_names_above_a_hosted_zone_exist_as_long_as_it_does() -> None:
+    """RFC 8020: NXDOMAIN for them would deny the zone, which its parent does not delegate here."""
+    soa = "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300"
+    parent, first, second = (zone(origin, soa) for origin in ("test", "a.b.c.test", "other.c.test"))
+    engine = Engine()
+
+    def existing() -> list[str]:
+        names = ("b.c.test", "c.test", "x.c.test")
+        responses = {name: engine.answer(dns.message.make_query(name, "A").to_wire(), "127.0.0.1") for name in names}
+        return [name for name, raw in responses.items() if dns.message.from_wire(raw).rcode() == dns.rcode.NOERROR]
+
+    engine.publish(change(client_table({}), [parent, first, second], []), whole=True)
+    engine.publish(change(None, [first], []))  # replaces it
+    assert existing() == ["b.c.test", "c.test"]
+    engine.publish(Change(removed_zones=frozenset({first.origin})))
+    assert existing() == ["c.test"]
+    engine.publish(Change(removed_zones=frozenset({second.origin})))
+    assert existing() == []
 
 
 labels = st.sampled_from(

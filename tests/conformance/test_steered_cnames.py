@@ -101,10 +101,16 @@ def test_scope_is_the_narrowest_in_the_chain(host: Host, name: str, subnet: str,
     assert scope(host.ask(f"{name}.example.com", subnet=subnet)) == length
 
 
-@pytest.mark.parametrize("type", ["AAAA", "MX", "CNAME"])
-def test_pool_of_names_answers_only_address_queries_of_its_type(host: Host, type: str) -> None:
-    response = host.ask("names.example.com", type, subnet="10.0.0.0/8")
-    assert (response.rcode(), response.answer, scope(response)) == (dns.rcode.NOERROR, [], 0)
+@pytest.mark.parametrize("type", ["AAAA", "HTTPS", "MX", "CNAME"])
+def test_pool_of_names_answers_other_types_for_its_clients_only(host: Host, type: str) -> None:
+    by_name = host.ask("far.example.com", type, subnet="10.0.0.0/24")
+    assert (data(by_name, "CNAME"), scope(by_name)) == (["x.above.example.com."], 8)
+    by_address = host.ask("far.example.com", type, subnet="11.0.0.0/24")
+    assert (by_address.rcode(), by_address.answer, scope(by_address)) == (dns.rcode.NOERROR, [], 8)
+
+
+def test_empty_answer_of_a_name_that_is_never_an_alias_is_valid_for_all(host: Host) -> None:
+    assert scope(host.ask("gtm.example.com", "AAAA", subnet="10.0.0.0/24")) == 0
 
 
 def test_steered_wildcard_cname_applies_to_nonexistent_names(host: Host) -> None:

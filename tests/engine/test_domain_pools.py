@@ -8,7 +8,7 @@ from collections.abc import Callable
 import dns.message
 import dns.rdatatype
 import pytest
-from hosting import answer, change, client_table, counted, data, group, names, steered, zone
+from hosting import answer, change, client_table, counted, data, group, names, steered, texts, zone
 
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Answer, Draw, Group
@@ -114,10 +114,30 @@ def test_the_address_of_a_name_in_an_own_zone_is_added(engine: Engine) -> None:
     assert [data(query(engine)) for _ in range(4)] == [["192.0.2.9"], []] * 2
 
 
-def test_a_pool_of_names_is_answered_to_queries_for_any(engine: Engine) -> None:
+@pytest.mark.parametrize("steered_type", ["A", "AAAA"])
+def test_a_pool_of_names_answers_every_type_without_records(engine: Engine, steered_type: str) -> None:
+    publish(engine, steered_type, answer(domain_pool(A)))
+    for type in ("A", "AAAA", "HTTPS", "MX", "CAA", "CNAME", "ANY"):
+        assert data(query(engine, type), "CNAME") == [A], type
+    assert texts(query(engine, "TXT")) == ['www.example.com. 60 IN TXT "own"']
+    assert query(engine, "KEY").answer == []
+
+
+def test_the_cname_is_followed_for_the_queried_type(engine: Engine) -> None:
+    publish(engine, "AAAA", answer(domain_pool("ours.example.com")))
+    assert data(query(engine, "A")) == ["192.0.2.9"]
+
+
+def test_an_access_domain_of_the_queried_type_comes_before_the_cname_of_another(engine: Engine) -> None:
     publish(engine, "A", answer(domain_pool(A)))
-    assert data(query(engine, "ANY"), "CNAME") == [A]
-    assert (data(query(engine, "TXT"), "TXT"), query(engine, "AAAA").answer) == (['"own"'], [])
+    own = steered("www.example.com", answer(group("2001:db8::1")), plan=(0,), type="AAAA")
+    engine.publish(change(None, [], [own]))
+    assert texts(query(engine, "AAAA")) == ["www.example.com. 60 IN AAAA 2001:db8::1"]
+
+
+def test_a_cname_for_a_share_of_the_queries_does_not_answer_other_types(engine: Engine) -> None:
+    publish(engine, "A", answer(domain_pool(A), group("192.0.2.1"), draw=Draw.WEIGHT, weights=(9, 1)))
+    assert [query(engine, "AAAA").answer for _ in range(20)] == [[]] * 20
 
 
 def test_records_behind_a_steered_cname_are_answered_after_its_removal(engine: Engine) -> None:

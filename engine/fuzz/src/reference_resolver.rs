@@ -124,11 +124,29 @@ impl<'w> ReferenceResolver<'w> {
                 self.take(name, 1, &[b"ownA".to_vec()], 1);
                 Next::End(0)
             }
-            _ => {
+            _ => self.alias_of_addresses(name, &here).unwrap_or_else(|| {
                 self.denied = true;
                 Next::End(0)
+            }),
+        }
+    }
+
+    /// The CNAME that this client gets in place of addresses also answers types without records, except at the apex.
+    fn alias_of_addresses(&mut self, name: &Labels, here: &Labels) -> Option<Next> {
+        let is_names = |answer: &Answer| matches!(answer, Answer::Names(..));
+        for kind in [1, 28].into_iter().filter(|_| *here != config_name(0)) {
+            let key = (here.clone(), kind);
+            let steered = self.config.steered.get(&key);
+            let Some(steered) = steered.filter(|steered| steered.answers.iter().any(is_names)) else {
+                continue;
+            };
+            let (number, scope) = steered.answer_for(self.sender, self.subnet);
+            self.scope = self.scope.max(scope);
+            if is_names(&steered.answers[number]) {
+                return self.steered(name, &key, steered);
             }
         }
+        None
     }
 
     /// The name, or the wildcard that matches it (RFC 4592).

@@ -1,5 +1,5 @@
-//! Completes a response for a client that validates: signatures of all record sets in the answer and authority
-//! sections, and proofs that something does not exist.
+//! Completes a response for a client that validates: signatures of all record sets that our zones are
+//! authoritative for, and proofs that something does not exist.
 //!
 //! A record set below a wildcard is signed with the name that was queried, as if it existed, so it needs no proof.
 
@@ -26,10 +26,18 @@ pub struct Request {
     pub kind: u16,
     /// The offset after the question.
     pub question_end: usize,
+    /// The client wants signatures and proofs (the flag DO). Otherwise it gets only the type in the question.
+    pub dnssec_ok: bool,
     /// The client accepts NXDOMAIN with a compact proof (the flag CO of RFC 9824 section 5.1).
     pub compact_ok: bool,
     /// Over UDP, responses can be truncated.
     pub transport: Transport,
+}
+
+/// Whether the answer is the NSEC record of a name, or its signature. Every name of a signed zone has both, and a query
+/// for them needs no flag DO (RFC 3225 section 3).
+pub fn asks_for_proof(kind: u16, found: &Resolution) -> bool {
+    matches!(kind, kind::NSEC | kind::RRSIG) && found.code == rcode::NOERROR && found.denied_at.is_some()
 }
 
 /// Writes the response again, with signatures and proofs. If it becomes too large, it is truncated.
@@ -47,6 +55,11 @@ pub fn complete(
     let sets = read(&unsigned, counts, request.question_end);
     let mut parts: Vec<Part<'_>> = sets.into_iter().map(|set| Part::new(snapshot, set)).collect();
     prove(snapshot, request, found, &unsigned, &mut parts);
+    if !request.dnssec_ok {
+        for part in parts.iter_mut().filter(|part| !part.is_hidden) {
+            part.signer = None;
+        }
+    }
     // Each section keeps its order.
     parts.sort_by_key(|part| part.set.section as usize);
     let needed = parts.iter().filter(|part| part.is_needed).map(Part::length);
@@ -73,7 +86,9 @@ impl<'a> Part<'a> {
         let zone = snapshot.zone_for(owner, set.kind());
         let is_signed = match (set.section, set.kind()) {
             // The NS records of a delegation belong to the other zone. Authority sections have no others.
-            (Section::Additional, _) | (Section::Authority, kind::NS) => false,
+            (Section::Authority, kind::NS) => false,
+            // So do addresses below a delegation.
+            (Section::Additional, _) => zone.is_some_and(|zone| zone.cut_above(owner).is_none()),
             // A CNAME that was made from a DNAME is proven by that (RFC 6672 section 5.3.1).
             (_, kind::CNAME) => zone.is_some_and(|zone| zone.dname_above(owner).is_none()),
             _ => true,
@@ -113,8 +128,13 @@ impl<'a> Part<'a> {
             true => 0,
             false => self.set.records.iter().map(|record| 2 + record.len()).sum(),
         };
-        let signatures = |zone: &Zone| zone.keys().len() * (2 + record_length(zone.origin()));
-        records + self.signer.map_or(0, signatures)
+        records + self.signatures_length()
+    }
+
+    /// The length of its signatures in bytes, if the owner name is a pointer.
+    fn signatures_length(&self) -> usize {
+        let length = |zone: &Zone| zone.keys().len() * (2 + record_length(zone.origin()));
+        self.signer.map_or(0, length)
     }
 }
 
@@ -153,8 +173,7 @@ fn prove<'a>(
         found.code = rcode::NOERROR;
     }
     let mut section = Section::Authority;
-    // Every name has an NSEC record and its signature, so a query for these types is answered with them.
-    if found.code == rcode::NOERROR && matches!(request.kind, kind::NSEC | kind::RRSIG) {
+    if asks_for_proof(request.kind, found) {
         parts.remove(at);
         section = Section::Answer;
     }
@@ -166,9 +185,13 @@ fn prove<'a>(
 }
 
 /// Without the addresses of name servers below their own zone `cut`, the delegation cannot be followed (RFC 9471).
+/// They are not signed even if we host that zone too, because its own records may differ.
 fn require_glue(cut: &[u8], parts: &mut [Part<'_>]) {
     for part in parts {
-        part.is_needed |= is_within(part.set.owner.as_wire(), cut);
+        if part.set.section == Section::Additional && is_within(part.set.owner.as_wire(), cut) {
+            part.is_needed = true;
+            part.signer = None;
+        }
     }
 }
 
@@ -203,9 +226,6 @@ fn write(
             Some((range, start)) => Owner::at(start + set.owner_at - range.start, name),
             None => Owner::Full(name),
         };
-        let Some(signatures) = sign(snapshot, request, part, worker) else {
-            return false;
-        };
         let records = set.records.iter().filter(|_| !part.is_hidden).map(AsRef::as_ref);
         let start = match part.is_needed {
             true => response.require(set.section, owner, records),
@@ -218,7 +238,16 @@ fn write(
                 .filter(|start| end - start == set.range.len())
                 .map(|start| (set.range.clone(), start)),
         );
-        response.require(set.section, owner, signatures.iter().map(AsRef::as_ref));
+        if part.is_needed {
+            let Some(signatures) = sign(snapshot, request, part, worker) else {
+                return false;
+            };
+            response.require(set.section, owner, signatures.iter().map(AsRef::as_ref));
+        } else if start.is_some() && part.signatures_length() <= response.spare() {
+            // Additional records may be sent without their signatures, and then without TC (RFC 4035 section 3.1.1).
+            let signatures = sign(snapshot, request, part, worker).unwrap_or_default();
+            response.add(set.section, owner, signatures.iter().map(AsRef::as_ref));
+        }
     }
     !response.truncated()
 }

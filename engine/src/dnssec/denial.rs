@@ -21,8 +21,16 @@ pub fn types_at(snapshot: &Snapshot, zone: &Zone, name: &[u8], asked: u16) -> Ve
             let here = snapshot.find(zone, name);
             let own = here.and_then(|here| here.own).into_iter();
             let steered = here.and_then(|here| here.steered).into_iter();
-            let steered = steered.flat_map(|node| node.iter()).map(|steered| steered.kind());
-            own.flat_map(|node| node.kinds()).chain(steered).collect()
+            let mut types: Vec<u16> = own.flat_map(|node| node.kinds()).collect();
+            for steered in steered.flat_map(|node| node.iter()) {
+                types.push(steered.kind());
+                // Without CNAME, resolvers would deny other types from this record (RFC 8198). With it, validators do
+                // not accept the record as a proof that there is no KEY.
+                if steered.has_alias() && asked != kind::KEY {
+                    types.push(kind::CNAME);
+                }
+            }
+            types
         };
     // A steered name may have no record of the type, or no CNAME, for this client only.
     let has_cname = kind::coexists_with_cname(asked) && !is_origin;

@@ -13,7 +13,7 @@
 //!   │  key          ECDSA
 //! ```
 //!
-//! Only queries with the flag DO for zones with keys come here.
+//! Only queries for zones with keys come here: those with the flag DO, and those for the types NSEC and RRSIG.
 
 pub mod complete;
 pub mod denial;

@@ -157,6 +157,11 @@ impl Answer {
         self.groups.is_empty()
     }
 
+    /// Whether every query gets a CNAME in place of the requested type.
+    pub fn is_alias(&self) -> bool {
+        !self.is_empty() && self.groups.iter().all(|group| group.cname)
+    }
+
     /// The only group, if every query gets all of its records, and whether they rotate.
     pub fn simple(&self) -> Option<(&Group, bool)> {
         let [group] = &*self.groups else { return None };

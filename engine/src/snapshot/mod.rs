@@ -77,6 +77,11 @@ impl Snapshot {
         self.zones.has(name)
     }
 
+    /// Whether `name` is the origin of one of our zones, or above one.
+    pub fn hosts_at_or_below(&self, name: &[u8]) -> bool {
+        self.zones.has_at_or_below(name)
+    }
+
     /// The steered data for this name and type, if no CNAME takes precedence over it.
     ///
     /// Returns nothing for ANY.
@@ -152,7 +157,7 @@ impl Snapshot {
 
     /// Whether `name` exists without a wildcard.
     pub fn exists(&self, zone: &Zone, name: &[u8]) -> bool {
-        self.here(zone, name).is_some() || self.hosts(name)
+        self.here(zone, name).is_some() || self.hosts_at_or_below(name)
     }
 
     /// Whether the answer for this name and type is steered. A CNAME applies to all types.

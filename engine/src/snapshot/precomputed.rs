@@ -50,6 +50,8 @@ pub struct Heap {
     slots: Box<[Slot]>,
     data: Box<[u8]>,
     drawn: Box<[Answer]>,
+    /// One of `drawn` is an alias.
+    has_alias: bool,
 }
 
 /// Where an answer is stored.
@@ -83,6 +85,16 @@ impl Precomputed {
     /// Whether this answer has no records.
     pub fn is_empty(&self, number: u16) -> bool {
         matches!(self.select(number, 0, usize::MAX), Selected::Nothing)
+    }
+
+    /// Whether any answer is a CNAME in place of the requested type.
+    pub fn has_alias(&self) -> bool {
+        matches!(self, Self::Heap(heap) if heap.has_alias)
+    }
+
+    /// Whether this answer is a CNAME in place of the requested type.
+    pub fn is_alias(&self, number: u16) -> bool {
+        matches!(self, Self::Heap(heap) if heap.drawn(number).is_some_and(Answer::is_alias))
     }
 
     /// Selects records for a query: at most `most`, by the number of earlier queries.
@@ -238,6 +250,7 @@ impl Builder {
                 record: self.record,
                 slots: self.slots[..].into(),
                 data: self.data[..].into(),
+                has_alias: self.drawn.iter().any(Answer::is_alias),
                 drawn: mem::take(&mut self.drawn).into(),
             }))
         });

@@ -107,6 +107,16 @@ impl Steered {
         self.answers.is_empty(found.answer)
     }
 
+    /// Whether some clients always get a CNAME in place of its type: they are served by a pool of domain names.
+    pub fn has_alias(&self) -> bool {
+        self.answers.has_alias()
+    }
+
+    /// Whether this client always gets a CNAME in place of its type.
+    pub fn is_alias(&self, found: Match) -> bool {
+        self.answers.is_alias(found.answer)
+    }
+
     /// See `Snapshot::is_unaffected_by_zones`.
     #[inline(always)]
     pub fn is_unaffected_by_zones<'q>(

@@ -14,6 +14,8 @@ use crate::wire::name::{self_and_ancestors, Name};
 #[derive(Debug, Clone)]
 pub struct Zones {
     by_origin: Names<Arc<Zone>>,
+    /// Each origin and each name above one, with the number of zones at or below it.
+    zone_counts: Names<u32>,
     version: u32,
 }
 
@@ -21,6 +23,7 @@ impl Default for Zones {
     fn default() -> Self {
         Self {
             by_origin: Names::default(),
+            zone_counts: Names::default(),
             version: CachedCheck::NEVER + 1,
         }
     }
@@ -31,6 +34,9 @@ impl Zones {
     pub fn put(&mut self, zone: Zone) {
         self.version += 1;
         let origin: Box<[u8]> = zone.origin().into();
+        if !self.has(&origin) {
+            self.count_zone(&origin, 1);
+        }
         self.by_origin.put(&origin, Arc::new(zone));
     }
 
@@ -50,7 +56,25 @@ impl Zones {
     /// Removes the zone with this origin.
     pub fn remove(&mut self, origin: &[u8]) {
         self.version += 1;
+        if self.has(origin) {
+            self.count_zone(origin, -1);
+        }
         self.by_origin.remove(origin);
+    }
+
+    fn count_zone(&mut self, origin: &[u8], change: i32) {
+        for name in self_and_ancestors(origin) {
+            let before = self.zone_counts.get(name).copied().unwrap_or(0);
+            match before.saturating_add_signed(change) {
+                0 => self.zone_counts.remove(name),
+                count => self.zone_counts.put(name, count),
+            }
+        }
+    }
+
+    /// Whether the origin of a zone is `name` or a name below it.
+    pub fn has_at_or_below(&self, name: &[u8]) -> bool {
+        self.zone_counts.get(name).is_some()
     }
 
     /// Whether there is a zone with this origin.

@@ -136,9 +136,17 @@ def _step(compiled: Compiled, name: str, type_: str) -> Step:
         following = {to_text(rdata.target) for rdata in records[RdataType.CNAME].rdatas}  # type: ignore[attr-defined]
     elif any(RdataType[one] in records for one in types):
         return None
+    elif aliases := _aliases_of_addresses(owner, compiled):
+        following = aliases
     else:
         return Reason("cname_to_name_without_address", name=name, types=types, zone=zone.name)
     return following if following and all(endpoint_type(one) == "domain" for one in following) else None
+
+
+def _aliases_of_addresses(owner: str, compiled: Compiled) -> set[str]:
+    """The domain names that some clients get in place of addresses, and so for the other type of address too."""
+    choices = (choice for type_ in ("A", "AAAA") for choice in compiled.choices.get(f"{owner}/{type_}", {}).values())
+    return {endpoint for choice in choices if choice.is_alias for endpoint in choice.endpoints}
 
 
 def _owner(name: str, compiled: Compiled) -> str | None:

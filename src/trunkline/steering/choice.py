@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from trunkline.documents.endpoint import endpoint_type
 from trunkline.policies.policy import Draw as Draw
 from trunkline.reasons.reason import Reason, several, steps
 
@@ -100,6 +101,11 @@ class Choice:
     def endpoints(self) -> tuple[str, ...]:
         """All addresses that an answer can contain, without duplicates."""
         return tuple(dict.fromkeys(address.endpoint for pool in self.pools for address in pool.addresses))
+
+    @property
+    def is_alias(self) -> bool:
+        """Whether every query gets a CNAME. It then also answers types of which the name has no records."""
+        return bool(self.endpoints) and all(endpoint_type(endpoint) == "domain" for endpoint in self.endpoints)
 
     @property
     def answers(self) -> tuple[str, ...]:

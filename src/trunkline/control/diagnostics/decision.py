@@ -10,11 +10,16 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
 
+import dns.rdatatype
+from dns.rdatatype import RdataType
+
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
-from trunkline.documents.dns_name import with_parents
+from trunkline.documents.dns_name import parse_name, with_parents
 from trunkline.documents.pool import Address
 from trunkline.documents.reference import PoolReference
+from trunkline.documents.zones.records import ALLOWED_WITH_CNAME
+from trunkline.documents.zones.rules import cname_targets
 from trunkline.documents.zones.wildcard_gaps import existing_name, wildcard_below
 from trunkline.errors import NotFound
 from trunkline.health.availability import Availability, Status, address_status, pool_status
@@ -82,16 +87,33 @@ class Decision:
 def keys_of(config: Config, names: Iterable[str], type_: str) -> Iterator[str]:
     """The access domains that could answer one of these names: the name itself, then wildcards, the closest first.
 
-    A domain of type CNAME answers every query type. An existing name, and its closest existing ancestor, hide the
-    wildcards above them (RFC 4592 section 3.3.1).
+    An existing name, and its closest existing ancestor, hide the wildcards above them (RFC 4592 section 3.3.1).
     """
-    types = dict.fromkeys([type_, CNAME])
     for name in names:
-        yield from (f"{name}/{kind}" for kind in types)
+        yield from _keys_at(config, name, type_)
         for child, parent in pairwise(with_parents(name)):
             if existing_name(child, config):
                 break
-            yield from (f"*.{parent}/{kind}" for kind in types)
+            yield from _keys_at(config, f"*.{parent}", type_)
+
+
+def _keys_at(config: Config, owner: str, type_: str) -> Iterator[str]:
+    """An access domain of type CNAME answers every query type. One of type A or AAAA with domain names answers the
+    types of which the zone has no records."""
+    yield from dict.fromkeys([f"{owner}/{type_}", f"{owner}/{CNAME}"])
+    for other_type in ("A", "AAAA"):
+        domain = config.access_domains.get(f"{owner}/{other_type}")
+        if domain and other_type != type_ and any(cname_targets(domain, config)) and _lacks(config, owner, type_):
+            yield domain.key
+
+
+def _lacks(config: Config, owner: str, type_: str) -> bool:
+    """Whether the zone has no such records, so that a CNAME can answer in their place."""
+    zone = config.zone_of(owner)
+    queried = dns.rdatatype.from_text(type_)
+    if zone is None or queried in ALLOWED_WITH_CNAME - {RdataType.CNAME}:
+        return False
+    return not zone.contents.has(parse_name(owner), queried)
 
 
 def find_decision(state: DecisionState, names: Iterable[str], type_: str, match: Match) -> Decision | None:
@@ -99,7 +121,8 @@ def find_decision(state: DecisionState, names: Iterable[str], type_: str, match:
     for key in keys_of(state.config, names, type_):
         if domain := state.config.access_domains.get(key):
             view = tuple(filter(deciding_lines(domain, state.config, state.availability).__contains__, match.lines))
-            if choice := state.choice(domain, view):
+            choice = state.choice(domain, view)
+            if choice and (domain.type == type_ or choice.is_alias or domain.type == CNAME):
                 by_health = split_lines(domain, state.config, state.availability)
                 line = choice.line or next(filter(by_health.__contains__, view), None)
                 return Decision(domain, choice, seen_by(view, domain, state.config, state.availability), line)
@@ -113,7 +136,8 @@ def why_unsteered(config: Config, names: Sequence[str], type_: str) -> Reason:
     if zone is None:
         return Reason("no_zone", name=queried)
     records = Reason("zone_records", zone=zone.name)
-    key = next((key for key in keys_of(config, names, type_) if key in config.access_domains), None)
+    own_keys = (key for key in keys_of(config, names, type_) if key.endswith((f"/{type_}", f"/{CNAME}")))
+    key = next((key for key in own_keys if key in config.access_domains), None)
     if key is None:
         return steps(_why_no_wildcard(config, queried) or Reason("no_access_domain", name=queried, type=type_), records)
     why = "access_domain_empty" if config.access_domains[key].enabled else "access_domain_disabled"
