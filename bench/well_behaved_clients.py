@@ -51,11 +51,14 @@ class Clients:
     async def run_for(self, seconds: float) -> None:
         """Sends queries for that many seconds."""
         end = time.monotonic() + seconds
-        clients = [self._query_udp(f"{self.prefix}.{number}.1", end) for number in range(UDP_CLIENTS)]
+        # A full socket drops everything for some milliseconds. Clients in step would all get the same result.
+        delays = [UDP_PAUSE * number / UDP_CLIENTS for number in range(UDP_CLIENTS)]
+        clients = [self._query_udp(f"{self.prefix}.{number}.1", delay, end) for number, delay in enumerate(delays)]
         clients += [self._query_tcp(f"{self.prefix}.{UDP_CLIENTS + number}.1", end) for number in range(TCP_CLIENTS)]
         await asyncio.gather(*clients)
 
-    async def _query_udp(self, source: str, end: float) -> None:
+    async def _query_udp(self, source: str, delay: float, end: float) -> None:
+        await asyncio.sleep(delay)
         loop = asyncio.get_running_loop()
         with socket.socket(type=socket.SOCK_DGRAM) as client:
             client.setblocking(False)

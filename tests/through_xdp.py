@@ -13,6 +13,7 @@ import veth
 from veth import SERVER, Pair, veth_pair
 
 from trunkline.engine import Engine
+from trunkline.serve.options import XdpMode
 from trunkline.serve.xdp import XdpInterfaces
 
 AF_XDP = 44
@@ -51,7 +52,7 @@ def start(
 ) -> XdpInterfaces:
     """Starts the engine at the server's end as a node does, and returns when all its queues are read."""
     with pair.server.entered():
-        xdp = XdpInterfaces(engine, [interface], engine.bind(listen, threads=threads))
+        xdp = XdpInterfaces(engine, {interface: XdpMode.FASTEST}, engine.bind(listen, threads=threads))
         xdp.open()
         assert xdp.update() is None
         engine.start()

@@ -12,6 +12,15 @@ pub const CODES: usize = 24;
 /// The number of transports: UDP and TCP.
 pub const TRANSPORTS: usize = 2;
 
+/// Where more queries arrive than a thread can answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Overload {
+    /// At a UDP socket.
+    Socket,
+    /// At a queue of AF_XDP.
+    XdpQueue,
+}
+
 /// The counters of one thread. Only that thread writes them; they share no cache line with others.
 #[derive(Debug, Default)]
 #[repr(align(128))]
@@ -24,6 +33,8 @@ pub struct Counts {
     limited_dropped: AtomicU64,
     limited_slipped: AtomicU64,
     shed: AtomicU64,
+    socket_shed: AtomicU64,
+    socket_overflowed: AtomicU64,
     open: AtomicU64,
     connections: AtomicU64,
     displaced: AtomicU64,
@@ -59,8 +70,16 @@ impl Counts {
     }
 
     /// Counts a response that was dropped because too many queries were waiting.
-    pub fn count_shed(&self) {
-        add(&self.shed);
+    pub fn count_shed(&self, overload: Overload) {
+        match overload {
+            Overload::Socket => add(&self.socket_shed),
+            Overload::XdpQueue => add(&self.shed),
+        }
+    }
+
+    /// Counts datagrams that the kernel dropped at a UDP socket.
+    pub fn count_overflowed(&self, count: u32) {
+        self.socket_overflowed.fetch_add(count.into(), Ordering::Relaxed);
     }
 
     /// Counts an accepted connection, and whether another one was closed for it.
@@ -109,8 +128,12 @@ pub struct Totals {
     pub limited_dropped: u64,
     /// Empty, truncated responses sent by the rate limit.
     pub limited_slipped: u64,
-    /// Responses that were dropped because too many queries were waiting.
+    /// Responses that were dropped because a queue of AF_XDP was overloaded.
     pub shed: u64,
+    /// Responses that were dropped because a UDP socket was overloaded.
+    pub socket_shed: u64,
+    /// Datagrams that the kernel dropped at a UDP socket, usually because its buffer was full.
+    pub socket_overflowed: u64,
     /// Open TCP connections.
     pub open: u64,
     /// Accepted TCP connections.
@@ -145,6 +168,8 @@ impl Counters {
             totals.limited_dropped += get(&counts.limited_dropped);
             totals.limited_slipped += get(&counts.limited_slipped);
             totals.shed += get(&counts.shed);
+            totals.socket_shed += get(&counts.socket_shed);
+            totals.socket_overflowed += get(&counts.socket_overflowed);
             totals.open += get(&counts.open);
             totals.connections += get(&counts.connections);
             totals.displaced += get(&counts.displaced);

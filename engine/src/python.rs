@@ -171,6 +171,7 @@ impl Engine {
             .collect()
     }
 
+    /// Returns why the driver refused native mode, if it did.
     fn attach_xdp(
         &self,
         py: Python<'_>,
@@ -179,10 +180,11 @@ impl Engine {
         queues: u32,
         native: bool,
         zero_copy: bool,
-    ) -> PyResult<()> {
+    ) -> PyResult<Option<String>> {
         let interface = py.detach(|| Interface::attach(name, index, queues, native, zero_copy))?;
+        let native_error = interface.native_error().map(ToString::to_string);
         self.service().interfaces.push(interface);
-        Ok(())
+        Ok(native_error)
     }
 
     fn adopt_xdp(&self, given: XdpTuple) -> PyResult<()> {
@@ -281,6 +283,8 @@ impl Engine {
             ("limited_dropped", sums.limited_dropped),
             ("limited_slipped", sums.limited_slipped),
             ("shed", sums.shed),
+            ("socket_shed", sums.socket_shed),
+            ("socket_overflowed", sums.socket_overflowed),
             ("connections_open", sums.open),
             ("connections_taken", sums.connections),
             ("connections_displaced", sums.displaced),

@@ -57,6 +57,10 @@ class Counters:
     """Responses that were truncated by the rate limit."""
     shed: int
     """Responses that were dropped because a queue of AF_XDP was overloaded: errors, and names that no zone lists."""
+    socket_shed: int
+    """Responses of these kinds that were dropped because a UDP socket was overloaded."""
+    socket_overflowed: int
+    """Datagrams that the kernel dropped at a UDP socket, usually because its buffer was full."""
     connections_open: int
     """Open TCP connections."""
     connections_taken: int
@@ -81,7 +85,7 @@ class Counters:
         answered = {
             transport: sum(self.by_transport[transport, code] for code in CODES.values()) for transport in TRANSPORTS
         }
-        limited = {"udp": self.limited_dropped + self.shed, "tcp": 0}
+        limited = {"udp": self.limited_dropped + self.shed + self.socket_shed, "tcp": 0}
         return {each: answered[each] + self.silence[each] + limited[each] for each in TRANSPORTS}
 
     @property
@@ -246,13 +250,15 @@ class Engine:
         """All sockets in the order in which they were bound or adopted. `stop` closes them."""
         return [Sockets(*one) for one in self._native.sockets()]
 
-    def attach_xdp(self, name: str, index: int, queues: int, *, native: bool = True, zero_copy: bool = True) -> None:
+    def attach_xdp(
+        self, name: str, index: int, queues: int, *, native: bool = True, zero_copy: bool = True
+    ) -> str | None:
         """Prepare to answer through AF_XDP on an interface, with a thread for each queue. Call it before `start`.
 
-        Native mode and zero copy are used if they are permitted and the driver has them. It needs privileges; `OSError`
-        says which step failed.
+        Native mode and zero copy are used if they are permitted and the driver has them. Returns the error with which
+        the driver refused native mode, if it did. It needs privileges; `OSError` says which step failed.
         """
-        self._native.attach_xdp(name, index, queues, native, zero_copy)
+        return self._native.attach_xdp(name, index, queues, native, zero_copy)
 
     def adopt_xdp(self, given: XdpSockets) -> None:
         """The same without privileges, for an interface of another process. `OSError` if that is impossible.

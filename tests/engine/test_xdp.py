@@ -20,6 +20,7 @@ from veth import CLIENT, SERVER, Pair
 
 import through_xdp
 from trunkline.engine import Engine, XdpDestination, XdpSockets
+from trunkline.serve.options import XdpMode
 from trunkline.serve.xdp import XdpInterfaces
 from trunkline.snapshot.snapshot import Change, Limits, RequestKinds, ServerOptions
 
@@ -343,7 +344,7 @@ def test_an_interface_of_another_version_is_left_to_the_sockets(engine: Engine, 
     through_xdp.start(published(engine), pair, EVERYWHERE)
     (own,), other = engine.xdp_sockets(), Engine()
     given = own._replace(layout=own.layout + 1, filter=[os.dup(one) for one in own.filter], queues=[])
-    xdp = XdpInterfaces(other, [SERVER.interface], EVERYWHERE)
+    xdp = XdpInterfaces(other, {SERVER.interface: XdpMode.FASTEST}, EVERYWHERE)
     xdp.open([given])
     assert "the filter of another version (restart the node" in str(xdp.update())
     assert other.xdp_states() == []

@@ -6,14 +6,17 @@ import struct
 from collections.abc import Iterator
 from dataclasses import replace
 from ipaddress import ip_address
+from unittest.mock import Mock
 
 import pytest
+import typer
 from veth import SERVER, Pair
 
 import through_xdp
 from trunkline.engine import Engine
 from trunkline.serve import interfaces
 from trunkline.serve.interfaces import Link, read_link
+from trunkline.serve.options import XdpMode, read_xdp
 from trunkline.serve.xdp import XdpInterfaces, destinations
 
 ETHERNET = Link(2, "eth0", b"ether0", 1500)
@@ -59,7 +62,7 @@ def pair() -> Iterator[Pair]:
 
 
 def opened(name: str = SERVER.interface, host: str = "0.0.0.0") -> XdpInterfaces:
-    xdp = XdpInterfaces(Engine(), [name], [(host, 53)])
+    xdp = XdpInterfaces(Engine(), {name: XdpMode.FASTEST}, [(host, 53)])
     xdp.open()
     return xdp
 
@@ -96,3 +99,41 @@ def test_nothing_is_taken_while_the_filter_cannot_see_vlan_tags(pair: Pair, monk
             patch.setattr(interfaces, "links", links.copy)
             assert remedy in str(xdp.update())
         assert xdp.update() is None
+
+
+@pytest.mark.parametrize(
+    ("texts", "modes"),
+    [
+        (None, {}),
+        (["eth0", "eth0"], {"eth0": XdpMode.FASTEST}),
+        (["eth0:copy", "eth1.7:generic"], {"eth0": XdpMode.COPY, "eth1.7": XdpMode.GENERIC}),
+    ],
+)
+def test_an_interface_may_be_given_with_a_mode(texts: list[str] | None, modes: dict[str, XdpMode]) -> None:
+    assert read_xdp(texts) == modes
+
+
+@pytest.mark.parametrize("texts", [["eth0:"], [":copy"], ["eth0:1"], ["eth0:fastest"], ["eth0", "eth0:copy"]], ids=str)
+def test_an_unknown_or_second_mode_is_refused(texts: list[str]) -> None:
+    with pytest.raises(typer.BadParameter, match=r"eth0:copy or eth0:generic|give it once"):
+        read_xdp(texts)
+
+
+@pytest.mark.needs_root
+@pytest.mark.parametrize(
+    ("wanted", "used", "zero_copy"),
+    [(XdpMode.FASTEST, "native", True), (XdpMode.COPY, "native", False), (XdpMode.GENERIC, "generic", False)],
+)
+def test_the_mode_limits_what_the_driver_may_use(pair: Pair, wanted: XdpMode, used: str, zero_copy: bool) -> None:
+    """A veth interface has no zero copy, so only the permission can be seen."""
+    engine = Mock(wraps=Engine())
+    xdp = XdpInterfaces(engine, {SERVER.interface: wanted}, [("0.0.0.0", 53)])
+    xdp.open()
+    assert (engine.xdp_states()[0].mode, xdp.fallbacks) == (used, {})
+    assert engine.attach_xdp.call_args.kwargs["zero_copy"] is zero_copy
+
+
+@pytest.mark.needs_root
+def test_the_cause_of_generic_mode_is_known_for_a_bridge(pair: Pair) -> None:
+    pair.server.ip("link add name bridge0 up type bridge", f"link set {SERVER.interface} master bridge0")
+    assert "it is a bond or a bridge" in opened("bridge0").fallbacks["bridge0"]

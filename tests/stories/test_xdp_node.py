@@ -22,7 +22,7 @@ from streams import Stream
 from test_no_query_lost import DOCUMENTS, NAME, query
 from test_no_query_lost import SERVER as ANSWER
 from test_privileges_dropped import NOBODY, command, folder, rights, threads_run_as_nobody  # noqa: F401 (a fixture)
-from veth import SERVER, Pair
+from veth import CLIENT, SERVER, Pair
 
 import through_xdp
 
@@ -133,3 +133,11 @@ def test_without_the_capabilities_it_says_so_and_answers_through_sockets(pair: P
         with node.client() as client:
             status = client.status()
         assert (status.ready, status.dns_xdp, [one.code for one in status.problems]) == (True, (), ["xdp"])
+
+
+def test_the_log_says_why_the_driver_refused_native_mode(pair: Pair, folder: Path) -> None:  # noqa: F811
+    pair.client.ip(f"link set {CLIENT.interface} mtu 9000")  # too large for a native filter at the other end
+    with running(folder / "state") as node:
+        (line,) = node.log_lines("AF_XDP")
+        assert "in generic mode, because the driver refused native mode: Numerical result out of range" in line
+        assert answers_through_xdp(node, pair)

@@ -10,6 +10,7 @@ use std::time::Instant;
 use arrayvec::ArrayVec;
 
 use crate::client::{Client, Transport};
+use crate::counters::Overload;
 use crate::datagram::Datagram;
 use crate::fast_path::FastPath;
 use crate::outcome::Outcome;
@@ -34,11 +35,6 @@ pub trait Datagrams {
 
     /// Those from this number on. Each query is turned into its response; otherwise nothing is sent.
     fn each_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)>;
-
-    /// Whether so many others wait that some are about to be lost.
-    fn is_overloaded(&self) -> bool {
-        false
-    }
 
     /// Does not answer this one.
     fn discard(&mut self, number: usize) {
@@ -65,12 +61,13 @@ struct BatchContext<'a> {
     /// There are rate limits.
     limited: bool,
     /// Responses that floods cause are dropped, so that others need not be.
-    overloaded: bool,
+    overload: Option<Overload>,
 }
 
-/// Answers all queries of a batch.
+/// Answers all queries of a batch. With an `overload`, the responses that floods cause are dropped.
 pub fn answer_batch(
     batch: &mut impl Datagrams,
+    overload: Option<Overload>,
     context: &ServeContext,
     worker: &mut Worker,
     response: &mut Vec<u8>,
@@ -83,7 +80,7 @@ pub fn answer_batch(
         serve: context,
         snapshot: &snapshot,
         limited,
-        overloaded: batch.is_overloaded(),
+        overload,
     };
     let mut begun = 0;
     while begun < batch.received() {
@@ -174,13 +171,15 @@ fn answer_slowly(
         datagram.set_response(response);
         Some(outcome)
     });
-    match outcome {
-        Some(outcome) if shared.overloaded && outcome.is_expendable() => {
+    match (outcome, shared.overload) {
+        (Some(outcome), Some(overload)) if outcome.is_expendable() => {
             datagram.set_received(0);
-            worker.counts.count_shed();
+            worker.counts.count_shed(overload);
         }
-        Some(outcome) if shared.limited => apply_rate_limit(snapshot, address, outcome, worker, datagram),
-        outcome => shared.serve.counts.count(Transport::Udp, outcome),
+        (Some(outcome), _) if shared.limited => {
+            apply_rate_limit(snapshot, address, outcome, worker, datagram)
+        }
+        _ => shared.serve.counts.count(Transport::Udp, outcome),
     }
     if let Some(message) = logged_query {
         let query_log = &shared.serve.published.query_log;

@@ -6,6 +6,7 @@ use std::net::{SocketAddr, TcpListener};
 use std::os::fd::{AsRawFd, OwnedFd, RawFd};
 use std::sync::Arc;
 
+use crate::serve::overflow::Overflow;
 use crate::serve::syscalls::{bound, duplicate, listen, local_port, set_receive_buffer};
 
 const BACKLOG: libc::c_int = 1024;
@@ -20,6 +21,8 @@ pub struct Bound {
     pub address: SocketAddr,
     /// One socket for each thread.
     pub udp: Vec<Arc<OwnedFd>>,
+    /// The losses at each of them when this process got it.
+    pub overflows: Vec<Overflow>,
     /// The listening socket.
     pub tcp: TcpListener,
 }
@@ -35,6 +38,15 @@ pub struct Descriptors {
 }
 
 impl Bound {
+    fn new(address: SocketAddr, udp: Vec<OwnedFd>, tcp: OwnedFd) -> Self {
+        Self {
+            address,
+            overflows: udp.iter().map(Overflow::of).collect(),
+            udp: udp.into_iter().map(Arc::new).collect(),
+            tcp: TcpListener::from(tcp),
+        }
+    }
+
     /// The sockets remain open in this process.
     pub fn descriptors(&self) -> Descriptors {
         Descriptors {
@@ -46,12 +58,9 @@ impl Bound {
 
     /// Duplicates the descriptors, so that the caller can close its own.
     pub fn adopt(given: &Descriptors) -> io::Result<Self> {
-        let udp = given.udp.iter().map(|&raw| duplicate(raw).map(Arc::new));
-        Ok(Self {
-            address: given.address,
-            udp: udp.collect::<Result<_, _>>()?,
-            tcp: TcpListener::from(duplicate(given.tcp)?),
-        })
+        let udp = given.udp.iter().map(|&raw| duplicate(raw));
+        let udp = udp.collect::<Result<_, _>>()?;
+        Ok(Self::new(given.address, udp, duplicate(given.tcp)?))
     }
 }
 
@@ -115,11 +124,7 @@ fn bind_once(mut address: SocketAddr, threads: usize) -> Result<Bound, CannotBin
     let port = local_port(&tcp).map_err(cannot(address, "TCP"))?;
     address.set_port(port);
     let udp = take_udp(address, threads).map_err(cannot(address, "UDP"))?;
-    Ok(Bound {
-        address,
-        udp: udp.into_iter().map(Arc::new).collect(),
-        tcp: TcpListener::from(tcp),
-    })
+    Ok(Bound::new(address, udp, tcp))
 }
 
 fn cannot(address: SocketAddr, transport: &'static str) -> impl FnOnce(io::Error) -> CannotBind {

@@ -100,6 +100,11 @@ impl Interface {
         }
     }
 
+    /// Why the driver refused native mode, if this process tried it.
+    pub fn native_error(&self) -> Option<&io::Error> {
+        self.filter.native_error.as_ref()
+    }
+
     /// They remain open in this process.
     pub fn descriptors(&self) -> InterfaceDescriptors {
         InterfaceDescriptors {

@@ -6,6 +6,7 @@ pub mod buffered_stream;
 pub mod connection;
 pub mod connection_slots;
 pub mod interface;
+pub mod overflow;
 pub mod syscalls;
 pub mod tcp;
 pub mod udp;
@@ -125,9 +126,9 @@ impl Service {
         let _blocked = SignalsBlocked::new();
         let mut listeners = Vec::new();
         for bound in self.bound.drain(..) {
-            for socket in &bound.udp {
+            for (socket, &overflow) in bound.udp.iter().zip(&bound.overflows) {
                 let (socket, context) = (Arc::clone(socket), context());
-                let serve = move || drop(udp::serve(&socket, &context));
+                let serve = move || drop(udp::serve(&socket, overflow, &context));
                 self.running
                     .push(Builder::new().name("dns-udp".into()).spawn(serve)?);
             }

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use crate::datagram::LONGEST_QUERY;
 use crate::serve::batch::answer_batch;
+use crate::serve::overflow::Overflow;
 use crate::serve::syscalls::{set_receive_timeout, wait_for_any, Batch};
 use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
 use crate::worker::Worker;
@@ -20,7 +21,7 @@ const ERROR_DELAY: Duration = Duration::from_millis(1);
 const BUSY_TIMEOUT: Duration = Duration::from_millis(10);
 
 /// Answers queries that arrive at `socket`. When stopped, answers those that wait in it.
-pub fn serve(socket: &Arc<OwnedFd>, context: &ServeContext) -> io::Result<()> {
+pub fn serve(socket: &Arc<OwnedFd>, mut overflow: Overflow, context: &ServeContext) -> io::Result<()> {
     set_receive_timeout(socket, BUSY_TIMEOUT)?;
     let mut batch = Batch::of(Arc::clone(socket), BATCH);
     // The buffer for responses that the fast path cannot write.
@@ -36,8 +37,9 @@ pub fn serve(socket: &Arc<OwnedFd>, context: &ServeContext) -> io::Result<()> {
             break;
         }
         match batch.receive(busy && !stopping) {
-            Ok(_) => {
-                answer_batch(&mut batch, context, &mut worker, &mut response);
+            Ok(received) => {
+                let overload = overflow.check(socket, received, &context.counts);
+                answer_batch(&mut batch, overload, context, &mut worker, &mut response);
                 batch.send();
                 busy = true;
             }

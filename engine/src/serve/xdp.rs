@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use trunkline_xdp::{Envelope, Filter, Frame, Rings, WAITING};
 
+use crate::counters::Overload;
 use crate::datagram::{Datagram, LONGEST_QUERY};
 use crate::serve::batch::{answer_batch, Datagrams, Sender};
 use crate::serve::syscalls::ReturnPath;
@@ -75,7 +76,8 @@ impl QueueThread {
         let mut answer = |this: &mut Self| {
             let has_received = !this.is_congested() && batch.receive(&mut this.rings, &this.counts);
             if has_received {
-                answer_batch(&mut batch, context, &mut worker, &mut response);
+                let overload = (batch.backlog > OVERLOAD).then_some(Overload::XdpQueue);
+                answer_batch(&mut batch, overload, context, &mut worker, &mut response);
                 batch.send(&mut this.rings, this.mtu.load(Relaxed), &mut worker);
             }
             this.rings.reclaim(Rings::free);
@@ -224,10 +226,6 @@ impl Slot {
 impl Datagrams for Batch {
     fn received(&self) -> usize {
         self.frames.len()
-    }
-
-    fn is_overloaded(&self) -> bool {
-        self.backlog > OVERLOAD
     }
 
     fn each_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)> {

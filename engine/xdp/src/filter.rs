@@ -52,6 +52,8 @@ pub struct Filter {
     sockets: Map<4>,
     /// It runs in the driver. Otherwise it runs in generic mode, after the kernel has allocated a buffer.
     pub is_native: bool,
+    /// Why the driver refused native mode, if this process tried it.
+    pub native_error: Option<io::Error>,
 }
 
 impl Filter {
@@ -64,15 +66,19 @@ impl Filter {
         let program = load_program(&code).map_err(cannot("load the filter"))?;
         let is_taken =
             |error: &io::Error| matches!(error.kind(), ErrorKind::ResourceBusy | ErrorKind::AlreadyExists);
-        let (link, is_native) = match native.then(|| link(&program, interface, NATIVE_MODE)) {
-            Some(link) if link.as_ref().err().is_none_or(is_taken) => (link, true),
-            _ => (link(&program, interface, GENERIC_MODE), false),
+        let mode = if native { NATIVE_MODE } else { GENERIC_MODE };
+        let (link, native_error) = match link(&program, interface, mode) {
+            Err(error) if native && !is_taken(&error) => {
+                (link(&program, interface, GENERIC_MODE), Some(error))
+            }
+            result => (result, None),
         };
         Ok(Self {
             link: link.map_err(cannot("attach the filter"))?,
             destinations,
             sockets,
-            is_native,
+            is_native: native && native_error.is_none(),
+            native_error,
         })
     }
 
@@ -92,6 +98,7 @@ impl Filter {
             destinations: Map::adopt(destinations).map_err(cannot("take over a BPF map"))?,
             sockets: Map::adopt(sockets).map_err(cannot("take over a BPF map"))?,
             is_native,
+            native_error: None,
         })
     }
 

@@ -95,6 +95,9 @@ class _CurrentMetrics(Collector):
         limited = {"dropped": now.limited_dropped, "slipped": now.limited_slipped}
         help_text = "Responses that were rate-limited: dropped, or slipped, which is truncated."
         yield counter("dns_limited", help_text, limited, "how")
+        overload = {"overflowed": now.socket_overflowed, "shed": now.socket_shed}
+        help_text = "Queries lost to overload: overflowed a full UDP socket, or shed so that others are answered."
+        yield counter("dns_overload", help_text, overload, "how")
         yield gauge("dns_connections_open", "Open TCP connections.", now.connections_open)
         yield counter("dns_connections", "Accepted TCP connections.", now.connections_taken)
         closed = {"displaced": now.connections_displaced, "overdue": now.connections_overdue}

@@ -64,6 +64,7 @@ def run(
         node.dns, node.known_addresses = dns, known_addresses(settings.transfer_source, dns)
         url = local_url(http.getsockname())
         node.link_alerts_to(_console_url(settings))
+        _log_xdp_modes(engine, xdp)
         _log_addresses(node, http, metrics, settings)
         old_process = await ProcessChannel.over(socket.socket(fileno=inherited.channel)) if inherited else None
         url_file = UrlFile(settings.state, url, inherited.url_lock if inherited else None)
@@ -126,6 +127,15 @@ def _url_for_others(url: str, follow: str) -> str:
     return url if not is_local(url) or is_local(follow) else ""
 
 
+def _log_xdp_modes(engine: Engine, xdp: XdpInterfaces) -> None:
+    for state in engine.xdp_states():
+        message = f"AF_XDP is attached to {state.interface} in {state.mode} mode"
+        if cause := xdp.fallbacks.get(state.interface):
+            log.warning(f"{message}, because {cause}")
+        else:
+            log.info(message)
+
+
 def _log_addresses(node: Node, http: socket.socket, metrics: socket.socket | None, settings: Settings) -> None:
     dns = ", ".join(join_host_port(host, port) for host, port in node.dns)
     for host, port in settings.dns:
@@ -134,8 +144,6 @@ def _log_addresses(node: Node, http: socket.socket, metrics: socket.socket | Non
                 f"another program, such as systemd-resolved, has port {port} on one address: DNS listens on the other "
                 "addresses of this machine; restart the node when they change"
             )
-    for one in node.engine.xdp_states():
-        log.info(f"AF_XDP is attached to {one.interface} in {one.mode} mode")
     if metrics:
         log.info(f"metrics and health on {join_host_port(*metrics.getsockname()[:2])}")
     name = http.getsockname()

@@ -43,6 +43,15 @@ class LogFormat(StrEnum):
     JSON = "json"
 
 
+class XdpMode(StrEnum):
+    """The fastest mode of AF_XDP that an interface may use."""
+
+    FASTEST = "fastest"
+    COPY = "copy"
+    """Native mode without zero copy."""
+    GENERIC = "generic"
+
+
 InFormat = Annotated[LogFormat, typer.Option(help="The log on standard error.")]
 ChecksAtOnce = Annotated[
     int, typer.Option("--max-checks", "--checks-at-once", min=1, max=20_000, help="Simultaneous health checks.")
@@ -102,6 +111,19 @@ def read_dns(texts: list[str]) -> tuple[tuple[str, int], ...]:
     """As `read_listen`, for DNS: there each socket has one family, and the address can be AUTO."""
     both = [text.replace("*", "0.0.0.0", 1) for text in texts if text[:1] == "*" and _has_ipv6()]
     return tuple(_read_auto(text) or read_listen(text) for text in (*both, *texts))
+
+
+def read_xdp(texts: list[str] | None) -> dict[str, XdpMode]:
+    """The interfaces of --dns-xdp, each with the fastest mode that it may use. Linux allows no colon in their names."""
+    modes: dict[str, XdpMode] = {}
+    for text in texts or ():
+        name, colon, suffix = text.partition(":")
+        if not name or (colon and suffix not in (XdpMode.COPY, XdpMode.GENERIC)):
+            raise typer.BadParameter(f"--dns-xdp {text!r} is not valid: write it as eth0, eth0:copy or eth0:generic")
+        mode = XdpMode(suffix) if colon else XdpMode.FASTEST
+        if modes.setdefault(name, mode) is not mode:
+            raise typer.BadParameter(f"--dns-xdp has {name} twice, with different modes: give it once")
+    return modes
 
 
 def _read_auto(text: str) -> tuple[str, int] | None:

@@ -44,7 +44,8 @@ class Settings:
             typer.Option(
                 metavar="INTERFACE",
                 help="Answer UDP queries that arrive at this network interface through AF_XDP, past the kernel's "
-                "network stack and firewall; repeatable.",
+                "network stack and firewall; repeatable. INTERFACE:copy turns off zero copy, INTERFACE:generic also "
+                "the driver's native mode.",
             ),
         ] = None,
         http: Annotated[
@@ -137,7 +138,7 @@ class Settings:
         self.https, self.console, self.metrics = (
             options.read_listen(one) if one else None for one in (https, console, metrics)
         )
-        self.dns_xdp = tuple(dns_xdp or ())
+        self.dns_xdp = options.read_xdp(dns_xdp)
         self.identity = options.read_identity(user, group)
         self.references = options.read_references(reference)
         self.destinations = options.read_destinations(allow_destination, deny_destination)

@@ -14,6 +14,7 @@ from trunkline.engine import Engine, XdpDestination, XdpSockets
 from trunkline.reasons.reason import Reason, several
 from trunkline.serve import interfaces
 from trunkline.serve.interfaces import Link
+from trunkline.serve.options import XdpMode
 
 PROBLEM = "xdp"
 """The code of the problem that an interface is served through sockets."""
@@ -26,12 +27,16 @@ INTERVAL, PAUSE = 5.0, 0.05
 
 
 class XdpInterfaces:
-    """The interfaces of --dns-xdp. `dns` has the addresses that the engine listens on."""
+    """The interfaces of --dns-xdp, by name with their modes. `dns` has the addresses that the engine listens on."""
 
-    def __init__(self, engine: Engine, names: Iterable[str], dns: Sequence[tuple[str, int]]) -> None:
-        self._engine, self._dns = engine, dns
-        self.names = tuple(dict.fromkeys(names))
+    def __init__(self, engine: Engine, modes: Mapping[str, XdpMode], dns: Sequence[tuple[str, int]]) -> None:
+        self._engine = engine
+        self._modes = modes
+        self._dns = dns
+        self.names = tuple(modes)
         self._failures: dict[str, Reason] = {}
+        self.fallbacks: dict[str, str] = {}
+        """For each interface that is in generic mode although that was not requested: why, for the log."""
 
     def open(self, inherited: Sequence[XdpSockets] = ()) -> None:
         """Takes over the inherited interfaces and closes their descriptors; attaches to the others, which needs
@@ -64,10 +69,24 @@ class XdpInterfaces:
             return Reason("xdp_no_interface" if link is None else "xdp_not_ethernet", usable=usable or None)
         if link.has_filter:
             return Reason("xdp_taken")
+        mode = self._modes[name]
+        wants_native = mode is not XdpMode.GENERIC
         # The members of a bond would run a native filter, and drop the frames for a socket that is not their own.
-        native = not any(one.master == link.index for one in links)
-        queues = interfaces.queues(name)
-        self._engine.attach_xdp(name, link.index, queues, native=native, zero_copy=link.mtu <= ZERO_COPY_MTU)
+        has_members = any(other.master == link.index for other in links)
+        native_error = self._engine.attach_xdp(
+            name,
+            link.index,
+            interfaces.queues(name),
+            native=wants_native and not has_members,
+            zero_copy=mode is XdpMode.FASTEST and link.mtu <= ZERO_COPY_MTU,
+        )
+        if native_error:
+            self.fallbacks[name] = (
+                f"the driver refused native mode: {native_error}. Some drivers do so with jumbo frames or too many "
+                f"queues; dmesg may name the cause. To accept generic mode, write --dns-xdp {name}:generic"
+            )
+        elif wants_native and has_members:
+            self.fallbacks[name] = "it is a bond or a bridge. For native mode, give --dns-xdp its network cards"
         return None
 
     def update(self) -> Reason | None:

@@ -25,7 +25,9 @@ use libc::c_int;
 
 pub use datagrams::Batch;
 pub use replies::ReturnPath;
-pub use sockets::{bound, duplicate, listen, local_port, set_receive_buffer, set_receive_timeout};
+pub use sockets::{
+    bound, dropped_datagrams, duplicate, listen, local_port, set_receive_buffer, set_receive_timeout,
+};
 pub use waiting::{wait_for_any, Epoll, Event, Interest, Waker};
 
 /// Converts the return value of a system call.

@@ -1,7 +1,7 @@
 //! Opens and configures sockets, and converts socket addresses.
 
 use std::io;
-use std::mem::{size_of, zeroed};
+use std::mem::{size_of, size_of_val, zeroed};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
 use std::os::fd::{AsRawFd, FromRawFd, OwnedFd, RawFd};
 use std::time::Duration;
@@ -85,6 +85,24 @@ pub fn listen(socket: &OwnedFd, backlog: c_int) -> io::Result<()> {
 /// Requests a receive buffer of this size. The system may assign less.
 pub fn set_receive_buffer(socket: &OwnedFd, bytes: c_int) -> io::Result<()> {
     set(socket, libc::SOL_SOCKET, libc::SO_RCVBUF, bytes)
+}
+
+/// The number of datagrams that the kernel has dropped at this socket. It wraps around.
+pub fn dropped_datagrams(socket: &OwnedFd) -> io::Result<u32> {
+    const DROPS: usize = libc::SK_MEMINFO_DROPS as usize;
+    let mut values = [0u32; DROPS + 1];
+    let mut length = size_of_val(&values) as socklen_t;
+    // SAFETY: `values` lives through the call and is `length` bytes long.
+    checked(unsafe {
+        libc::getsockopt(
+            socket.as_raw_fd(),
+            libc::SOL_SOCKET,
+            libc::SO_MEMINFO,
+            values.as_mut_ptr().cast(),
+            &mut length,
+        )
+    })?;
+    Ok(values[DROPS])
 }
 
 /// How long receiving calls block.
