@@ -62,10 +62,15 @@ class Clock:
     def __init__(self) -> None:
         self._sleeping: asyncio.Queue[float] = asyncio.Queue()
         self._over: asyncio.Queue[None] = asyncio.Queue()
+        self.now = 0.0
+
+    def monotonic(self) -> float:
+        return self.now
 
     async def sleep(self, seconds: float) -> None:
         self._sleeping.put_nowait(seconds)
         await self._over.get()
+        self.now += seconds
 
     async def sleeping(self) -> float:
         """Waits until somebody sleeps; returns for how many seconds."""

@@ -2,14 +2,19 @@
 
 import threading
 from collections.abc import Sequence
+from dataclasses import replace
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 from sent_alerts import Clock, Results, alert, group, running
 
 from trunkline.alerts.attempt import Write
 from trunkline.alerts.delivery import GAPS, MAX_WAITING, Delivery
 from trunkline.alerts.limits import TextLimit
-from trunkline.documents.contact_group import Channel, ContactGroup, Event
+from trunkline.alerts.pace import BURST, INTERVAL, Pace
+from trunkline.alerts.text import Alert
+from trunkline.documents.contact_group import Channel, ContactGroup, Event, Severity
 from trunkline.health.events import Message
 from trunkline.results.logs import DeliveryResult
 
@@ -79,7 +84,7 @@ async def test_alerts_left_after_cancelling_are_delivered_by_the_next_run() -> N
 
 async def test_a_failing_channel_is_retried_at_growing_intervals_and_then_given_up() -> None:
     results, post, clock = Results(), Post(99), Clock()
-    async with running(delivery := Delivery(results, send=post, sleep=clock.sleep)):
+    async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, monotonic=clock.monotonic)):
         delivery.take(alert(), [OPS])
         for gap in GAPS:
             assert await clock.sleeping() == gap
@@ -129,9 +134,10 @@ async def test_later_alerts_get_as_many_attempts_as_earlier_ones() -> None:
 
 
 async def test_only_recoveries_are_sent_as_good_news() -> None:
-    results, post = Results(), Post()
-    async with running(delivery := Delivery(results, send=post)):
+    results, post, clock = Results(), Post(), Clock()
+    async with running(delivery := Delivery(results, send=post, monotonic=clock.monotonic)):
         for event in Event:
+            clock.now += INTERVAL
             delivery.take(alert(1, event), [OPS])
             await results.next()
     good = dict(zip(Event, (good for _, _, good in post.sent), strict=True))
@@ -225,3 +231,49 @@ async def test_errors_in_sending_or_reporting_do_not_stop_delivery() -> None:
         delivery.take(alert(2), [OPS])
         await results.next(2)
     assert [one.detail for one in reported] == ["internal error: ValueError"] * 2
+
+
+def critical(number: int) -> Alert:
+    return replace(alert(number), severity=Severity.CRITICAL)
+
+
+@given(st.lists(st.tuples(st.floats(0, 8), st.booleans()), min_size=40, max_size=120))
+def test_no_minute_has_more_messages_than_robots_accept(arrivals: list[tuple[float, bool]]) -> None:
+    pace = Pace()
+    sent_at = [0.0]
+    for delay, is_critical in arrivals:
+        now = sent_at[-1] + delay
+        pause = pace.pause(HOOK, now, is_critical=is_critical)
+        assert not is_critical or pause <= INTERVAL + 1e-6
+        sent_at.append(now + pause)
+        pace.count_message(HOOK, sent_at[-1])
+    assert all(later - earlier > 60 for earlier, later in zip(sent_at[1:], sent_at[20:], strict=False))
+
+
+@pytest.mark.parametrize("is_last_critical", [False, True])
+async def test_after_a_burst_warnings_wait_for_one_message_but_a_critical_alert_does_not(
+    is_last_critical: bool,
+) -> None:
+    results, post, clock = Results(), Post(), Clock()
+    async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, monotonic=clock.monotonic)):
+        for number in range(BURST):
+            delivery.take(alert(number), [OPS])
+            await results.next()
+        delivery.take(alert(10), [OPS])
+        assert await clock.sleeping() == INTERVAL
+        delivery.take(critical(11) if is_last_critical else alert(11), [OPS])
+        if not is_last_critical:
+            clock.wake()
+        assert [outcome.ok for outcome in await results.next(2)] == [True, True]
+    assert post.titles[BURST:] == ["alert 11 (+1 more)" if is_last_critical else "alert 10 (+1 more)"]
+
+
+async def test_above_the_limit_a_critical_alert_outlasts_newer_warnings() -> None:
+    results = Results()
+    delivery = Delivery(results, send=Post())
+    delivery.take(critical(0), [OPS])
+    for number in range(1, MAX_WAITING + 1):
+        delivery.take(alert(number), [OPS])
+    async with running(delivery):
+        outcomes = await results.next(MAX_WAITING + 1)
+    assert [outcome.alert for outcome in outcomes if not outcome.ok] == [1]

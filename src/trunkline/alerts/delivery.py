@@ -1,20 +1,23 @@
 """Delivers alerts, with retries at growing intervals.
 
 A channel is one destination, such as an e-mail address or a chat. Each has an outbox of its own, so that a broken one
-does not delay the others. All alerts that wait for a channel are sent in one message.
+does not delay the others. All alerts that wait for a channel, after a failure or for its `Pace`, are
+sent in one message.
 """
 
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
 from trunkline.alerts.attempt import TIMEOUT, Send, begin, error_within, send
 from trunkline.alerts.channels import missing_url, title_of, url_of
+from trunkline.alerts.pace import Pace
 from trunkline.alerts.text import Alert, message_of_all
-from trunkline.documents.contact_group import BAD, Channel, ContactGroup
+from trunkline.documents.contact_group import BAD, Channel, ContactGroup, Severity
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 
@@ -25,7 +28,7 @@ HEAD_START = 0.05
 """Seconds between the starts of two attempts: many at once would slow down the event loop."""
 
 MAX_WAITING = 500
-"""Alerts that wait for one URL; above this the oldest is given up."""
+"""Alerts that wait for one URL; above this the oldest is given up, a critical one only if there are no others."""
 
 
 class Delivery:
@@ -42,9 +45,12 @@ class Delivery:
         gaps: Sequence[float] = GAPS,
         limit: float = TIMEOUT,
         sleep: Callable[[float], Awaitable[None]] = asyncio.sleep,
+        monotonic: Callable[[], float] = time.monotonic,
         send: Send = send,
     ) -> None:
         self._report, self._gaps, self._limit, self._sleep, self._send = report, tuple(gaps), limit, sleep, send
+        self._monotonic = monotonic
+        self._pace = Pace()
         self._boxes: dict[str, Outbox] = {}
         self._due, self._next_to_start = asyncio.Event(), asyncio.Lock()
 
@@ -72,6 +78,8 @@ class Delivery:
         """Sends all alerts for one channel, and then removes its outbox."""
         failures = 0
         while not box.empty:
+            if box.url and not box.attempt:
+                await self._keep_pace(box.url, box)
             error, settled = await self._try(box)
             failures = failures + 1 if error else 0
             await self._report_all(settled, error)
@@ -81,6 +89,17 @@ class Delivery:
                 log.warning(f"alerts cannot be sent to {box.title}: {error}; next attempt in {gap:g} s")
                 await self._sleep(gap)
         del self._boxes[where]
+
+    async def _keep_pace(self, url: str, box: Outbox) -> None:
+        """Returns when the channel may get a message. A critical alert that comes meanwhile shortens the pause."""
+        while pause := self._pace.pause(url, self._monotonic(), is_critical=box.has_critical):
+            box.critical_added.clear()
+            waits = [asyncio.ensure_future(self._sleep(pause)), asyncio.create_task(box.critical_added.wait())]
+            try:
+                await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
+            finally:
+                for wait in waits:
+                    wait.cancel()
 
     async def _try(self, box: Outbox) -> tuple[str | None, list[PendingAlert]]:
         """One attempt to send everything that waits: its error, and the alerts that are delivered or given up.
@@ -92,6 +111,7 @@ class Delivery:
             return missing_url(box.channel), box.take_all()
         if box.attempt is None:
             async with self._next_to_start:
+                self._pace.count_message(box.url, self._monotonic())
                 sent = box.take_all()
                 alerts = [pending.alert for pending in sent]
                 good = not any(alert.event in BAD for alert in alerts)
@@ -126,6 +146,11 @@ class PendingAlert:
     receivers: dict[str, str] = field(default_factory=dict)
     tries: int = 0
 
+    @property
+    def is_critical(self) -> bool:
+        """Whether it reports a critical problem. A recovery has the severity of its failure, but is not urgent."""
+        return self.alert.event in BAD and self.alert.severity is Severity.CRITICAL
+
     def outcomes(self, error: str | None) -> list[DeliveryResult]:
         """The results, one for each group."""
         number, tries, ok = self.alert.number, self.tries, error is None
@@ -140,6 +165,7 @@ class Outbox:
     def __init__(self, channel: Channel) -> None:
         self.channel, self.url, self.title = channel, url_of(channel), title_of(channel)
         self.attempt: tuple[asyncio.Future[str | None], list[PendingAlert]] | None = None
+        self.critical_added = asyncio.Event()
         self._waiting: dict[int, PendingAlert] = {}
         self._given_up: list[PendingAlert] = []
 
@@ -147,6 +173,8 @@ class Outbox:
         """Adds an alert; for several groups it waits only once."""
         pending = self._waiting.setdefault(alert.number, PendingAlert(alert))
         pending.receivers.setdefault(group, title)
+        if pending.is_critical:
+            self.critical_added.set()
         self._bound()
 
     def put_back(self, failed: Iterable[PendingAlert]) -> None:
@@ -165,10 +193,16 @@ class Outbox:
         return given_up
 
     @property
+    def has_critical(self) -> bool:
+        """Whether a critical alert waits."""
+        return any(pending.is_critical for pending in self._waiting.values())
+
+    @property
     def empty(self) -> bool:
         return not (self._waiting or self._given_up or self.attempt)
 
     def _bound(self) -> None:
         while len(self._waiting) > MAX_WAITING:
-            oldest = self._waiting.pop(next(iter(self._waiting)))
+            lesser = (number for number, pending in self._waiting.items() if not pending.is_critical)
+            oldest = self._waiting.pop(next(lesser, next(iter(self._waiting))))
             self._given_up = [*self._given_up[-MAX_WAITING + 1 :], oldest]

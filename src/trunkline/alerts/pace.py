@@ -1,0 +1,34 @@
+"""Limits how often a channel gets a message.
+
+Robots of DingTalk and WeCom accept 20 messages a minute, and DingTalk blocks one that exceeds this for ten minutes.
+A minute has at most 60 / INTERVAL + CRITICAL_BURST = 18 messages, which leaves room for tests.
+"""
+
+from __future__ import annotations
+
+INTERVAL = 5.0
+"""Seconds between two messages once the burst is used up."""
+
+BURST = 4
+"""Messages that a quiet channel gets without a pause."""
+
+CRITICAL_BURST = 6
+"""The same for critical alerts. The difference is a reserve that warnings cannot use up."""
+
+
+class Pace:
+    """A token bucket for each channel. Times are seconds of a monotonic clock."""
+
+    def __init__(self) -> None:
+        self._full_at: dict[str, float] = {}
+
+    def pause(self, channel: str, now: float, *, is_critical: bool) -> float:
+        """Seconds until the channel may get its next message; 0 if it may now."""
+        burst = CRITICAL_BURST if is_critical else BURST
+        until_full = self._full_at.get(channel, now) - now
+        return max(0.0, until_full - (burst - 1) * INTERVAL)
+
+    def count_message(self, channel: str, now: float) -> None:
+        """Takes a token, and forgets the channels whose buckets are full again."""
+        self._full_at = {name: full_at for name, full_at in self._full_at.items() if full_at > now}
+        self._full_at[channel] = self._full_at.get(channel, now) + INTERVAL
