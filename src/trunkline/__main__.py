@@ -10,6 +10,7 @@ import typer
 
 from trunkline.cli.app import create_cli
 from trunkline.cli.command_list import Entry
+from trunkline.cli.completion import is_asked_by_zsh, zsh_code
 from trunkline.runtime.memory import collect_rarely
 
 TRACEBACK = "TRUNKLINE_TRACEBACK"
@@ -42,7 +43,10 @@ def main() -> None:
     collect_rarely()
     sys.modules.setdefault("httpx._main", None)  # type: ignore[arg-type]  # its optional command line is slow to import
     try:
-        command_line()()
+        if is_asked_by_zsh():
+            print(zsh_code(command_line()))
+        else:
+            command_line()()
     except Exception as error:
         if os.environ.get(TRACEBACK):
             raise

@@ -3,7 +3,7 @@
 import pytest
 from apprise.manager_plugins import NotificationManager
 
-from trunkline.alerts import limits, refusals
+from trunkline.alerts import limits, markup, refusals
 from trunkline.alerts.limits import TextLimit, characters, json_bytes, limit_of, sms_size, utf8_bytes
 from trunkline.alerts.send import plugin_of
 
@@ -36,4 +36,4 @@ def test_the_limit_of_a_service(url: str, limit: TextLimit) -> None:
 def test_every_service_with_its_own_rule_exists_in_apprise() -> None:
     manager = NotificationManager()
     known = {manager[scheme].__name__.removeprefix("Notify") for scheme in manager.schemas()}  # type: ignore[no-untyped-call]
-    assert {*limits._LOWER, *limits._JOINED_SMS, *refusals._DONE} <= known
+    assert {*limits._LOWER, *limits._JOINED_SMS, *refusals._DONE, *markup.CHATS} <= known

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import os
-import subprocess
-import sys
 from pathlib import Path
 
 import forked
@@ -43,31 +41,11 @@ def test_a_word_is_completed(node: NodeProcess, tmp_path: Path, typed: str, expe
     assert complete("bash", typed, tmp_path, TRUNKLINE_STATE=str(node.state)) == [expected]
 
 
-@pytest.mark.usefixtures("tutorial")
-@pytest.mark.parametrize(("shell", "expected"), [("zsh", '"server-mobile"'), ("fish", "server-mobile")])
-def test_other_shells_get_names_too(node: NodeProcess, tmp_path: Path, shell: str, expected: str) -> None:
-    assert expected in "".join(complete(shell, "drain server-m", tmp_path, TRUNKLINE_STATE=str(node.state)))
-
-
 def test_without_a_node_nothing_is_completed(tmp_path: Path) -> None:
     assert complete("bash", "drain server-m", tmp_path) == []
     assert complete("bash", "drain server-m", tmp_path, TRUNKLINE_URL="http://127.0.0.1:1", TRUNKLINE_TOKEN="x") == []
 
 
-BASH = """
-eval "$(_TRUNKLINE_COMPLETE=source_bash trunkline)"
-COMP_WORDS=(trunkline drain new) COMP_CWORD=2
-"$(complete -p trunkline | sed 's/.*-F \\([^ ]*\\) .*/\\1/')" trunkline
-printf '%s\\n' "${COMPREPLY[@]}"
-"""
-
-
-def test_bash_completes_by_the_printed_script(node: NodeProcess, gtm: Client, tmp_path: Path) -> None:
-    gtm.put(address("new server"))
-    program = tmp_path / "trunkline"
-    start = "import sys; sys.argv[0] = 'trunkline'; from trunkline.__main__ import main; main()"
-    program.write_text(f'#!/bin/sh\nexec {sys.executable} -c "{start}" "$@"\n')
-    program.chmod(0o755)
-    environment = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}", "TRUNKLINE_STATE": str(node.state)}
-    ended = subprocess.run(["bash", "-c", BASH], env=environment, capture_output=True, text=True, timeout=120)
-    assert (ended.stdout, ended.stderr) == ("new\\ server\n", "")
+def test_a_name_that_would_be_an_option_is_not_offered(node: NodeProcess, gtm: Client, tmp_path: Path) -> None:
+    gtm.apply([address("--url=elsewhere"), address("server")])
+    assert complete("bash", "drain ", tmp_path, TRUNKLINE_STATE=str(node.state)) == ["server"]

@@ -10,8 +10,10 @@ from hypothesis import strategies as st
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.markup import html_tag, join_markup, span
 from trunkline.console.parts.state import DOWN, FORCED_UP, NOT_MONITORED, UP, chip
+from trunkline.reasons.direction import without_direction_marks
 
-TEXTS = st.text(st.characters(exclude_categories=("Cs",), exclude_characters="\r\0")) | st.sampled_from(
+TEXTS = st.text(st.characters(exclude_categories=("Cs",), exclude_characters="\r\0"))
+TEXTS = TEXTS.filter(lambda text: text == without_direction_marks(text)) | st.sampled_from(
     ["<script>alert(1)</script>", '"><img src=x onerror=alert(1)>', "' onclick='x", "a&amp;b", "</span>", "<!--"]
 )
 """A carriage return and a NUL are read as other characters by every reader of HTML."""

@@ -73,7 +73,7 @@ def test_an_unchanged_form_gives_the_same_document() -> None:
 
 def test_the_commands_to_start_an_agent_are_quoted_for_the_shell() -> None:
     assert commands("bei jing", "https://gtm.example.com") == (
-        "trunkline token create 'bei jing' --role agent --place 'bei jing'",
+        "trunkline token create --role agent --place 'bei jing' 'bei jing'",
         "TRUNKLINE_TOKEN=… trunkline agent --place 'bei jing' --url https://gtm.example.com",
     )
 

@@ -14,6 +14,8 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
+from dataclasses import replace
+from functools import partial
 from ipaddress import ip_address
 from typing import Any
 
@@ -24,8 +26,10 @@ from apprise.manager_plugins import NotificationManager
 
 from trunkline.alerts.attempt import Write
 from trunkline.alerts.channels import misread_credentials
-from trunkline.alerts.limits import limit_of
+from trunkline.alerts.limits import TextLimit, limit_of
+from trunkline.alerts.markup import as_plain_text
 from trunkline.alerts.refusals import reason_of, refusal_of
+from trunkline.health.events import Message
 from trunkline.runtime.destinations import Destinations
 
 _ASSET = AppriseAsset(
@@ -52,7 +56,9 @@ def error_of(url: str, write: Write, good: bool | None) -> str | None:
         return "Apprise does not understand the URL"
     if misread := misread_credentials(url, plugin):  # URLs in environment variables are checked only here
         return str(misread)
-    message, channel = write(limit_of(plugin)), Apprise(plugin, asset=_ASSET)
+    service = type(plugin).__name__.removeprefix("Notify")
+    message = _plain_message(service, write, limit_of(plugin))
+    channel = Apprise(plugin, asset=_ASSET)
     captured: list[Any] = []
     _CAPTURED.set(captured)
     try:
@@ -60,11 +66,17 @@ def error_of(url: str, write: Write, good: bool | None) -> str | None:
     except Exception as error:
         done = None
         captured.append(error)
-    service = type(plugin).__name__.removeprefix("Notify")
     responses = [one for one in captured if isinstance(one, requests.Response)]
     if done:
         return refusal_of(service, responses, url)
     return _cause(captured) or reason_of(service, responses, url) or "it was not accepted"
+
+
+def _plain_message(service: str, write: Write, limit: TextLimit) -> Message:
+    """The message without markup. It is measured in that form, which can have more bytes."""
+    plain = partial(as_plain_text, service)
+    message = write(replace(limit, size=lambda text: limit.size(plain(text))))
+    return Message(plain(message.title), plain(message.body))
 
 
 def plugin_of(url: str) -> NotifyBase | None:

@@ -6,7 +6,6 @@ import math
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from shlex import quote
 from typing import Annotated
 
 import typer
@@ -22,6 +21,7 @@ from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
 from trunkline.documents.reading.read import read_document
 from trunkline.errors import Conflict, NotFound
+from trunkline.reasons.shell import shell_arguments, shell_word
 from trunkline.results.documents import ApplyResult
 from trunkline.results.status import AddressStatus, OverrideStatus
 
@@ -107,13 +107,14 @@ def _plan_maintenance(session: Session, names: Sequence[str], reason: str, when:
         for one in result.documents
         if one.what == "changed"
     )
-    session.print(result, [*lines, Text(f"to cancel: trunkline delete maintenance {quote(names[0])}", "dim")])
+    session.print(result, [*lines, Text(f"to cancel: trunkline delete maintenance {shell_arguments(names[0])}", "dim")])
 
 
 def _override_document(address: str, state: str, reason: str, duration: str | None, now: float) -> Override:
     """The override of an address that begins now. Raises a usage error, or DocumentError."""
     if not reason.strip():
-        raise typer.BadParameter(f"a reason is required: trunkline override {address} {state} --reason '…'")
+        command = f"trunkline override --reason '…' {shell_arguments(address, state)}"
+        raise typer.BadParameter(f"a reason is required: {command}")
     expires = None if duration is None else now + read_duration(duration)
     fields = {"name": address, "state": state, "reason": reason, "expires": expires}
     return read_document(Override, fields, lambda path: f"{Override.kind} {address}")
@@ -161,7 +162,7 @@ def _render(drains: Mapping[str, OverrideStatus], now: float) -> Output:
     if expires := drained[names[0]].expires:
         yield Text(f"the drain ends at {format_time(expires)}", "dim")
     else:
-        yield Text(f"to end the drain: trunkline override {' '.join(map(quote, names))} clear", "dim")
+        yield Text(f"to end the drain: trunkline override {shell_arguments(*names)} clear", "dim")
 
 
 def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterable[str] | None) -> list[str]:
@@ -182,5 +183,6 @@ def require_address(client: Client, name: str) -> None:
     except NotFound:
         with suppress(NotFound):
             client.get("pool", name)
-            raise typer.BadParameter(f"{name} is a pool: write --pool {name} for all of its addresses") from None
+            remedy = f"write --pool {shell_word(name)} for all of its addresses"
+            raise typer.BadParameter(f"{name} is a pool: {remedy}") from None
         raise

@@ -22,6 +22,7 @@ from trunkline.cli.watch import LONGEST_WAIT
 from trunkline.client import Client
 from trunkline.documents.pool import Override
 from trunkline.errors import Conflict, NotFound, Unreachable
+from trunkline.reasons.shell import shell_arguments
 from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
 
 RECOVERY_TIMEOUT = 30.0
@@ -222,7 +223,7 @@ def refusal(server: str, now: Situation, minimum: int) -> str | None:
     """Why the drill must not start; None if it may. `minimum` is the number of other available addresses that each
     access domain must keep."""
     if now.override:
-        return f"{server} has an override already: trunkline override {server} clear"
+        return f"{server} has an override already: trunkline override {shell_arguments(server)} clear"
     if server not in now.available:
         return f"{server} is not available now"
     if not any(now.endpoint in answer for answer in now.answers.values()):
@@ -260,7 +261,7 @@ def _render(report: Report) -> Output:
         new_answers += f"; the drill ended before all caches expired (after {expired:.0f} s)"
     else:
         new_answers += f", in all caches after {expired:.0f} s"
-    recovery = Text(f"{report.address} is not available again: trunkline show {report.address}", "red")
+    recovery = Text(f"{report.address} is not available again: trunkline show {shell_arguments(report.address)}", "red")
     if report.recovered_after is not None:
         recovery = Text(f"{report.address} is available again after {report.recovered_after:.2f} s")
     rows = ("drill", outcome), ("out of service", f"{report.seconds:.1f} s"), ("new answers", new_answers)

@@ -10,6 +10,7 @@ from contextlib import contextmanager
 import typer
 
 from trunkline import errors
+from trunkline.reasons.direction import DIRECTION_MARKS
 
 EXIT_CODE_OF: Mapping[type[errors.TrunklineError], int] = {
     errors.PrivilegeError: 2,
@@ -71,7 +72,7 @@ EXIT_CODES: Mapping[int, str] = {
 """Every exit code, with its meaning."""
 
 
-_TERMINAL_CONTROLS = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]")
+_TERMINAL_CONTROLS = re.compile(rf"[\x00-\x08\x0b-\x1f\x7f-\x9f{DIRECTION_MARKS}]")
 
 
 def escape(text: str) -> str:

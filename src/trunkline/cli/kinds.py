@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
@@ -11,6 +10,7 @@ from pathlib import Path
 
 import typer
 
+from trunkline.cli.completion import offered
 from trunkline.cli.node_address import DEFAULT_STATE, DEFAULT_URL, find_node, given_token, token_for
 from trunkline.client import Client
 from trunkline.client.http import PAGE
@@ -18,6 +18,7 @@ from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.dns_name import normalize_name
 from trunkline.documents.kinds import SECTION_OF, SECTIONS
 from trunkline.errors import NotFound, TrunklineError
+from trunkline.reasons.shell import shell_word
 
 CAN_BE_DISABLED = ("access_domain", "pool", "address")
 """The kinds that have the field `enabled`."""
@@ -86,7 +87,7 @@ def full_key(client: Client, kind: str, key: str) -> str:
     if not matches:
         raise NotFound(f"there is no access domain {key}")
     if len(matches) > 1:
-        raise typer.BadParameter(f"there are two access domains {key}: write {' or '.join(matches)}")
+        raise typer.BadParameter(f"there are two access domains {key}: write {' or '.join(map(shell_word, matches))}")
     return matches[0]
 
 
@@ -97,7 +98,7 @@ def find_by_name(client: Client, name: str, kinds: Sequence[str] = CAN_BE_DISABL
         noun = "access domain, pool or address" if kinds == CAN_BE_DISABLED else "object"
         raise NotFound(f"there is no {noun} {name}")
     if len(matches) > 1:
-        choices = " or ".join(f"{kind} {key}" for kind, key in matches)
+        choices = " or ".join(f"{kind} {shell_word(key)}" for kind, key in matches)
         raise typer.BadParameter(f"several objects are named {name}: write {choices}")
     return matches[0]
 
@@ -142,7 +143,7 @@ def names_of(*kinds: str) -> Complete:
 
     def complete(context: typer.Context, incomplete: str) -> list[str]:
         with suppress(TrunklineError, typer.BadParameter):
-            return [_quoted(name) for name in dict.fromkeys(_names(context, kinds, incomplete))]
+            return offered(dict.fromkeys(_names(context, kinds, incomplete)))
         return []
 
     return complete
@@ -178,7 +179,7 @@ def _names(context: typer.Context, kinds: tuple[str, ...], incomplete: str) -> I
     node = find_node(context, context.params.get("url") or DEFAULT_URL, state)
     given = given_token(context, context.params.get("token"), context.params.get("token_file"))
     token = token_for(node, given, state)
-    with Client(node.url, token, timeout=TIMEOUT, direct=node.is_from_folder) as client:
+    with Client(node.url, token, timeout=TIMEOUT, direct=node.is_from_folder, keeps_json=False) as client:
         for kind in kinds:
             query = {"after": _just_before(incomplete), "limit": MAX_NAMES}
             names = (body["name"] for body in client.json("GET", f"/v1/{SECTION_OF[kind]}", query))
@@ -188,8 +189,3 @@ def _names(context: typer.Context, kinds: tuple[str, ...], incomplete: str) -> I
 def _just_before(text: str) -> str:
     """Lists are in order of name: behind this one are those that begin with the text."""
     return f"{text[:-1]}{chr(ord(text[-1]) - 1)}\U0010ffff" if text else ""
-
-
-def _quoted(name: str) -> str:
-    """Of the shells, only Bash takes a name with spaces literally."""
-    return name.replace(" ", "\\ ") if os.environ.get("_TRUNKLINE_COMPLETE") == "complete_bash" else name

@@ -19,6 +19,7 @@ from urllib.parse import urlsplit
 import typer
 
 from trunkline.errors import Unauthorized, Unreachable
+from trunkline.reasons.shell import shell_word
 from trunkline.runtime.destinations import is_local, shown_url
 
 DEFAULT_URL, DEFAULT_STATE = "http://127.0.0.1:8300", Path(".trunkline")
@@ -93,7 +94,8 @@ def token_for(node: NodeAddress, token: str | None, state: Path) -> str | None:
     saved = _saved_token(state)
     if saved and not (node.is_given or node.is_from_folder):
         raise Unreachable(
-            f"no node runs with the state folder {state}: start it with `trunkline serve --state {state}`, "
+            f"no node runs with the state folder {state}: "
+            f"start it with `trunkline serve --state {shell_word(str(state))}`, "
             f"or give its URL, such as --url {shown_url(node.url)}"
         )
     return saved

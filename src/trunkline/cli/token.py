@@ -14,6 +14,7 @@ from trunkline.cli.output import format_time, state_text, table
 from trunkline.cli.session import Session, create_group
 from trunkline.documents.token import Role
 from trunkline.errors import Conflict
+from trunkline.reasons.shell import shell_arguments
 from trunkline.results.security import Holder, TokenInfo
 
 ROLES = (
@@ -42,7 +43,8 @@ def create(
     chosen = role or (Role.AGENT if place else Role.ADMIN)
     token = session.client.create_token(name, expires=end, role=chosen, location=place)
     if token.secret is None:
-        raise Conflict(f"{name} was created, but the response was lost: `trunkline token revoke {name}`, then repeat")
+        revoke = f"trunkline token revoke {shell_arguments(name)}"
+        raise Conflict(f"{name} was created, but the response was lost: `{revoke}`, then repeat")
     if chosen is Role.ADMIN and role is None and end is None:
         print_error(f"{name} may change everything, and never expires: --role and --expires limit that")
     print_error(f"the secret of {name}, which cannot be shown again:")

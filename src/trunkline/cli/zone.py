@@ -13,6 +13,7 @@ from trunkline.cli.kinds import names_of
 from trunkline.cli.options import Reason
 from trunkline.cli.output import Output, format_time, grid, table
 from trunkline.cli.session import Session, create_group
+from trunkline.reasons.shell import shell_word
 from trunkline.results.diagnostics import Delegation, ParentDs
 from trunkline.results.documents import Retransferred
 from trunkline.results.security import ZoneSigningStatus
@@ -56,7 +57,7 @@ def dnssec(
         when = f"the old key is deleted at {format_time(retired.ends)}, when no cache needs it any more"
         session.print(retired, [when, "next: nothing, the node deletes it by itself"])
     elif reason:
-        raise typer.BadParameter(f"--reason needs an action: trunkline dnssec roll {zone} --reason '…'")
+        raise typer.BadParameter(f"--reason needs an action: trunkline dnssec roll {shell_word(zone)} --reason '…'")
     else:
         found, at_parent = session.client.dnssec(zone), session.client.parent_ds(zone, **servers)
         body = session.client.json_of(found) | {"parent": at_parent}

@@ -15,6 +15,7 @@ from trunkline.console import locale_zh
 from trunkline.console.locale_zh.reasons import CERTIFICATE_ERRORS, REASONS_OF_NODES, STATES
 from trunkline.console.locale_zh.reasons import REASONS as CHINESE_REASONS
 from trunkline.errors import Conflict, DocumentError, Problem
+from trunkline.reasons.direction import without_direction_marks
 from trunkline.reasons.english import TEMPLATES
 from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of
 from trunkline.results.line_table import CatalogueLine
@@ -82,7 +83,7 @@ class Translator:
     def __call__(self, english: str, **values: object) -> str:
         """Texts without a translation stay English, for example names."""
         translated = CHINESE.get(english, english) if self.language == "zh" else english
-        return translated.format(**values) if values else translated
+        return without_direction_marks(translated.format(**values)) if values else translated
 
     def line(self, code: str) -> str:
         """The name of a line, such as `China Mobile`; its code if it has no name."""
@@ -118,7 +119,7 @@ class Translator:
 
     def reason(self, reason: Reason) -> str:
         """The sentence."""
-        return self._reasons(reason)
+        return without_direction_marks(self._reasons(reason))
 
     def problem(self, problem: Problem) -> str:
         """What is wrong with a field, and the remedy. It is shown beside the field."""

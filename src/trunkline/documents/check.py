@@ -6,7 +6,6 @@ Some names are refused in new documents only: stores of older versions may conta
 from __future__ import annotations
 
 import re
-import shlex
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain, OncePerSettings, SteeringSettings
@@ -123,10 +122,10 @@ def _problems_of(
             yield FieldProblem("name", Reason("system_line", name=document.name))
         case Override() if document.name not in config.addresses:
             # `apply --prune` keeps overrides, so the address may have been deleted on purpose.
-            alternative = Reason("or_clear_override", name=shlex.quote(document.name))
+            alternative = Reason("or_clear_override", name=document.name)
             yield missing("name", "address", document.name, config.addresses, alternative)
         case Maintenance() if document.name not in config.addresses:
-            alternative = Reason("or_delete_maintenance", name=shlex.quote(document.name))
+            alternative = Reason("or_delete_maintenance", name=document.name)
             yield missing("name", "address", document.name, config.addresses, alternative)
         case Settings():
             if (zone := document.alerts.time_zone) and not document.alerts.zone:

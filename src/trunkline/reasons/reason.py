@@ -12,6 +12,7 @@ from string import Formatter
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from trunkline.reasons.english import TEMPLATES
+from trunkline.reasons.shell import shell_arguments
 
 if TYPE_CHECKING:
     from pydantic_core import CoreSchema
@@ -20,6 +21,11 @@ MAX_DEPTH = 32
 """Maximum nesting of reasons and lists that is read. Reasons of the node itself have up to about 20 levels."""
 
 _OPTIONAL = re.compile(r"\[([^\]{]*\{.*?)\]", re.DOTALL)
+
+_COMMAND = re.compile(r"`trunkline [^`]*`")
+
+_ARGUMENT = re.compile(r"(?<!`trunkline )\{(\w+)\}")
+"""A parameter in a command, unless it is the name of the command."""
 
 REMEDY = " | "
 """In a template, what follows says how to correct a problem."""
@@ -79,11 +85,15 @@ class Reason:
 
 
 class Form(NamedTuple):
-    """A template for a set of given parameters: two texts for str.format, and the style of some parameters."""
+    """A template for a set of given parameters: two texts for str.format, and the style of some parameters.
+
+    `arguments` are the parameters in commands. The texts name them `quoted_NAME` there.
+    """
 
     message: str
     remedy: str
     styles: Mapping[str, str]
+    arguments: tuple[str, ...]
 
 
 @cache
@@ -103,13 +113,15 @@ def form_of(template: str, given: set[str]) -> Form:
 
     `{name}` is a parameter, `{name:, }` a list with its separator, `{count:,}` a number with separators, and
     `{count:item|items}` a number with what it counts. A part in square brackets is left out if one of its parameters is
-    missing, as in `forced {state}[ by {by}]`.
+    missing, as in `forced {state}[ by {by}]`. In a command between backticks, parameters are quoted for the shell.
     """
     chosen = _OPTIONAL.sub(lambda found: found[1] if names_in(found[1]) <= given else "", template)
+    arguments = tuple(name for command in _COMMAND.findall(chosen) for name in _ARGUMENT.findall(command))
+    chosen = _COMMAND.sub(lambda command: _ARGUMENT.sub(r"{quoted_\1}", command[0]), chosen)
     parts = [*Formatter().parse(chosen)]
     text = "".join(_escaped(before) + (f"{{{name}}}" if name else "") for before, name, _, _ in parts)
     message, _, remedy = text.partition(REMEDY)
-    return Form(message, remedy, {name: style for _, name, style, _ in parts if name and style})
+    return Form(message, remedy, {name: style for _, name, style, _ in parts if name and style}, arguments)
 
 
 def _escaped(text: str) -> str:
@@ -134,6 +146,8 @@ class Language:
         given = dict(reason.parameters)
         key = (reason.code, *given)
         form = self._forms.get(key) or self._forms.setdefault(key, form_of(self.templates[reason.code], {*given}))
+        for name in form.arguments:
+            given[f"quoted_{name}"] = shell_arguments(str(given[name]))
         for name, value in given.items():
             if name in form.styles or name in self.shown or not isinstance(value, str | int):
                 given[name] = self._written(name, value, form.styles.get(name, ""))

@@ -11,6 +11,7 @@ from pydantic import Field
 from trunkline.documents.document import Weight
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import SEQUENCE_MODE, SequenceMode
+from trunkline.reasons.shell import shell_arguments
 from trunkline.scenarios.scenario import (
     Custom,
     Endpoints,
@@ -198,7 +199,7 @@ def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = (
     if isinstance(scenario, Custom):
         steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
     if not scenario.enable:
-        steps.append(f"{key} is disabled: `trunkline enable {key}` enables it")
+        steps.append(f"{key} is disabled: `trunkline enable {shell_arguments(key)}` enables it")
     if new_zone:
         servers = ", ".join(scenario.zone_nameservers)
         steps.append(f"the zone {scenario.zone} is new: delegate it to {servers} in the parent zone")

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import trunkline
 from trunkline.errors import PrivilegeError, StoreUnreadable
+from trunkline.reasons.shell import shell_word
 
 CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_PERFMON, CAP_BPF = 12, 14, 38, 39
 CAPABILITY_VERSION_3 = 0x20080522
@@ -114,5 +115,5 @@ def make_folder(folder: Path, owner: Identity | None) -> None:
 def require_writable(folder: Path, owner: Identity) -> None:
     """Raises StoreUnreadable if the process, running as that user by now, cannot write to the folder."""
     if not os.access(folder, os.R_OK | os.W_OK | os.X_OK):
-        remedy = f"give it to that user: chown -R {owner.name}: {folder}"
+        remedy = f"give it to that user: chown -R {owner.name}: {shell_word(str(folder))}"
         raise StoreUnreadable(f"the user {owner.name} cannot write in the state folder {folder} ({remedy})")

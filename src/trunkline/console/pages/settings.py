@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shlex
 import time
 from collections.abc import Awaitable, Callable
 from functools import partial
@@ -27,6 +26,7 @@ from trunkline.console.server_options import draw_server_options
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import Conflict, DocumentError, Problem
 from trunkline.reasons.reason import reason_of
+from trunkline.reasons.shell import shell_arguments, shell_word
 from trunkline.results.checks import LocationStatus
 from trunkline.results.security import MadeToken, TokenInfo
 
@@ -187,10 +187,10 @@ async def show_start(ctx: PageContext, name: str) -> None:
 
 def commands(name: str, url: str) -> tuple[str, str]:
     """The shell commands that create the agent's token and start the agent."""
-    location = shlex.quote(name)
+    location = shell_word(name)
     return (
-        f"trunkline token create {location} --role agent --place {location}",
-        f"TRUNKLINE_TOKEN=… trunkline agent --place {location} --url {shlex.quote(url)}",
+        f"trunkline token create --role agent --place {location} {shell_arguments(name)}",
+        f"TRUNKLINE_TOKEN=… trunkline agent --place {location} --url {shell_word(url)}",
     )
 
 

@@ -13,6 +13,8 @@ from itertools import chain
 
 from nicegui import ui
 
+from trunkline.reasons.direction import without_direction_marks
+
 _LIVE_TIME = re.compile(r"(<time data-[^>]*>)[^<]*")
 """A relative time: the browser keeps its text up to date."""
 
@@ -41,13 +43,18 @@ def icon(name: str) -> Markup:
 
 def html_tag(tag: str, attributes: Mapping[str, str], *parts: str | Markup) -> Markup:
     """Any HTML element with texts and markup. Empty attributes are left out."""
-    given = "".join(f' {name}="{escape(value)}"' for name, value in attributes.items() if value)
+    written = {name: _shown(value) if name == "title" else escape(value) for name, value in attributes.items()}
+    given = "".join(f' {name}="{value}"' for name, value in written.items() if value)
     return Markup(f"<{tag}{given}>{join_markup(*parts)}</{tag}>")
 
 
 def join_markup(*parts: str | Markup) -> Markup:
     """Concatenates texts and markup."""
-    return Markup("".join(part if isinstance(part, Markup) else escape(part) for part in parts))
+    return Markup("".join(part if isinstance(part, Markup) else _shown(part) for part in parts))
+
+
+def _shown(text: str) -> str:
+    return escape(without_direction_marks(text))
 
 
 def with_note(text: str | Markup, note: str) -> Markup:

@@ -12,6 +12,7 @@ from nicegui.elements.mixins.text_element import TextElement
 
 from trunkline.console.i18n import Translator
 from trunkline.documents.reading.text_length import MAX_BODY
+from trunkline.reasons.direction import without_direction_marks
 
 E = TypeVar("E", bound=ui.element)
 P = ParamSpec("P")
@@ -30,6 +31,9 @@ class Text(TextElement):
     def __init__(self, tag: str, text: str = "", classes: str = "") -> None:
         super().__init__(tag=tag, text=text)
         self.classes(classes)
+
+    def _text_to_model_text(self, text: str) -> None:
+        super()._text_to_model_text(without_direction_marks(text))
 
 
 def named(element: E, name: str) -> E:

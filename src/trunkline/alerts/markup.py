@@ -1,0 +1,55 @@
+"""Keeps the text of an alert from becoming markup: it quotes users and the responses of monitored servers.
+
+Chat services read mentions and links even in plain messages, such as `<at user_id="all">` in Feishu or `@everyone` in
+Discord. Many have no way to escape them, so the characters are replaced with ones that look alike.
+"""
+
+from __future__ import annotations
+
+from trunkline.reasons.direction import without_direction_marks
+
+CHATS = frozenset(
+    {
+        "BlueSky",
+        "Cliq",
+        "DingTalk",
+        "Discord",
+        "Feishu",
+        "Fluxer",
+        "GoogleChat",
+        "Guilded",
+        "Kook",
+        "Lark",
+        "Mastodon",
+        "Matrix",
+        "Mattermost",
+        "Misskey",
+        "NextcloudTalk",
+        "Revolt",
+        "RocketChat",
+        "Ryver",
+        "Slack",
+        "Synology",
+        "Telegram",
+        "Twist",
+        "Twitter",
+        "WeChat",
+        "WeComBot",
+        "WebexTeams",
+        "Workflows",
+        "Zoom",
+        "Zulip",
+    }
+)
+"""By Apprise's class name."""
+
+_LOOK_ALIKES = {"<": "＜", "@": "＠", "](": "]（"}
+"""The start of a tag, of a mention, and of the target of a link in Markdown. The length stays the same."""
+
+
+def as_plain_text(service: str, text: str) -> str:
+    """The text in a form that this service only displays."""
+    if service in CHATS:
+        for markup, look_alike in _LOOK_ALIKES.items():
+            text = text.replace(markup, look_alike)
+    return without_direction_marks(text)

@@ -1,0 +1,57 @@
+"""Gives completions to the shell as text: whoever may name an object must not get a command into an admin's shell.
+
+The scripts in the shells are Typer's. Bash inserts what it gets into the command line as it is, Zsh runs it as code,
+and Fish quotes it by itself.
+"""
+
+from __future__ import annotations
+
+import io
+import os
+import re
+from collections.abc import Callable, Iterable
+from contextlib import redirect_stdout, suppress
+
+REQUEST = "_TRUNKLINE_COMPLETE"
+"""The environment variable by which a shell asks for completions."""
+
+_SPECIAL = re.compile(r"[^\w./+,@\x80-\U0010ffff-]")
+"""The ASCII characters that may have a meaning in a shell."""
+
+
+def offered(names: Iterable[str]) -> list[str]:
+    """The names in the form that the shell needs. Those that would be read as options, or control the terminal, are
+    left out."""
+    usable = [name for name in names if name.isprintable() and not name.startswith("-")]
+    match os.environ.get(REQUEST):
+        case "complete_bash":
+            return [_SPECIAL.sub(r"\\\g<0>", name) for name in usable]
+        case "complete_fish":  # it does not quote a tilde, and reads it as a home folder
+            return [name for name in usable if not name.startswith("~")]
+        case _:
+            return [name for name in usable if name.replace("-", "").replace(".", "").replace("_", "").isalnum()]
+
+
+def is_asked_by_zsh() -> bool:
+    """Whether Zsh started this process to complete a word."""
+    return os.environ.get(REQUEST) == "complete_zsh"
+
+
+def zsh_code(run_command_line: Callable[[], object]) -> str:
+    """The code that offers the completions in Zsh.
+
+    Typer's own would let Zsh evaluate names. So this asks Typer as Fish does, which gets a line for each completion,
+    with a description after a tab.
+    """
+    os.environ.update({REQUEST: "complete_fish", "_TYPER_COMPLETE_FISH_ACTION": "get-args"})
+    with redirect_stdout(io.StringIO()) as printed, suppress(SystemExit):
+        run_command_line()
+    items = [_zsh_item(line) for line in printed.getvalue().split("\n") if line]
+    return f"local -a items; items=({' '.join(items)}); _describe value items" if items else "_files"
+
+
+def _zsh_item(line: str) -> str:
+    """WORD:DESCRIPTION for `_describe`, without spaces, because the script splits the code at them."""
+    item = re.sub(r"[\\:]", r"\\\g<0>", line).replace("\t", ":")
+    escaped = _SPECIAL.sub(lambda special: f"\\x{ord(special[0]):02x}", item)
+    return f"$'{escaped}'"

@@ -1,0 +1,16 @@
+"""Marks that change the direction of text (Unicode Standard Annex 9). In a user's reason or remark they would reverse
+trunkline's own words beside it."""
+
+from __future__ import annotations
+
+import re
+
+DIRECTION_MARKS = "\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069"
+"""For a character class of a regular expression."""
+
+_MARK = re.compile(f"[{DIRECTION_MARKS}]")
+
+
+def without_direction_marks(text: str) -> str:
+    """The text with a visible sign in place of each mark."""
+    return text if text.isascii() else _MARK.sub("\N{REPLACEMENT CHARACTER}", text)
