@@ -98,8 +98,8 @@ TEMPLATES: Mapping[str, str] = {
     "[; no failover for {unchecked:address|addresses}]",
     "no_failover": "no failover: no address depends on health checks",
     # The brake
-    "brake_limit": "{changing} of {count} lines of access domains would be answered differently within {seconds} "
-    "s[ ({changed} of them already are)], and the brake allows {per_cent} %",
+    "brake_limit": "answers would change {changing:time|times} within {seconds} s[ ({changed} of them already made)], "
+    "and the brake allows {per_cent} % of {count:line|lines} of access domains",
     "held_failing": "held by the brake, checks fail now ({cause})",
     "held_passing": "held by the brake, checks pass now ({cause})",
     "was_held": "held by the brake; by its checks: {cause}",

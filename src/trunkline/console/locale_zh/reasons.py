@@ -127,7 +127,7 @@ REASONS = {
     "failover_within": "{seconds} 秒内发现故障，此后缓存在 {ttl} 秒内更新[；{unchecked} 个地址没有故障切换]",
     "no_failover": "没有故障切换：没有地址由健康检查决定",
     # The brake
-    "brake_limit": "接入域名的 {count} 条线路中有 {changing} 条将在 {seconds} 秒内改变应答[（其中 {changed} 条已改变）]，而切换保护阈值为 {per_cent}%",
+    "brake_limit": "应答将在 {seconds} 秒内改变 {changing} 次[（已改变 {changed} 次）]，而切换保护阈值为接入域名 {count} 条线路的 {per_cent}%",
     "held_failing": "因切换保护保持原状态，目前检查失败（{cause}）",
     "held_passing": "因切换保护保持原状态，目前检查正常（{cause}）",
     "was_held": "曾因切换保护保持原状态；检查结果：{cause}",
