@@ -7,12 +7,13 @@ from typing import Any
 
 import httpx
 import pytest
+from processes import eventually
 
 from api.node_process import NodeProcess
 from given import address, domain, override, pool, zone
 from trunkline.client import Client
 from trunkline.documents.document import Document
-from trunkline.errors import StillReferenced
+from trunkline.errors import DocumentError, StillReferenced
 from trunkline.results.status import AddressStatus
 
 
@@ -116,3 +117,48 @@ def test_an_address_that_is_still_answered_is_not_drained(gtm: Client) -> None:
 @pytest.mark.usefixtures("served")
 def test_without_an_override_the_field_is_null(gtm: Client) -> None:
     assert (status(gtm).override, status(gtm).held) == (None, False)
+
+
+@pytest.mark.usefixtures("served")
+def test_another_reason_has_another_author_but_the_same_start(node: NodeProcess, gtm: Client) -> None:
+    gtm.put(override("a", "drain"))
+    first = read(gtm)
+    with node.client(gtm.create_token("eve", role="operator").secret) as eve:
+        eve.patch("override", "a", {"reason": "nearly done", "expires": time.time() + 3600})
+    gtm.revoke_token("eve")
+    assert (read(gtm)["by"], read(gtm)["since"]) == ("eve", first["since"])
+
+
+@pytest.mark.usefixtures("served")
+def test_an_override_with_an_old_start_ends_at_its_end(gtm: Client) -> None:
+    gtm.put(override("a", "down", since=5, expires=time.time() + 2))
+    eventually(lambda: not gtm.list("override").body)
+
+
+def test_an_address_is_deleted_and_restored_with_its_override(gtm: Client) -> None:
+    gtm.apply([address("a"), override("a", "drain")])
+    both = {("address", "deleted"), ("override", "deleted")}
+    assert {(change.kind, change.what) for change in gtm.plan_deletion("address", "a").documents} == both
+    deletion = gtm.delete("address", "a")
+    assert {(change.kind, change.what) for change in deletion.documents} == both
+    assert gtm.list("override").body == []
+    gtm.undo(deletion.revision)
+    assert read(gtm)["state"] == "drain"
+
+
+def test_an_address_is_restored_without_an_override_that_would_have_ended(gtm: Client) -> None:
+    end = time.time() + 2
+    gtm.apply([address("a"), override("a", "drain", expires=end)])
+    deletion = gtm.delete("address", "a")
+    eventually(lambda: time.time() > end)
+    assert [change.kind for change in gtm.undo(deletion.revision).documents] == ["address"]
+
+
+def test_no_other_change_leaves_an_override_without_its_address(gtm: Client) -> None:
+    other = address("b", "127.9.0.2")
+    without = gtm.put(other).revision
+    creation = gtm.put(address("a")).revision
+    gtm.put(override("a", "drain"))
+    for change in (lambda: gtm.apply([other], prune=True), lambda: gtm.rollback(without), lambda: gtm.undo(creation)):
+        with pytest.raises(DocumentError, match="trunkline override a clear"):
+            change()

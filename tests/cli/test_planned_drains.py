@@ -1,5 +1,6 @@
 """`drain --at` plans maintenance, `--alert` asks for alerts, and `undo` takes either back."""
 
+import json
 import time
 from datetime import datetime
 
@@ -43,3 +44,12 @@ def test_a_drain_with_alerts_is_undone(run: Run, gtm: Client) -> None:
     assert found.body["alert"] is True
     assert run("undo", str(found.revision)).exit_code == 0
     assert gtm.list("override").body == []
+
+
+def test_a_drain_says_whose_it_replaces(run: Run, gtm: Client) -> None:
+    assert [run(*DRAIN).stderr, run(*DRAIN).stderr] == ["", ""]
+    second = run("drain", "server-mobile", "--reason", "nearly done", "--for", "1h")
+    assert "this replaces the drain of server-mobile by local, which had no end: new disks" in second.stderr
+    third = run(*DRAIN, "--json")
+    assert "by local, which was to end at" in third.stderr
+    assert json.loads(third.stdout)["expires"] is None

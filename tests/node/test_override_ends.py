@@ -6,6 +6,7 @@ import pytest
 
 import given
 from trunkline.documents.config import Config
+from trunkline.documents.rename import renamed
 from trunkline.node.own_changes import OverrideEnds
 
 FIVE_MINUTES, TEN = 300.0, 600.0
@@ -41,6 +42,26 @@ def test_duration_is_measured_from_when_the_override_was_written(writer: float, 
 def test_after_a_restart_the_clock_that_is_furthest_behind_counts(earliest: float | None, expected: float) -> None:
     ends = OverrideEnds(lambda: None if earliest is None else WRITTEN + earliest, lambda: 0.0)
     assert ends.remaining(config(1)) == {"left": expected}
+
+
+@pytest.mark.parametrize("earliest", [0.0, None])
+def test_an_end_that_is_added_later_does_not_count_from_then(earliest: float | None) -> None:
+    clock = 0.0
+    ends = OverrideEnds(lambda: None if earliest is None else WRITTEN + clock, lambda: clock)
+    ends.remaining(Config(1))
+    assert ends.remaining(config(2).changed([given.override("left", "down", since=WRITTEN)], [], 2)) == {}
+    clock += FIVE_MINUTES - 5
+    assert ends.remaining(config(3)) == {"left": 5}
+
+
+def test_an_override_keeps_its_end_when_its_address_is_renamed() -> None:
+    clock = 0.0
+    ends = OverrideEnds(lambda: None, lambda: clock)
+    ends.remaining(Config(1))
+    ends.remaining(config(2))
+    clock += 100
+    _, changes = renamed(config(2), ("address", "left"), "right")
+    assert ends.remaining(config(2).changed(changes.values(), changes.keys(), 3)) == {"right": FIVE_MINUTES - 100}
 
 
 def test_same_override_for_longer_has_begun_before() -> None:

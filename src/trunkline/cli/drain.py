@@ -79,7 +79,11 @@ def drain(
             raise typer.BadParameter("--at needs --for, and cannot wait: write --at 02:00 --for 2h")
         _plan_maintenance(session, names, reason, (at, duration), alert)
         return
-    put_overrides(session.client, names, "drain", reason, duration, alert=alert)
+    earlier = _overrides(session.client, names)
+    result = put_overrides(session.client, names, "drain", reason, duration, alert=alert)
+    for change in result.documents:
+        if change.key in earlier:
+            print_error(_replacement_notice(change.key, earlier[change.key]))
     drains = _drains(session.client, names)
     ahead = session.client.node_time() - time.time()
     while wait and (remaining := _drained_at(drains) - time.time() - ahead) > 0:
@@ -89,6 +93,13 @@ def drain(
     bodies = [{"address": name, **session.client.json_of(one)} for name, one in drains.items()]
     is_one = bool(addresses) and len(names) == 1 and not pools
     session.print(bodies[0] if is_one else bodies, _render(drains, time.time() + ahead))
+
+
+def _replacement_notice(name: str, earlier: OverrideStatus) -> str:
+    """Names the override that a drain replaces: its author may rely on it."""
+    what = "drain" if earlier.state == "drain" else f"override ({earlier.state})"
+    end = f"was to end at {format_time(earlier.expires)}" if earlier.expires else "had no end"
+    return f"this replaces the {what} of {name} by {earlier.by or 'an unknown user'}, which {end}: {earlier.reason}"
 
 
 def _plan_maintenance(session: Session, names: Sequence[str], reason: str, when: tuple[str, str], alert: bool) -> None:
@@ -120,10 +131,15 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
     return read_document(Override, fields, lambda path: f"{Override.kind} {address}")
 
 
+def _overrides(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:
+    """The overrides of these addresses, and perhaps of others."""
+    rows = client.statuses(AddressStatus, **({"contains": names[0]} if len(names) == 1 else {}))
+    return {row.name: row.override for row in rows if row.override}
+
+
 def _drains(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:
     """The override of each address; raises Conflict if one has none any more."""
-    rows = client.statuses(AddressStatus, **({"contains": names[0]} if len(names) == 1 else {}))
-    found = {row.name: row.override for row in rows if row.override}
+    found = _overrides(client, names)
     for name in names:
         if name not in found:
             raise Conflict(f"the override of {name} was cleared or ended before caches expired")

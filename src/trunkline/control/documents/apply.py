@@ -31,7 +31,7 @@ from trunkline.documents.dns_name import normalize_name, parse_name
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.maintenance import Maintenance
-from trunkline.documents.pool import Override
+from trunkline.documents.pool import Address, Override
 from trunkline.documents.secrets import with_stored_secrets
 from trunkline.documents.zones.secondary_zone import unused_records, with_records, with_stored_records
 from trunkline.errors import DocumentError, NotFound, Problem, StillReferenced, StoreUnreadable
@@ -121,12 +121,14 @@ async def delete(
     expected: int | None = None,
     token: ClientToken | None = None,
 ) -> ApplyResult:
-    """Deletes one document. Raises NotFound, or StillReferenced with the documents that refer to it."""
+    """Deletes one document, an address with its override. Raises NotFound, or StillReferenced with the documents that
+    refer to it."""
 
     async def attempt() -> ApplyResult:
         present = node.config
-        candidate, edit = await without_document(present, kind, key), Edit(kind, key, None, expected)
-        return await commit(node, (present, candidate), [edit], by=by, why=why, token=token)
+        candidate = await without_document(present, kind, key)
+        edits = [Edit(kind, key, None, expected), *(Edit(*along, None) for along in _deleted_along(present, kind, key))]
+        return await commit(node, (present, candidate), edits, by=by, why=why, token=token)
 
     writing = stored_change(node, token, attempt, _is_at(kind, key, expected))
     is_urgent = (kind, key) in node.config.documents and expected is None
@@ -194,8 +196,9 @@ async def at_once(
 def with_author(document: Document, config: Config, *, by: str, at: float) -> Document:
     """The document; in an override, `by` is the writer whatever the document says, and `since` is filled in.
 
-    Writing an override again in the same state keeps both, so that applying the same file twice changes nothing. A new
-    state begins `at` (seconds since the epoch). Raises DocumentError if the override has expired by then.
+    Writing an override again in the same state keeps its start, and with the same reason and end also its author, so
+    that applying the same file twice changes nothing. A new state begins `at` (seconds since the epoch). Raises
+    DocumentError if the override has expired by then.
     """
     if isinstance(document, Maintenance):
         if document.ends.timestamp() <= at:
@@ -208,9 +211,11 @@ def with_author(document: Document, config: Config, *, by: str, at: float) -> Do
     if document.expires is not None and document.expires <= at:
         raise DocumentError([Problem(f"override {document.name}", "expires", Reason("override_expired"))])
     present = config.overrides.get(document.name)
-    since = document.since
+    since = document.since if document.expires is None else 0  # nodes measure the time until the end from it
     if present and present.state == document.state:
-        by, since = present.by or by, since or present.since
+        since = since or present.since
+        if (present.reason, present.expires) == (document.reason, document.expires):
+            by = present.by or by
     elif present and present.since == since:  # read, then written with another state
         since = 0
     return document.model_copy(update={"by": by, "since": since or at})
@@ -227,11 +232,16 @@ async def without_document(config: Config, kind: str, key: str) -> Config:
     """The documents after deleting that one; raises NotFound or StillReferenced."""
     if (kind, key) not in config.documents:
         raise NotFound(Reason("not_found", kind=kind, name=key))
-    candidate = config.changed([], [(kind, key)], config.revision)
+    candidate = config.changed([], [(kind, key), *_deleted_along(config, kind, key)], config.revision)
     problems = await new_problems(config, candidate, [(kind, key)], [])
     if referrers := dict.fromkeys(problem.place for problem in problems):
         raise StillReferenced(_still_needed(config, (kind, key), list(referrers)))
     return candidate
+
+
+def _deleted_along(config: Config, kind: str, key: str) -> list[Key]:
+    """The override of an address: it would apply to the next address of that name."""
+    return [(Override.kind, key)] if kind == Address.kind and key in config.overrides else []
 
 
 async def candidate_of(present: Config, documents: Iterable[Document], *, prune: bool = False) -> Config:

@@ -84,7 +84,9 @@ def _restored(one: StoredChange, at: float, present: Config, by: str) -> Documen
     before, after, now = map(_without_author, _versions(one, present))
     # Maintenance that has become a drain would start again at once.
     has_started = isinstance(before, Maintenance) and after is None and before.starts.timestamp() <= at
-    if now == before or has_started:
+    # An address comes back without an override that would have ended meanwhile.
+    has_ended = isinstance(before, Override) and before.expires is not None and before.expires <= time.time()
+    if now == before or has_started or (has_ended and one.key not in present.addresses):
         return present.documents.get((one.kind, one.key))
     restored = before if now == after else _merged(one, before, after, now, present)
     return restored and with_author(restored, present, by=by, at=time.time())
