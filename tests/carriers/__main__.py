@@ -44,11 +44,12 @@ def change(network, broken):
 
 
 def silent_location(network):
-    """Mobile's location does not reach its server, and then no node either: all nodes follow the other locations."""
+    """Mobile's location does not reach its server, and then no node either: its users stay away from it."""
     problems = change(network, {("mobile", "mobile")})[1]
     with network.silenced("mobile"):
         time.sleep(EXPIRED)
-        problems += [f"silent: {key} gets {sorted(got)}" for key, got in answers(network).items() if got != {key[0]}]
+        wrong = {key: got for key, got in answers(network).items() if got != expected(key[0], network.broken)}
+        problems += [f"silent: {key} gets {sorted(got)}" for key, got in wrong.items()]
     return problems
 
 

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import given
 from trunkline.documents.config import Config
+from trunkline.documents.settings import Settings
 from trunkline.health.observation import Report, Task
 from trunkline.reasons.reason import text
 from trunkline.replication.report_queue import ReportQueue
@@ -21,3 +22,12 @@ def test_earlier_reports_that_a_restarted_node_counts_anew_do_not_spread() -> No
     queue = ReportQueue()
     queue.put([fresh, replace(fresh, place="gone", checked=now - 10)])
     assert [one.place for one in queue.take(CONFIG)] == ["there"]
+
+
+def test_with_health_by_line_a_new_node_gets_the_expired_reports_that_may_still_decide() -> None:
+    now = time.time()
+    down = Report(Task("a", "web", 80), "silent", TaskState.ALERT, text(""), now, now - 96, checked=now - 100)
+    queue = ReportQueue()
+    queue.put([down, replace(down, place="long gone", checked=now - 4000)])
+    (sent,) = queue.take(CONFIG.changed([Settings(by_line=True)], [], 2))
+    assert (sent.place, sent.reports[0].lasts, round(sent.reports[0].checked)) == ("silent", 0, 100)

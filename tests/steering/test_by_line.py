@@ -126,14 +126,6 @@ def test_an_override_applies_to_all_lines(state, answer):
     assert found["mobile"][0] == found["default"][0] == {answer}
 
 
-def test_the_line_of_a_silent_location_follows_the_others():
-    config = tutorial()
-    health = health_of(config, {("mobile", "mobile")})
-    later = [one for one in reports(config, set(), expires=300.0) if one.place != "mobile"]
-    assert health.add_reports(later, 200.0) == {"server-mobile"}
-    assert not Availability.of(config, health.verdicts).addresses["server-mobile"].lines
-
-
 def test_an_active_member_stays_for_the_lines_that_reach_it():
     domain = given.domain(pools=["Mobile", "Telecom"], policy="sequence", sequence_mode="non_preemptive")
     config, broken = (
@@ -150,6 +142,16 @@ def test_the_incident_names_the_line_and_who_gets_what():
     (incident,) = find_incidents(Compiler(TABLE).compile(config, found), found, {})
     assert (incident.name, incident.state, incident.lines) == ("server-mobile", "down", ("mobile",))
     assert incident.effect == "1 access domain affected: clients on mobile now get 127.2.2.2"
+
+
+def test_without_the_setting_a_server_that_some_locations_do_not_reach_is_an_incident_too():
+    config = tutorial(by_line=False)
+    health = health_of(config, set())
+    assert health.add_reports(reports(config, {("mobile", "mobile")}), 1.0) == {"server-mobile"}
+    found = Availability.of(config, health.verdicts)
+    (incident,) = find_incidents(Compiler(TABLE).compile(config, found), found, {})
+    assert (incident.state, incident.because) == ("degraded", "connected in 1 ms (fails at 1 of 3 locations)")
+    assert "still get 127.1.1.1" in incident.effect
 
 
 @pytest.mark.parametrize("seed", range(6))
@@ -229,7 +231,7 @@ PROVINCES = [
 @pytest.mark.parametrize(
     ("cut", "because", "down_for"),
     [
-        ("mobile", "up for office, telecom, unicom; down for mobile, cn_region_huabei: ", ("mobile",)),
+        ("mobile", "up for office, telecom, unicom; down for mobile: ", ("mobile",)),
         ("telecom", "up for mobile, unicom; down for office, telecom: ", ("office", "telecom")),
     ],
 )

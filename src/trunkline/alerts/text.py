@@ -15,9 +15,15 @@ from trunkline.alerts.limits import TextLimit
 from trunkline.documents.contact_group import BAD, Event, Severity
 from trunkline.documents.line_names import name_of_line
 from trunkline.health.events import AlertReasons, Message
+from trunkline.lines.catalogue import lines_in
 from trunkline.reasons.reason import ENGLISH, Language, Reason
 
-_FOR_PEOPLE = Language(ENGLISH.templates, {**ENGLISH.shown, "line": name_of_line, "lines": name_of_line})
+
+def _line_name(code: str) -> str:
+    return " + ".join(map(name_of_line, lines_in(code)))
+
+
+_FOR_PEOPLE = Language(ENGLISH.templates, {**ENGLISH.shown, "line": _line_name, "lines": _line_name})
 """With the names of lines instead of their codes."""
 
 

@@ -15,6 +15,7 @@ from trunkline.console import locale_zh
 from trunkline.console.locale_zh.reasons import CERTIFICATE_ERRORS, REASONS_OF_NODES, STATES
 from trunkline.console.locale_zh.reasons import REASONS as CHINESE_REASONS
 from trunkline.errors import Conflict, DocumentError, Problem
+from trunkline.lines.catalogue import lines_in
 from trunkline.reasons.direction import without_direction_marks
 from trunkline.reasons.english import TEMPLATES
 from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of
@@ -87,6 +88,8 @@ class Translator:
 
     def line(self, code: str) -> str:
         """The name of a line, such as `China Mobile`; its code if it has no name."""
+        if len(combined := lines_in(code)) > 1:
+            return " + ".join(map(self.line, combined))
         found = self.lines.get(code)
         if found is None:
             return self("Everyone") if code == ANY else code

@@ -7,6 +7,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
+from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound, Problem
 from trunkline.health.availability import tasks_of
@@ -15,7 +16,6 @@ from trunkline.health.observation import Report
 from trunkline.node.node import Node
 from trunkline.probes.agent_protocol import Assignments, CheckReport, Reports, encode_assignments
 from trunkline.probes.assignment import assignment_of, assignments_of, runs_at
-from trunkline.probes.scheduler import lasts
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
 

@@ -18,6 +18,14 @@ JITTER = 0.1
 """Maximum random delay of a check, as a part of its interval. It prevents checks of several tasks from staying
 synchronized."""
 
+MISSED = 3
+"""Number of intervals without a report after which a location no longer counts."""
+
+
+def lasts(monitor: Monitor) -> float:
+    """The number of seconds for which a location's report on a task of this monitor counts."""
+    return MISSED * monitor.interval + monitor.timeout
+
 
 def detection_time(interval: float, timeout: float, evaluation_count: int) -> int:
     """The seconds until a failure is detected, rounded up.

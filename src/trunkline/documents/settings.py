@@ -15,6 +15,8 @@ from trunkline.reasons.reason import Reason
 
 MAX_EXEMPT = 1000
 
+STALE_SECONDS = 3600
+
 Rate = Annotated[int, Field(strict=True, ge=1, le=1_000_000)]
 Connections = Annotated[int, Field(strict=True, ge=1, le=1_000_000)]
 Seconds = Annotated[int, Field(strict=True, ge=1, le=600)]
@@ -209,6 +211,11 @@ class Settings(Document):
         False,
         description="true: the locations on a client's line decide which servers are up for that client; false: all "
         "locations decide for all clients",
+    )
+    stale_seconds: Annotated[int, Field(strict=True, ge=0, le=30 * 86_400)] = Field(
+        STALE_SECONDS,
+        exclude_if=lambda seconds: seconds == STALE_SECONDS,  # earlier versions refuse unknown fields
+        description="how long a server stays down for a line whose locations found it down and then stopped reporting",
     )
     rollout: Rollout = Field(Rollout(), description="nodes that apply a new revision first")
     retention: Retention = Field(Retention(), description="how long the history and logs are kept")

@@ -16,10 +16,10 @@ from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.pool import Address, Override, Pool
-from trunkline.health.by_line import ByLine, for_client, main_lines, without_repeats
+from trunkline.health.by_line import ByLine, for_all_clients, for_client, main_lines
 from trunkline.health.observation import Task
 from trunkline.health.tally import UNKNOWN, Verdict
-from trunkline.lines.catalogue import DEFAULT, chain
+from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies.policy import down_reason
 from trunkline.reasons.reason import Reason, several, steps
 from trunkline.results.checks import TaskState
@@ -83,6 +83,11 @@ class Status:
     def because(self) -> str:
         """The reason as a sentence."""
         return str(self.reason)
+
+    @property
+    def fails_somewhere(self) -> bool:
+        """Whether some locations find it down, but too few for a verdict."""
+        return self.reason.code in ("failing_at", "monitor_result") and "failing_at" in self.reason.codes
 
     @property
     def is_disabled(self) -> bool:
@@ -168,13 +173,15 @@ def address_status(address: Address, config: Config, verdicts: Verdicts) -> Stat
     """The status of an address, with that for each line if they differ."""
     found = [(task, verdicts.get(task, UNKNOWN)) for task in tasks_of(address, config)]
     status = _address_status(address, config, *_health(address, found))
-    lines = {line for _, verdict in found for line, _ in verdict.lines}
-    if not lines:
+    differing = [verdict.lines for _, verdict in found if verdict.lines]
+    if not differing:
         return status
-    healths = {line: _health(address, [(task, one.on(line)) for task, one in found]) for line in (*lines, DEFAULT)}
-    split = _split(
-        {line: Status(health, health is not Health.EXCEPTIONAL, why) for line, (health, why) in healths.items()}
-    )
+
+    def status_on(lines: Sequence[str]) -> Status:
+        health, reason = _health(address, [(task, verdict.on(lines)) for task, verdict in found])
+        return Status(health, health is not Health.EXCEPTIONAL, reason)
+
+    split = _split(differing, status_on)
     if not split.lines:
         return status
     by_line = tuple((line, _address_status(address, config, one.health, one.reason)) for line, one in split.lines)
@@ -182,19 +189,25 @@ def address_status(address: Address, config: Config, verdicts: Verdicts) -> Stat
     return replace(status, lines=by_line)
 
 
-def _split(by_line: Mapping[str, Status]) -> Status:
-    """One status from those for each line: that for `default`, with the others if they differ from it."""
-    status, lines = by_line[DEFAULT], without_repeats(by_line, lambda one: one.available)
-    if all(one.available == status.available for _, one in lines):
-        return status
-    down: dict[Reason, list[str]] = {}
-    for line, one in lines:
-        if not one.available:
-            down.setdefault(one.reason, []).append(line)
-    up = Reason("up_for", lines=main_lines([line for line, one in lines if one.available]))
-    reason = several([up, *(Reason("down_for", lines=tuple(some), cause=cause) for cause, some in down.items())])
-    health = Health.OK_ALERT if status.available else Health.EXCEPTIONAL
-    return Status(health, status.available, reason, tuple((line, _for_line(line, one)) for line, one in lines))
+def _split(parts: Sequence[ByLine[object]], status_on: Callable[[Sequence[str]], Status]) -> Status:
+    """The status for `default`, with that for other lines if they differ from it; see `for_all_clients`.
+
+    The reason leaves out regions if a carrier explains the failure: the carrier's location is in these regions too.
+    """
+    lines = for_all_clients(parts, status_on, lambda status: status.available)
+    _, default = lines[-1]
+    if len(lines) == 1:
+        return default
+    up = main_lines([line for line, status in lines if status.available])
+    down = main_lines([line for line, status in lines if not status.available])
+    down_by_cause: dict[Reason, list[str]] = {}
+    for line, status in lines:
+        if line in down or (line == DEFAULT and not status.available):
+            down_by_cause.setdefault(status.reason, []).append(line)
+    causes = (Reason("down_for", lines=tuple(some), cause=cause) for cause, some in down_by_cause.items())
+    reason = several([Reason("up_for", lines=up), *causes])
+    health = Health.OK_ALERT if default.available else Health.EXCEPTIONAL
+    return Status(health, default.available, reason, tuple((line, _for_line(line, status)) for line, status in lines))
 
 
 def _for_line(line: str, status: Status) -> Status:
@@ -228,7 +241,7 @@ def _health(address: Address, found: Sequence[tuple[Task, Verdict]]) -> tuple[He
         return Health.OK_NO_MONITOR, Reason("not_monitored")
     failing = [(task, verdict) for task, verdict in found if verdict.state is TaskState.ALERT]
     if not failing:
-        return Health.OK, found[0][1].reason
+        return Health.OK, found[0][1].reason if len(found) == 1 else _reason_of_success(found)
     if len(found) == 1:
         cause = failing[0][1].reason
     else:
@@ -238,15 +251,23 @@ def _health(address: Address, found: Sequence[tuple[Task, Verdict]]) -> tuple[He
     return Health.EXCEPTIONAL, cause
 
 
+def _reason_of_success(verdicts: Sequence[tuple[Task, Verdict]]) -> Reason:
+    """The result of the first monitor, unless one of them has something that operators should know."""
+    for task, verdict in verdicts:
+        if verdict.reason.code in ("cannot_check", "cannot_check_error", "failing_at"):
+            return Reason("monitor_result", monitor=task.monitor, cause=verdict.reason)
+    return verdicts[0][1].reason
+
+
 def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
     """The status of a pool, with that for each line if they differ."""
     statuses = {ref.address: addresses[ref.address] for ref in pool.addresses}
     status = _pool_status(pool, config, statuses)
-    lines = {line for one in statuses.values() if one.is_split for line, _ in one.lines}
-    if not (lines and pool.enabled):
+    differing = [address.lines for address in statuses.values() if address.is_split]
+    if not (differing and pool.enabled):
         return status
-    by_line = {line: _pool_status(pool, config, _on_line(line, statuses)) for line in lines}
-    if (split := _split(by_line)).lines:
+    split = _split(differing, lambda lines: _pool_status(pool, config, _on_lines(lines, statuses)))
+    if split.lines:
         return split
     return (
         replace(status, health=Health.OK_ALERT, reason=_some_lines_down(statuses))
@@ -255,9 +276,9 @@ def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> 
     )
 
 
-def _on_line(line: str, addresses: Mapping[str, Status]) -> Mapping[str, Status]:
-    """The statuses for a line, with reasons that do not name it."""
-    found = {name: one.on(chain(line)) for name, one in addresses.items()}
+def _on_lines(lines: Sequence[str], addresses: Mapping[str, Status]) -> Mapping[str, Status]:
+    """The statuses for a client on these lines, with reasons that name no line."""
+    found = {name: one.on(lines) for name, one in addresses.items()}
     return {
         name: replace(one, reason=dict(one.reason.parameters)["cause"]) if one.reason.code == "for_line" else one
         for name, one in found.items()

@@ -14,7 +14,7 @@ from trunkline.documents.contact_group import BAD, DOMAIN_EVENTS, Event
 from trunkline.documents.settings import Settings
 from trunkline.health.availability import Availability, Health, Status
 from trunkline.health.by_line import ByLine, main_lines
-from trunkline.lines.catalogue import chain
+from trunkline.lines.catalogue import chain, lines_in
 from trunkline.reasons.reason import Reason
 
 Subject = Literal["address", "pool"]
@@ -132,7 +132,7 @@ def alert_event(kind: Subject, before: StatusRecord | None, after: StatusRecord 
 
 def _newly_down(before: StatusRecord, after: StatusRecord) -> bool:
     """Whether it is down for a line for which it was up."""
-    lines = (chain(line) for line, _ in (*before.lines, *after.lines))
+    lines = (chain(*lines_in(line)) for line, _ in (*before.lines, *after.lines))
     return any(after.status.on(one).health is Health.EXCEPTIONAL is not before.status.on(one).health for one in lines)
 
 

@@ -10,10 +10,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from math import inf
 
-from trunkline.health.by_line import ByLine
+from trunkline.health.line_verdicts import LineRules
 from trunkline.health.observation import Report, Task, predecessors
 from trunkline.health.recent import Recent
-from trunkline.health.tally import UNKNOWN, Verdict, counts, judge, judge_lines
+from trunkline.health.tally import UNKNOWN, Verdict, counts, judge
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -30,7 +30,7 @@ class ExpectedTask:
     here          whether this location is one of them
     request       the request and its endpoint; tasks with equal ones have the same results
     keeps_tie     whether the verdict stays as it was if the rate is 50 and exactly half of the locations find it down
-    lines         the locations on each line, if health is judged by line
+    by_line       how the locations on each line judge it; None if all locations decide for all clients
     """
 
     failure_rate: int
@@ -38,16 +38,13 @@ class ExpectedTask:
     here: bool = True
     request: object = None
     keeps_tie: bool = False
-    lines: ByLine[frozenset[str]] = ()
+    by_line: LineRules | None = None
 
     def verdict(self, reports: Sequence[Report], before: Verdict, now: float) -> Verdict:
         """The verdict that follows from these reports."""
         tied = before if self.keeps_tie else _DOWN
         verdict = judge(reports, self.failure_rate, now, self.places, tied.state)
-        if not self.lines:
-            return verdict
-        counted = [one for one in reports if counts(one, now, self.places)]
-        return judge_lines(verdict, counted, self.failure_rate, self.lines, tied)
+        return self.by_line.with_lines(verdict, reports, tied, now) if self.by_line else verdict
 
 
 _DOWN = Verdict(TaskState.ALERT)
@@ -104,7 +101,7 @@ class HealthState:
 
     def add_reports(self, reports: Iterable[Report], now: float) -> set[str]:
         """Adds reports at `now`, in seconds since the epoch. Returns the addresses whose status may have changed:
-        because of a new verdict, or because a location can no longer check them.
+        because of a new verdict, or because a location can no longer check them, or can again.
 
         Reports on tasks that the location does not run are ignored, and those on an earlier check than the one known:
         nodes pass on reports of other locations, and a node that was suspended has only old ones.
@@ -194,13 +191,17 @@ class HealthState:
             return False
         if report.unable or report.state is not TaskState.NO_DATA:
             self.pending.discard(task)
-        self.recent.note(report)
         former = places.get(report.place)
+        if not report.unable:
+            self.recent.note(report)
+        elif former:
+            report = replace(report, checked=former.checked)  # its state is that of the last check
         if former and _is_undecided(report) and former.state is not TaskState.NO_DATA:
             return False
         places[report.place] = report
         newly_unable = report.unable and (former is None or former.detail != report.detail)
-        return self._judge(task, now) or newly_unable
+        able_again = former is not None and former.unable and not report.unable
+        return self._judge(task, now) or newly_unable or able_again
 
     def _judge(self, task: Task, now: float) -> bool:
         before = self.verdicts.get(task, UNKNOWN)
@@ -209,8 +210,9 @@ class HealthState:
 
 
 def _outline(verdict: Verdict) -> tuple[object, ...]:
-    """What must be published if it changes: the state, the kind of a failure, and the same for each line."""
-    kind = _kind_of(verdict.reason) if verdict.state is TaskState.ALERT else None
+    """What must be published if it changes: the state, the kind of a failure, whether a minority of the locations
+    sees one, and the same for each line."""
+    kind = _kind_of(verdict.reason) if verdict.state is TaskState.ALERT else verdict.reason.code == "failing_at"
     return verdict.state, kind, *((line, _outline(one)) for line, one in verdict.lines)
 
 

@@ -7,12 +7,11 @@ all locations.
 from __future__ import annotations
 
 from collections.abc import Container, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from math import ceil, inf
 
 from trunkline.health.by_line import ByLine, for_client
 from trunkline.health.observation import Observation, Report
-from trunkline.lines.catalogue import chain
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
@@ -100,9 +99,9 @@ class Verdict:
     stale: bool = False
     lines: ByLine[Verdict] = ()
 
-    def on(self, line: str) -> Verdict:
-        """The verdict for a line: of the locations on it, or else on a wider one, or else of all."""
-        return for_client(self.lines, chain(line), self) if self.lines else self
+    def on(self, lines: Sequence[str]) -> Verdict:
+        """The verdict for a client on these lines, the most specific first."""
+        return for_client(self.lines, lines, self) if self.lines else self
 
     @property
     def detail(self) -> str:
@@ -135,33 +134,12 @@ def judge(
     if not counted:
         return next((Verdict(TaskState.NO_DATA, report.reason) for report in reports if report.unable), UNKNOWN)
     failed = [report for report in counted if report.state is TaskState.ALERT]
-    alert = _is_down(len(failed), len(counted), failure_rate, tied)
-    return Verdict(TaskState.ALERT if alert else TaskState.OK, _reason(counted, failed, alert), stale)
+    alert = is_down(len(failed), len(counted), failure_rate, tied)
+    return Verdict(TaskState.ALERT if alert else TaskState.OK, reason_of_verdict(counted, failed, alert), stale)
 
 
-def judge_lines(
-    verdict: Verdict, reports: Sequence[Report], failure_rate: int, lines: ByLine[frozenset[str]], tied: Verdict
-) -> Verdict:
-    """Adds the verdicts of the lines to that of all locations.
-
-    `reports` are those that count, and `lines` has the locations on each line. `tied` has the state of a line on which
-    exactly half of the locations find the task down.
-    """
-    if len({report.state for report in reports}) < 2:
-        return verdict
-    found: list[tuple[str, Verdict]] = []
-    for line, places in lines:
-        if counted := [report for report in reports if report.place in places]:
-            failed = sorted((one for one in counted if one.state is TaskState.ALERT), key=lambda one: one.place)
-            if _is_down(len(failed), len(counted), failure_rate, tied.on(line).state):
-                reason = Reason("at_locations", failing=len(failed), count=len(counted), cause=failed[0].reason)
-                found.append((line, Verdict(TaskState.ALERT, reason)))
-            else:
-                found.append((line, Verdict(TaskState.OK, _reason(counted, failed, alert=False))))
-    return replace(verdict, lines=tuple(found)) if any(one.state is not verdict.state for _, one in found) else verdict
-
-
-def _is_down(failed: int, counted: int, failure_rate: int, tied: TaskState) -> bool:
+def is_down(failed: int, counted: int, failure_rate: int, tied: TaskState) -> bool:
+    """Whether enough of the locations that count find a task down; see `judge`."""
     if failure_rate == HALF and failed * 2 == counted:
         return tied is TaskState.ALERT
     return failed > 0 and failed * 100 >= failure_rate * counted
@@ -173,7 +151,7 @@ def counts(report: Report, now: float, places: Container[str]) -> bool:
     return judged and report.place in places and report.expires > now
 
 
-def _reason(counted: Sequence[Report], failed: Sequence[Report], alert: bool) -> Reason:
+def reason_of_verdict(counted: Sequence[Report], failed: Sequence[Report], alert: bool) -> Reason:
     """The reason of the first location, by name, that agrees with the verdict, and how many locations fail."""
     agreeing = failed if alert else [report for report in counted if report.state is TaskState.OK]
     first = min(agreeing, key=lambda report: report.place)

@@ -8,12 +8,13 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from trunkline.documents.config import Config, count_changes
+from trunkline.documents.failover_time import lasts
 from trunkline.health.availability import tasks_of
 from trunkline.health.health_state import ExpectedTask, HealthState
 from trunkline.health.observation import Report, Task
 from trunkline.probes.assignment import Assignment, assignments_of, changed_checks, expected_of
 from trunkline.probes.prober import Prober
-from trunkline.probes.scheduler import AT_ONCE, CheckScheduler, Tallies, lasts
+from trunkline.probes.scheduler import AT_ONCE, CheckScheduler, Tallies
 from trunkline.results.checks import TaskState
 from trunkline.runtime.threads import off_loop
 

@@ -6,11 +6,13 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from trunkline.documents.config import Config, differences
+from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address
 from trunkline.health.availability import tasks_of
 from trunkline.health.by_line import ByLine, locations_by_line
 from trunkline.health.health_state import ExpectedTask
+from trunkline.health.line_verdicts import LineRules
 from trunkline.health.observation import Task
 
 
@@ -54,19 +56,35 @@ def expected_of(config: Config, here: str, names: Iterable[str] | None = None) -
 
     With `names`, only those of these addresses.
     """
-    everywhere, keeps_tie = config.locations | {here}, config.keeps_tie
+    everywhere = config.locations | {here}
     lines = _lines(config, everywhere)
-    monitors = {
-        name: (one.failure_rate, frozenset(one.places) or everywhere, runs_at(one, here), one.check_key)
-        for name, one in config.monitors.items()
+    of_monitor = {
+        name: ExpectedTask(
+            failure_rate=monitor.failure_rate,
+            places=frozenset(monitor.places) or everywhere,
+            here=runs_at(monitor, here),
+            request=monitor.check_key,
+            keeps_tie=config.keeps_tie,
+            by_line=line_rules(monitor, lines, config) if lines else None,
+        )
+        for name, monitor in config.monitors.items()
     }
-    found = {}
+    expected = {}
     for address in _addresses(config, names):
         for task in tasks_of(address, config):
-            failure_rate, places, runs_here, question = monitors[task.monitor]
-            request = address.endpoint, task.port, question
-            found[task] = ExpectedTask(failure_rate, places, runs_here, request, keeps_tie, lines)
-    return found
+            common = of_monitor[task.monitor]
+            request = address.endpoint, task.port, common.request
+            expected[task] = ExpectedTask(
+                common.failure_rate, common.places, common.here, request, common.keeps_tie, common.by_line
+            )
+    return expected
+
+
+def line_rules(monitor: Monitor, lines: ByLine[frozenset[str]], config: Config) -> LineRules:
+    """How the locations on these lines judge the tasks of a monitor."""
+    running = ((line, places.intersection(monitor.places or places)) for line, places in lines)
+    with_locations = tuple((line, places) for line, places in running if places)
+    return LineRules(with_locations, monitor.failure_rate, lasts(monitor), config.settings.stale_seconds)
 
 
 def changed_checks(before: Config, after: Config) -> Collection[str]:
@@ -83,7 +101,10 @@ def changed_checks(before: Config, after: Config) -> Collection[str]:
 def is_judged_otherwise(before: Config, after: Config) -> bool:
     """Whether any verdict may differ: by the settings, or because a location is new, gone or on other lines."""
     lines, new_lines = (_lines(one, {*one.locations, *one.found_lines}) for one in (before, after))
-    return before.locations != after.locations or before.keeps_tie != after.keeps_tie or lines != new_lines
+    has_other_rules = (
+        before.keeps_tie != after.keeps_tie or before.settings.stale_seconds != after.settings.stale_seconds
+    )
+    return before.locations != after.locations or has_other_rules or lines != new_lines
 
 
 def _lines(config: Config, places: Iterable[str]) -> ByLine[frozenset[str]]:

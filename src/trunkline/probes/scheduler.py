@@ -11,6 +11,7 @@ from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass, replace
 from math import inf
 
+from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Report, Task, predecessors
@@ -40,9 +41,6 @@ while other threads compute."""
 
 MOST_STARTED = 64
 """Maximum number of checks that are started at the same time."""
-
-MISSED = 3
-"""Number of intervals without a report after which a location no longer counts."""
 
 Tallies = Mapping[tuple[Task, str], Tally]
 """The state of the checks, by task and endpoint."""
@@ -118,9 +116,14 @@ class CheckScheduler:
         self._tallies, self._remembered = dict(tallies), set(tallies)
 
     def last_reports(self) -> list[Report]:
-        """Reports with the loaded state of the assigned tasks. They have already expired."""
+        """Reports with the loaded state of the assigned tasks. They have expired at their last check."""
         known = [(task, self._tallies.get((task, endpoint))) for task, endpoint in self.endpoints.items()]
-        return [Report(task, self._place, one.state, one.reason, one.since, 0.0) for task, one in known if one]
+        now = time.time()
+        return [
+            Report(task, self._place, tally.state, tally.reason, tally.since, expires=min(tally.checked, now))
+            for task, tally in known
+            if tally
+        ]
 
     @asynccontextmanager
     async def running(self) -> AsyncIterator[None]:
@@ -267,11 +270,6 @@ class CheckScheduler:
         expires = 0.0 if is_old else time.time() + lasts(monitor)
         state, reason, since = tally.state, tally.reason, tally.since
         return Report(task, self._place, state, reason, since, expires, unable, checked, latency)
-
-
-def lasts(monitor: Monitor) -> float:
-    """The number of seconds for which a location's report on a task of this monitor counts."""
-    return MISSED * monitor.interval + monitor.timeout
 
 
 def rules_of(monitor: Monitor, waited: float = 0.0) -> Rules:

@@ -122,6 +122,7 @@ TEMPLATES: Mapping[str, str] = {
     # What checks found
     "failing_at": "{cause} (fails at {failing} of {count} locations)",
     "at_locations": "{failing} of {count:location|locations}, {cause}",
+    "stale_verdict": "{cause}; stale, last checked {at}",
     "recovering": "answers again: {good} of {count} good checks",
     "recovering_until": "answers again, counts in {seconds} s",
     "no_answer": "no answer within {seconds} s",

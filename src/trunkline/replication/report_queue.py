@@ -9,9 +9,9 @@ from collections.abc import Collection, Container
 from dataclasses import replace
 
 from trunkline.documents.config import Config
+from trunkline.documents.failover_time import lasts
 from trunkline.health.observation import Report, Task
 from trunkline.probes.agent_protocol import MAX_REPORTS, CheckReport, Reports
-from trunkline.probes.scheduler import lasts
 from trunkline.results.checks import TaskState
 
 
@@ -40,12 +40,17 @@ class ReportQueue:
         now, found = time.time(), defaultdict[str, list[CheckReport]](list)
         for (place, task), report in self._reports.items():
             address, ends = config.addresses.get(task.address), _ends(report, config)
-            if address and ends > now and len(found[place]) < MAX_REPORTS:
+            if address and (ends > now or _may_stand(report, config, now)) and len(found[place]) < MAX_REPORTS:
                 sent = replace(report, expires=ends)
                 found[place].append(CheckReport.of(sent, address.endpoint, now, with_reason=True))
         self._reports.clear()
         self.due.clear()
         return tuple(Reports(place=place, reports=tuple(reports)) for place, reports in found.items() if reports)
+
+
+def _may_stand(report: Report, config: Config, now: float) -> bool:
+    """Whether an expired report may still decide for its line. A node that has just joined needs it too."""
+    return config.settings.by_line and now - report.checked < config.settings.stale_seconds
 
 
 def _ends(report: Report, config: Config) -> float:

@@ -63,7 +63,8 @@ class Incident:
     forced_down  an operator set it down
     drain        an operator drains it
     held         its health checks fail, but answers still contain it, because the brake limits how many may change
-    degraded     health checks fail, but it is available: enough others succeed, or an operator set it up
+    degraded     health checks fail, but it is available: enough other monitors or locations succeed, or an operator
+                 set it up
     empty        a pool or an access domain without anything to answer with
 
     `since` is in seconds since the epoch, None if unknown. `access_domains` is the number of those affected,

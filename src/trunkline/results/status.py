@@ -116,7 +116,10 @@ class ZoneStatus:
 
 @dataclass(frozen=True)
 class LineHealth:
-    """An address or a pool for the clients on one line. The first of a client's lines that has a row counts."""
+    """An address or a pool for the clients on one line. The first of a client's lines that has a row counts.
+
+    A row such as `telecom+cn_region_xinan` replaces the row of `telecom` for the clients on both lines.
+    """
 
     line: str
     health: str

@@ -109,7 +109,8 @@ def _address_causes(
 def _degraded(availability: Availability) -> Iterator[tuple[str, _Cause]]:
     """Addresses that are available for all lines although checks of them fail."""
     for name, status in availability.addresses.items():
-        if status.available and status.health in (Health.OK_ALERT, Health.EXCEPTIONAL) and not status.is_split:
+        is_failing = status.health in (Health.OK_ALERT, Health.EXCEPTIONAL) or status.fails_somewhere
+        if status.available and is_failing and not status.is_split:
             yield name, _Cause("degraded", status.reason)
 
 

@@ -25,7 +25,7 @@ from trunkline.documents.node_documents import LineOrder, list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
 from trunkline.health.availability import Availability, Health, Status, can_serve, pool_status
-from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
+from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, lines_in
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked, PolicyInput, selected
 from trunkline.reasons.reason import Reason
@@ -69,7 +69,8 @@ def deciding_lines(domain: AccessDomain, config: Config, availability: Availabil
 
 def split_lines(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
     """The lines with a status of their own, of addresses in this access domain that are up only for some."""
-    return {line for one in _statuses(domain, config, availability).values() if one.is_split for line, _ in one.lines}
+    split = (status for status in _statuses(domain, config, availability).values() if status.is_split)
+    return {line for status in split for code, _ in status.lines for line in lines_in(code)}
 
 
 def choose(domain: AccessDomain, lines: Lines, config: Config, availability: Availability) -> Choice | None:

@@ -5,6 +5,9 @@ WORDS = {
     "The locations on a client's line decide what is up for that client": "由客户端所在线路的探测点判定服务器对该客户端是否正常",
     "true: the locations on a client's line decide which servers are up for that client; false: all locations decide "
     "for all clients": "开启：客户端所在线路的探测点为该客户端判定；关闭：所有探测点共同为所有客户端判定",
+    "Locations that stop reporting": "停止上报的探测点",
+    "A server stays down for their line (seconds)": "服务器对其线路保持异常的时长（秒）",
+    "how long a server stays down for a line whose locations found it down and then stopped reporting": "某条线路的探测点判定服务器异常后停止上报时，该服务器对这条线路保持异常的时长",
     "Down for some lines": "对部分线路异常",
     "Partly down": "对部分线路异常",
     "On the lines: {lines}": "所在线路：{lines}",

@@ -148,6 +148,7 @@ REASONS = {
     # What checks found
     "failing_at": "{cause}（{count} 个探测点中 {failing} 个失败）",
     "at_locations": "{count} 个探测点中有 {failing} 个失败，{cause}",
+    "stale_verdict": "{cause}；结果已过期，最后一次检查于 {at}",
     "recovering": "恢复响应：{count} 次正常检查中已有 {good} 次",
     "recovering_until": "恢复响应，{seconds} 秒后计入",
     "no_answer": "{seconds} 秒内无响应",

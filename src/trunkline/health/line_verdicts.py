@@ -1,0 +1,82 @@
+"""The verdict of the locations on each line, also when they have stopped reporting.
+
+A fault between carriers often takes the path to the node with it, so silence is no recovery: a line that found a server
+down keeps that verdict for some time. A line that found it up does not, and the next line decides for its clients.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from trunkline.health.by_line import ByLine
+from trunkline.health.observation import Report
+from trunkline.health.tally import Verdict, counts, is_down, reason_of_verdict
+from trunkline.lines.catalogue import chain
+from trunkline.reasons.reason import Reason
+from trunkline.results.checks import TaskState
+
+
+@dataclass(frozen=True, slots=True)
+class LineRules:
+    """How the tasks of one monitor are judged by line.
+
+    lines          the locations on each line that run the monitor
+    failure_rate   the percentage of a line's locations that must find the address down
+    validity       seconds for which a report counts
+    stale_seconds  seconds after its last check for which the verdict of a silent line stands
+    """
+
+    lines: ByLine[frozenset[str]]
+    failure_rate: int
+    validity: float
+    stale_seconds: float
+
+    def with_lines(self, overall: Verdict, reports: Sequence[Report], tied: Verdict, now: float) -> Verdict:
+        """Adds the verdicts of the lines to that of all locations, unless they all have its state.
+
+        `tied` has the state of a line on which exactly half of the locations find the task down.
+        """
+        results = [report for report in reports if report.state is not TaskState.NO_DATA]
+        if len({report.state for report in results}) < 2:
+            return overall
+        verdicts: list[tuple[str, Verdict]] = []
+        for line, places in self.lines:
+            on_line = [report for report in results if report.place in places]
+            current = [report for report in on_line if counts(report, now, places)]
+            tie = tied.on(chain(line)).state
+            last = self._last_verdict(on_line, tie, now) if len(current) < len(on_line) else None
+            if last and (last.state is TaskState.ALERT or overall.stale):
+                verdicts.append((line, last if current else self._as_stale(last, on_line)))
+            elif current:
+                verdicts.append((line, self._verdict(current, tie)))
+        if all(verdict.state is overall.state for _, verdict in verdicts):
+            return overall
+        return replace(overall, lines=tuple(verdicts))
+
+    def _last_verdict(self, reports: Sequence[Report], tie: TaskState, now: float) -> Verdict | None:
+        """The verdict at the last check of the line; None if that is too long ago.
+
+        The reports of locations that fall silent together expire one after the other. That must not let the last of
+        them decide alone.
+        """
+        last_check = max(map(self._check_time, reports))
+        if now - last_check >= self.stale_seconds:
+            return None
+        valid_then = [report for report in reports if self._check_time(report) + self.validity > last_check]
+        return self._verdict(valid_then, tie)
+
+    def _as_stale(self, verdict: Verdict, reports: Sequence[Report]) -> Verdict:
+        reason = Reason("stale_verdict", cause=verdict.reason, at=max(map(self._check_time, reports)))
+        return Verdict(verdict.state, reason, stale=True)
+
+    def _check_time(self, report: Report) -> float:
+        return report.checked or report.expires - self.validity
+
+    def _verdict(self, reports: Sequence[Report], tie: TaskState) -> Verdict:
+        failed = [report for report in reports if report.state is TaskState.ALERT]
+        if not is_down(len(failed), len(reports), self.failure_rate, tie):
+            return Verdict(TaskState.OK, reason_of_verdict(reports, failed, alert=False))
+        first = min(failed, key=lambda report: report.place)
+        reason = Reason("at_locations", failing=len(failed), count=len(reports), cause=first.reason)
+        return Verdict(TaskState.ALERT, reason)
