@@ -53,7 +53,7 @@ class Site:
 
     def step(self, state: str) -> list[Alert]:
         """After a second, or `+seconds`: `a` is down, `a/http` fails one monitor, `~a` is drained, `!a` with alerts,
-        `-a` is disabled. `restart`: a new process takes over before."""
+        `a@mobile` is down for that line, `-a` is disabled. `restart`: a new process takes over before."""
         words = state.split()
         if "restart" in words:
             self.gate = Gate()
@@ -74,6 +74,10 @@ class Site:
             for task in tasks_of(address, config)
             for fails in [address.name in words or f"{address.name}/{task.monitor}" in words]
         }
+        for address, _, line in (word.partition("@") for word in words if "@" in word):
+            for task in tasks_of(config.addresses[address], config):
+                on_line = line, replace(UNKNOWN, state=TaskState.ALERT, reason=text("seen"))
+                verdicts[task] = replace(verdicts[task], lines=(*verdicts[task].lines, on_line))
         availability = Availability.of(config, verdicts)
         _, changes = self.tracker.take(EngineUpdate(self.now, config, availability, (), (), (), config.documents))
         alerts = alerts_for(changes, Situation(config, availability), self.gate, self.now)
@@ -145,6 +149,39 @@ def test_restarts_change_no_message(states: str, channel: Channel) -> None:
 
 def test_every_change_is_sent_if_flapping_is_turned_off() -> None:
     assert Site(flapping_seconds=0).titles("a,,a,") == ["a is down", "a is up again"] * 2
+
+
+FLAPPING = "a is flapping for China Mobile"
+
+SHORT_FAILURES = {
+    "one is only logged": ("a@mobile, , +400", []),
+    "two far apart": ("a@mobile, , +400 a@mobile, , +400", []),
+    "six": ("a@mobile, , " * 6 + "+200", [FLAPPING]),
+    "stable again": ("a@mobile, , " * 3 + "+250 a@mobile, , +250, +100", [FLAPPING, "a is up again"]),
+    "then for good": (
+        "a@mobile, , " * 2 + "a@mobile, +30 a@mobile, +400 a@mobile",
+        [FLAPPING, "a is down for China Mobile"],
+    ),
+    "one, and then an outage": ("a@mobile, , a", ["a is down"]),
+    "while another line is down": (
+        "a@unicom, +30 a@unicom, " + "a@unicom a@mobile, a@unicom, " * 3 + "a@unicom",
+        ["a is down for China Unicom", FLAPPING],
+    ),
+}
+
+
+@pytest.mark.parametrize(("states", "titles"), SHORT_FAILURES.values(), ids=SHORT_FAILURES)
+def test_repeated_short_failures_on_one_line_are_flapping(states: str, titles: list[str]) -> None:
+    assert Site().titles(states) == titles
+
+
+def test_without_flapping_a_short_failure_on_one_line_is_sent_with_its_end() -> None:
+    site = Site(flapping_seconds=0)
+    site.step("a@mobile")
+    assert [alert.title for alert in site.step("") if alert.kind == "address"] == [
+        "a is down for China Mobile",
+        "a is up again",
+    ]
 
 
 def test_a_channel_gets_only_its_severity_or_events() -> None:

@@ -13,7 +13,7 @@ from typing import Any
 import dns.message
 import pytest
 from in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
-from test_health_by_line import ONE, all_up, cut_mobile, started
+from test_health_by_line import ONE, alerts, all_up, cut_mobile, started
 
 import given
 from line_table import table
@@ -25,6 +25,7 @@ from trunkline.documents.document import Document
 from trunkline.errors import NotFound
 from trunkline.node import query_rates
 from trunkline.results.traffic import Load, Loads
+from trunkline.store.contract import ALERT
 
 pytestmark = pytest.mark.anyio
 
@@ -163,6 +164,25 @@ async def test_a_simulation_has_the_figures_of_the_real_failure_and_warns_of_the
     assert found.pools == (Load("Global", 1, 5), Load("Telecom", 4, 0))
     warnings = [str(one.warning) for one in found.addresses if one.warning]
     assert warnings == ["c would get 2.5 queries/s, 125 % of its capacity of 2"]
+
+
+async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_the_failure(tmp_path: Path) -> None:
+    small = given.address("c", "192.0.2.3", monitors=["web"], capacity=2)
+    warning = "c gets 2.5 queries/s, 125 % of its capacity of 2"
+    async with serving(tmp_path, *BY_CARRIER, small) as clients:
+
+        async def problems(rates: Mapping[str, int]) -> list[str]:
+            clients.minute(rates)
+            await clients.node.overload.update()
+            return [problem.reason.parts[0] for problem in clients.node.problems.present if problem.code == "overload"]
+
+        assert await problems({TELECOM: 4, ABROAD: 1}) == []
+        clients.harness.prober.set_result("192.0.2.2", DOWN)
+        await alerts(clients.harness, 1)
+        assert all(warning in alert.body["body"] for alert in await clients.harness.store.read_log(ALERT, limit=9))
+        assert await problems({TELECOM: 4, ABROAD: 1}) == [warning]
+        assert await problems({TELECOM: 4}) == ["c gets 2 queries/s, 100 % of its capacity of 2"]
+        assert await problems({TELECOM: 3}) == []
 
 
 async def test_a_plan_has_the_figures_of_the_real_change(tmp_path: Path) -> None:

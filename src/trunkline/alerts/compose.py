@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cache, cached_property, partial
 from itertools import count
 
@@ -12,8 +12,10 @@ from trunkline.alerts.text import Alert
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, Event, Severity
-from trunkline.health.availability import Availability
+from trunkline.health.availability import Availability, Health
+from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
+    MOST_NAMED,
     Impact,
     StatusChange,
     SubjectKey,
@@ -26,14 +28,16 @@ from trunkline.health.events import (
     recipients,
     users_of,
 )
+from trunkline.lines.catalogue import DEFAULT, chain, lines_in
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import Incident
+from trunkline.results.traffic import Load
 from trunkline.runtime.logs import log
 
 NODE = "node"
 """The kind of alerts about a node itself. Each node sends its own."""
 
-NOT_URGENT = frozenset({"certificate_ends", "clocks_differ"})
+NOT_URGENT = frozenset({"certificate_ends", "clocks_differ", "locations_cut_off"})
 """The reasons of node problems that can wait until the morning."""
 
 _numbers = count(-1, -1)
@@ -42,11 +46,23 @@ _numbers = count(-1, -1)
 
 @dataclass(frozen=True)
 class Situation:
-    """The documents and the availability after the changes. `incidents` finds what the console's Home shows."""
+    """The documents and the availability after the changes, and functions that are called in a thread.
 
-    config: Config
-    availability: Availability
+    incidents   what the console's Home shows
+    overloads   the addresses above their capacity
+    is_reached  whether a location on a line has a current, successful result for an address
+    """
+
+    config: Config = field(default_factory=Config)
+    availability: Availability = field(default_factory=Availability)
     incidents: Callable[[], Iterable[Incident]] = tuple
+    overloads: Callable[[], Sequence[Load]] = tuple
+    is_reached: Callable[[str, str], bool] = lambda address, line: True
+
+    @cached_property
+    def overloaded(self) -> Sequence[Load]:
+        """The result of `overloads`, for all alerts of one moment."""
+        return self.overloads()
 
     @cached_property
     def effects(self) -> Mapping[str, Reason]:
@@ -105,8 +121,10 @@ def _members(change: StatusChange, config: Config) -> list[str]:
 def _impact(change: StatusChange, users: Users, events: Events, situation: Situation) -> Impact:
     config, pools, (kind, key) = situation.config, situation.availability.pools, change.subject
     is_problem, was_split = change.event in BAD, change.before is not None and bool(change.before.lines)
-    if is_degraded(kind, change.status) if is_problem else was_split:
+    if is_problem and is_degraded(kind, change.status):
         return Impact()
+    if was_split and not is_problem:
+        return Impact(unconfirmed_lines=_unconfirmed_lines(change, situation))
 
     def lacks_server(settings: SteeringSettings) -> bool:
         """After a failure, or before a recovery."""
@@ -118,7 +136,34 @@ def _impact(change: StatusChange, users: Users, events: Events, situation: Situa
     without_server = sum(domains for one, domains in users.settings.items() if one.enabled and lacks_server(one))
     addresses = (_members(change, config) if kind == "pool" else [key]) if is_problem else []
     effects = [situation.effects[name] for name in addresses if name in situation.effects]
-    return Impact(without_server, effects[0] if len(set(effects)) == 1 else None)
+    overloads = _overloads(users, situation) if is_problem else ()
+    return Impact(without_server, effects[0] if len(set(effects)) == 1 else None, overloads)
+
+
+def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:
+    """The warnings for the addresses of these access domains that are above their capacity."""
+    if not situation.overloaded:
+        return ()
+    pools = {ref.pool for settings in users.settings for ref in settings.pools}
+    pools_of_address = situation.config.pools_of_address
+    related = (load for load in situation.overloaded if not pools.isdisjoint(pools_of_address.get(load.name, ())))
+    return tuple(load.warning for load in related if load.warning)[:MOST_NAMED]
+
+
+def _unconfirmed_lines(change: StatusChange, situation: Situation) -> tuple[str, ...]:
+    """The lines for which the subject counts as up again only because their locations no longer decide."""
+    if change.before is None:
+        return ()
+    kind, key = change.subject
+    addresses = _members(change, situation.config) if kind == "pool" else [key]
+    unconfirmed = []
+    for code in main_lines(change.before.down_lines):
+        lines = lines_in(code)
+        is_down = change.status.status.on(chain(*lines)).health is Health.EXCEPTIONAL
+        is_confirmed = any(situation.is_reached(address, line) for address in addresses for line in lines)
+        if not (is_down or is_confirmed or code == DEFAULT):
+            unconfirmed.append(code)
+    return tuple(unconfirmed)
 
 
 def _wanting(groups: Sequence[str], event: Event, severity: Severity, config: Config) -> tuple[str, ...]:

@@ -53,6 +53,8 @@ class Gate:
         self._degraded: dict[SubjectKey, tuple[float, StatusChange]] = {}
         self._flapping: dict[SubjectKey, tuple[float, StatusChange]] = {}
         """Both have the last change of a subject, and when it is due unless another one follows."""
+        self._short_failures: dict[SubjectKey, float] = {}
+        """When the last failure on some lines ended that was too short for an alert."""
 
     @property
     def is_empty(self) -> bool:
@@ -79,6 +81,7 @@ class Gate:
                 before = waiting[1].before
                 event = alert_event(change.subject[0], before, change.status)
                 if event is None:
+                    found += self._short_failure(waiting[1], change, config.settings.alerts.flapping_seconds)
                     continue
                 change = replace(change, event=event, before=before)
             if change.status.lines:
@@ -93,9 +96,27 @@ class Gate:
         changed = {one.subject for one in found}
         return [*found, *(one for one in self._due(config, availability, now) if one.subject not in changed)]
 
+    def _short_failure(self, failure: StatusChange, recovery: StatusChange, window: float) -> list[StatusChange]:
+        """The changes to report for a failure that ended while its alert waited.
+
+        On some lines it has changed answers. A single one is only in the event log, but the next within `window`
+        seconds shows that the subject is flapping.
+        """
+        if not failure.status.lines or failure.event not in BAD:
+            return []
+        if not window:
+            return [failure, recovery]
+        now = recovery.status.at
+        sent = self._sent.get(failure.subject, _Sent())
+        last_recovery = max(sent.recovered, self._short_failures.get(failure.subject, -math.inf))
+        self._short_failures[failure.subject] = now
+        if not sent.is_flapping and now - last_recovery >= window:
+            return []
+        return [replace(failure, status=replace(failure.status, at=now), recovery=recovery)]
+
     def _forget_disabled(self, config: Config) -> None:
         """Their statuses change without events, so what is known of them would no longer be true."""
-        for known in (self._sent, self._degraded, self._flapping):
+        for known in (self._sent, self._degraded, self._flapping, self._short_failures):
             for subject in [one for one in known if not getattr(config.documents.get(one), "enabled", False)]:
                 del known[subject]
 
@@ -124,9 +145,9 @@ class Gate:
             return Decision(severity, Reason("unsent_in_maintenance"))
         was_flapping = sent.is_flapping
         is_new = is_problem and sent.severity is None and not _remains_degraded(change, sent.recovered)
-        sent.is_flapping |= is_new and at - sent.recovered < window
+        sent.is_flapping |= (is_new and at - sent.recovered < window) or change.recovery is not None
         if sent.is_flapping:
-            self._flapping[change.subject] = at + window, change
+            self._flapping[change.subject] = at + window, change.recovery or change
         is_worse = is_problem and is_critical and sent.severity is not Severity.CRITICAL
         if was_flapping and not is_worse:
             return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)

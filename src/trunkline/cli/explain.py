@@ -131,7 +131,8 @@ def _candidate(one: Considered, reason: str) -> Text:
     name = Text(one.name, "bold" if one.chosen else "")
     endpoint = f" {one.endpoint}" if one.endpoint else ""
     lines = f" [{', '.join(one.lines)}]" if one.lines else ""
-    return Text.assemble(sign, name, endpoint, lines, "  ", health_text(one.health), (f"  {reason}", "dim"))
+    health = "unchecked" if one.health == "ok" and "cannot_check" in one.reason.codes else one.health
+    return Text.assemble(sign, name, endpoint, lines, "  ", health_text(health), (f"  {reason}", "dim"))
 
 
 def _verdict(one: Considered) -> str:

@@ -31,6 +31,7 @@ STYLES = {
     "no data": "yellow",
     "silent": "yellow",
     "stale": "yellow",
+    "unchecked": "yellow",
     "deleted": "red",
     "down": "red",
     "expired": "red",

@@ -49,7 +49,8 @@ def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
             *(_override_details(row.override) if row.override else ()),
         ]
         time, reason = output.format_time(since) if since else "", "; ".join(filter(None, reasons))
-        result.add_row(row.name, row.endpoint, _state(row), output.health_text(row.health), time, reason)
+        health = "unchecked" if row.unchecked and row.health == "ok" else row.health
+        result.add_row(row.name, row.endpoint, _state(row), output.health_text(health), time, reason)
         for one in row.lines:
             state = output.state_text("available" if one.available else "unavailable")
             why = output.reason_beside(one.health, one.because).removeprefix(f"for {one.line}: ")

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import asyncio
 import time
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from trunkline.documents.failover_time import lasts
 from trunkline.documents.monitors.monitor import Location
@@ -18,14 +17,6 @@ from trunkline.probes.agent_protocol import Assignments, CheckReport, Reports, e
 from trunkline.probes.assignment import assignment_of, assignments_of, runs_at
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
-
-INTERVAL = 10.0
-"""Seconds between two looks."""
-
-SILENT_AFTER = 60.0
-"""Seconds without a valid report after which an agent counts as stopped; a restart takes less."""
-
-PROBLEM = "locations_silent"
 
 
 def assignments_for(node: Node, place: str) -> Assignments:
@@ -90,30 +81,6 @@ def checks(node: Node, addresses: Sequence[str], last: int) -> tuple[CheckedTask
         if name not in node.config.addresses:
             raise NotFound(Reason("not_found", kind="address", name=name))
     return tuple(task for name in addresses for task in _results(node, name, last))
-
-
-class LocationWatch:
-    """Reports them at the one node of several for which `is_alerting` is true."""
-
-    def __init__(self, node: Node, is_alerting: Callable[[], bool]) -> None:
-        self._node, self._is_alerting = node, is_alerting
-
-    async def run(self) -> None:
-        """Until cancelled."""
-        started = time.time()
-        while True:
-            await asyncio.sleep(INTERVAL)
-            self.update(time.time(), started)
-
-    def update(self, now: float, started: float) -> None:
-        """`now` and the start of the watch are in seconds since the epoch: agents need some time after a restart."""
-        config = self._node.config
-        agents = config.location_documents.keys() - config.nodes.keys() - {self._node.place}
-        silent: list[str] = []
-        if agents and now - started > SILENT_AFTER and self._is_alerting():
-            ends = self._node.health.report_ends()
-            silent = sorted(name for name in agents & ends.keys() if now - ends[name] > SILENT_AFTER)
-        self._node.problems.note(PROBLEM, Reason(PROBLEM, places=tuple(silent)) if silent else None)
 
 
 def _require_agent(node: Node, place: str) -> None:

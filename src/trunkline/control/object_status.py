@@ -16,7 +16,7 @@ from trunkline.documents.monitors.monitor import Monitor
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Health, Status, tasks_of
 from trunkline.health.observation import Task
-from trunkline.health.tally import UNKNOWN
+from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
 from trunkline.node.node import Node
 from trunkline.node.publisher import EngineState
 from trunkline.reasons.reason import Reason, several
@@ -67,6 +67,7 @@ def address(node: Node, name: str) -> AddressStatus:
     status = published.dead_ends.addresses.get(name) or published.availability.addresses[name]
     one, held = config.addresses[name], _held(node, name)
     reason = several([status.reason, held]) if held else status.reason
+    tasks = tuple(_task(node, task) for task in tasks_of(one, config))
     return AddressStatus(
         name=name,
         endpoint=one.endpoint,
@@ -75,11 +76,12 @@ def address(node: Node, name: str) -> AddressStatus:
         available=status.available,
         because=str(reason),
         reason=reason,
-        tasks=tuple(_task(node, task) for task in tasks_of(one, config)),
+        tasks=tasks,
         held=held is not None,
         override=override(published, name),
         referrers=direct_referrers(config, "address", name),
         lines=_lines(status),
+        unchecked=any(task.stale or task.reason.code in CANNOT_CHECK for task in tasks),
     )
 
 

@@ -18,7 +18,7 @@ from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.health.by_line import ByLine, for_all_clients, for_client, main_lines
 from trunkline.health.observation import Task
-from trunkline.health.tally import UNKNOWN, Verdict
+from trunkline.health.tally import CANNOT_CHECK, UNKNOWN, Verdict
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.policies.policy import down_reason
 from trunkline.reasons.reason import Reason, several, steps
@@ -254,7 +254,7 @@ def _health(address: Address, found: Sequence[tuple[Task, Verdict]]) -> tuple[He
 def _reason_of_success(verdicts: Sequence[tuple[Task, Verdict]]) -> Reason:
     """The result of the first monitor, unless one of them has something that operators should know."""
     for task, verdict in verdicts:
-        if verdict.reason.code in ("cannot_check", "cannot_check_error", "failing_at"):
+        if verdict.reason.code in (*CANNOT_CHECK, "failing_at"):
             return Reason("monitor_result", monitor=task.monitor, cause=verdict.reason)
     return verdicts[0][1].reason
 

@@ -37,7 +37,7 @@ def category_of(line: str) -> Category:
 
 def main_lines(lines: Sequence[str]) -> tuple[str, ...]:
     """The lines to name in a summary. Regions and `default` are left out if there are others, which take precedence."""
-    last = max(min(map(category_of, lines)), Category.ISP)
+    last = max(min(map(category_of, lines), default=Category.ISP), Category.ISP)
     return tuple(line for line in lines if category_of(line) <= last)
 
 

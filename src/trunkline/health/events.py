@@ -61,13 +61,17 @@ class StatusRecord:
 
 @dataclass(frozen=True, slots=True)
 class StatusChange:
-    """A change that can cause an alert, with the new status. `is_stable`: it is the last one of a flapping subject."""
+    """A change that can cause an alert, with the new status. `is_stable`: it is the last one of a flapping subject.
+
+    `recovery` is the change that has already ended a repeated, short failure.
+    """
 
     event: Event
     subject: SubjectKey
     status: StatusRecord
     before: StatusRecord | None = None
     is_stable: bool = False
+    recovery: StatusChange | None = None
 
     @property
     def is_planned(self) -> bool:
@@ -78,10 +82,15 @@ class StatusChange:
 @dataclass(frozen=True, slots=True)
 class Impact:
     """`without_server` counts the access domains that have no available pool after a failure, or had none before a
-    recovery. `effect` says what clients get instead."""
+    recovery. `effect` says what clients get instead, and `overloads` which of these servers are above their capacity.
+
+    `unconfirmed_lines` are those for which a failure has ended without a successful check.
+    """
 
     without_server: int = 0
     effect: Reason | None = None
+    overloads: tuple[Reason, ...] = ()
+    unconfirmed_lines: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -181,9 +190,11 @@ def alert_message(
     """The most important first, because short messages lose the end. `flapping` is the number of seconds for which no
     alert follows."""
     (kind, key), is_problem, count = change.subject, change.event in BAD, impact.without_server
-    title = Reason("flapping", name=key) if flapping else _title(change)
+    title = _flapping_title(change) if flapping else _title(change, impact)
     lines = (
         impact.effect,
+        *impact.overloads,
+        Reason("unconfirmed_recovery", lines=impact.unconfirmed_lines) if impact.unconfirmed_lines else None,
         Reason("with_server_again", count=count) if count and not is_problem else None,
         Reason("flapping_pause", seconds=flapping) if flapping else None,
         Reason("stable_again") if change.is_stable else None,
@@ -194,8 +205,17 @@ def alert_message(
     return AlertReasons(title, Reason("message", sentences=tuple(filter(None, lines))))
 
 
-def _title(change: StatusChange) -> Reason:
+def _flapping_title(change: StatusChange) -> Reason:
+    """With the lines that it has just lost, unless it is down for all."""
+    down = change.status.down_lines
+    lost = [line for line in down if change.before and line not in change.before.down_lines] or down
+    return Reason("flapping", name=change.subject[1], lines=main_lines(lost) if lost else None)
+
+
+def _title(change: StatusChange, impact: Impact) -> Reason:
     kind, key = change.subject
+    if impact.unconfirmed_lines:
+        return Reason("used_unchecked", lines=impact.unconfirmed_lines, **{kind: key})
     if lines := change.status.down_lines:
         return Reason("fails_for" if change.event in BAD else "still_fails_for", lines=main_lines(lines), **{kind: key})
     if is_degraded(kind, change.status) and change.event in BAD:

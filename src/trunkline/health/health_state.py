@@ -65,6 +65,11 @@ class HealthState:
         self.recent = Recent()
         self._expected: dict[Task, ExpectedTask] = {}
 
+    @property
+    def expected(self) -> Mapping[Task, ExpectedTask]:
+        """A copy of the tasks that should be run."""
+        return self._expected.copy()
+
     def expect(
         self, expected: Mapping[Task, ExpectedTask], now: float, in_place_of: Iterable[Task] | None = None
     ) -> tuple[set[Task], set[str]]:
@@ -154,6 +159,13 @@ class HealthState:
             return UNKNOWN
         return expected.verdict(tuple(reports.values()), self.verdicts.get(task, UNKNOWN), now)
 
+    def verdict_by_line(self, task: Task, rules: LineRules, now: float) -> Verdict:
+        """The verdict if the task were judged by line; may be called from another thread."""
+        expected = self._expected.get(task)
+        reports = tuple(self.reports.get(task, {}).values())
+        before = self.verdicts.get(task, UNKNOWN)
+        return replace(expected, by_line=rules).verdict(reports, before, now) if expected else UNKNOWN
+
     def times(self, task: Task, now: float) -> Mapping[str, float]:
         """The seconds that checks take at each location whose report counts: infinite if they fail or get no response.
         May be called from another thread."""
@@ -170,17 +182,6 @@ class HealthState:
         """The locations that have reported recently on a task that they run, even if only that they cannot check."""
         found = ((self._expected[task].places, one) for task, by in self.reports.items() for one in by.values())
         return {one.place for places, one in found if one.place in places and one.expires > now}
-
-    def report_ends(self) -> Mapping[str, float]:
-        """Until when the last report of each location counts, on the tasks that it runs now. Without a report on any of
-        them, a location is not included."""
-        found: dict[str, float] = {}
-        for task, by in self.reports.items():
-            places = self._expected[task].places
-            for place, one in by.items():
-                if place in places:
-                    found[place] = max(one.expires, found.get(place, 0.0))
-        return found
 
     def _add(self, report: Report, now: float) -> bool:
         task, self.last_contact[report.place] = report.task, now

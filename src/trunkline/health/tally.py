@@ -17,6 +17,9 @@ from trunkline.results.checks import TaskState
 
 NOT_CHECKED = Reason("not_checked")
 
+CANNOT_CHECK = ("cannot_check", "cannot_check_error")
+"""The codes of the reasons of a location that is unable to run a check."""
+
 HALF = 50
 """The failure rate, in per cent, at which half of the locations decide."""
 

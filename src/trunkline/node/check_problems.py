@@ -56,8 +56,7 @@ class CheckProblems:
 
     def update(self, now: float) -> None:
         """Reports causes that have lasted, and clears those that have ended. `now` is a monotonic time."""
-        unable, unanswered = self._scheduler.unable, self._unanswered()
-        found = affected(unable, self._scheduler.endpoints, unanswered) if unable or unanswered else {}
+        found = self._affected()
         for cause in (LocalCause.RESOLVER, *CAUSES):
             if count := found.get(cause, 0):
                 self._last[cause] = now
@@ -66,6 +65,14 @@ class CheckProblems:
             elif cause in self._since and now - self._last[cause] >= (ENDS if self._is_reported(cause) else 0):
                 del self._since[cause]
                 self._problems.clear(cause)
+
+    def has_fault(self) -> bool:
+        """Whether a cause exists that is reported here, or is about to be."""
+        return bool(self._since or self._affected())
+
+    def _affected(self) -> Mapping[LocalCause, int]:
+        unable, unanswered = self._scheduler.unable, self._unanswered()
+        return affected(unable, self._scheduler.endpoints, unanswered) if unable or unanswered else {}
 
     def _is_reported(self, cause: LocalCause) -> bool:
         return any(one.code == cause for one in self._problems.present)

@@ -15,7 +15,6 @@ from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event
 from trunkline.errors import StoreUnreadable
-from trunkline.health.availability import Availability
 from trunkline.health.events import StatusChange
 from trunkline.node.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
 from trunkline.node.event_entries import (
@@ -27,11 +26,10 @@ from trunkline.node.event_entries import (
     entries_of,
     statuses_of,
 )
-from trunkline.node.problems import PRIMARY_GONE, SHARED, NodeProblem, Problems
+from trunkline.node.problems import ALERT_DELAYS, PRIMARY_GONE, SHARED, NodeProblem, Problems
 from trunkline.node.publisher import EngineUpdate
 from trunkline.node.status_tracker import Statuses, StatusTracker, log_answers
 from trunkline.reasons.reason import Reason
-from trunkline.results.answers import Incident
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import uninterrupted
@@ -49,7 +47,7 @@ class EventLog:
     """Use it only in the event loop's thread.
 
     `config` returns the newest documents. `node` is the name of this node in alerts. Errors while writing the logs are
-    reported to `problems`. `incidents` finds what is wrong now; it is called in a thread.
+    reported to `problems`. `situation` has the functions that tell alerts what is wrong now.
     """
 
     def __init__(
@@ -60,7 +58,7 @@ class EventLog:
         *,
         node: str = "",
         problem_delay: float = PROBLEM_DELAY,
-        incidents: Callable[[], Iterable[Incident]] = tuple,
+        situation: Situation | None = None,
     ) -> None:
         self._config, self._problems, self._node = config, problems or Problems(), node
         self._alerts, self._statuses = AlertSender(delivery, config), StatusTracker()
@@ -70,7 +68,7 @@ class EventLog:
         self._without_alerts: deque[tuple[PendingEvents, Sequence[StatusChange], Situation]] = deque()
         self._gate, self._using_gate = Gate(), asyncio.Lock()
         self._gate_timer: asyncio.TimerHandle | None = None
-        self._situation = Situation(Config(), Availability(), incidents)
+        self._situation = situation or Situation()
         self._creating_alerts: asyncio.Task[None] | None = None
         self._pending, self._due = PendingQueue(), asyncio.Event()
         self._delivered: deque[tuple[float, DeliveryResult]] = deque(maxlen=MOST_ROWS)
@@ -224,16 +222,23 @@ class NodeAlerts:
     def __init__(self, alert: Callable[[Event, NodeProblem], None], delay: float) -> None:
         self._alert, self._delay = alert, delay
         self._new: dict[str, asyncio.TimerHandle] = {}
+        self._alerted = set[str]()
 
     def take(self, problem: NodeProblem, exists: bool) -> None:
-        """Called when a problem begins and when it ends."""
+        """Called when a problem begins or spreads, and when it ends."""
+        code = problem.code
         if exists:
-            self._new[problem.code] = asyncio.get_running_loop().call_later(self._delay, self._lasts, problem)
-        elif timer := self._new.pop(problem.code, None):
+            if code not in self._new:
+                delay = ALERT_DELAYS.get(code, self._delay)
+                self._new[code] = asyncio.get_running_loop().call_later(delay, self._lasts, problem)
+            return
+        if timer := self._new.pop(code, None):
             timer.cancel()
-        else:
+        if code in self._alerted:
+            self._alerted.remove(code)
             self._alert(Event.NODE_RECOVERED, problem)
 
     def _lasts(self, problem: NodeProblem) -> None:
         del self._new[problem.code]
+        self._alerted.add(problem.code)
         self._alert(Event.NODE_PROBLEM, problem)

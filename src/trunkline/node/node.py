@@ -24,13 +24,17 @@ from dataclasses import replace
 from pathlib import Path
 
 from trunkline.alerts.attempt import Send, send
+from trunkline.alerts.compose import Situation
 from trunkline.alerts.delivery import Delivery
 from trunkline.documents.staged import applies_later
 from trunkline.engine import Engine
 from trunkline.errors import NotFound, StoreUnreadable
+from trunkline.health.availability import tasks_of
+from trunkline.health.by_line import lines_of_location
 from trunkline.health.observation import Report
 from trunkline.line_tables.tables import LineTables
 from trunkline.lines.table import LineTable
+from trunkline.node.blind_spot_watch import BlindSpotWatch
 from trunkline.node.by_line import LocationLines, Rankings
 from trunkline.node.change_feed import ChangeFeed
 from trunkline.node.check_problems import CheckProblems
@@ -38,6 +42,7 @@ from trunkline.node.documents_file import DOCUMENTS, DocumentsFile
 from trunkline.node.event_log import EventLog
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.node_status import NodeStatus
+from trunkline.node.overload import OverloadWatch
 from trunkline.node.own_changes import OwnChanges
 from trunkline.node.problems import NodeProblem, Problems
 from trunkline.node.publish_loop import PublishLoop
@@ -53,6 +58,7 @@ from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import AT_ONCE
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import Incident
+from trunkline.results.checks import TaskState
 from trunkline.results.logs import DeliveryResult
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
@@ -120,6 +126,10 @@ class Node(NodeStatus):
         )
         self.token_uses = TokenUses()
         self._check_problems = CheckProblems(self.problems, self.scheduler)
+        self.blind_spots = BlindSpotWatch(
+            self.problems, self.health, lambda: self.publisher.compiled.config, place, self._check_problems.has_fault
+        )
+        self.overload = OverloadWatch(self.problems, self.recorder.meter, lambda: self.publisher.published)
         self._changes = ChangeFeed()
         self.staged = StagedDocuments(place)
         self._loop = PublishLoop(
@@ -134,9 +144,8 @@ class Node(NodeStatus):
         self.status_changed = self._loop.status_changed
         self._delivery = Delivery(self._note_delivered, send=send_alert)
         name = platform.node() if place == "here" else place
-        self._event_log = EventLog(
-            self._delivery, lambda: self.config, self.problems, node=name, incidents=self._incidents
-        )
+        situation = Situation(incidents=self._incidents, overloads=self.overload.overloads, is_reached=self._is_reached)
+        self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
         self._upkeep, self._own_changes = Upkeep(self, lacks_writes=is_restored), OwnChanges(self)
         self.location_lines = LocationLines(self, self._own_changes.store)
         self.rankings = Rankings(self, self.health, self._own_changes.store)
@@ -328,6 +337,15 @@ class Node(NodeStatus):
         published = self.publisher.published
         return find_incidents(published.compiled, published.availability, {})
 
+    def _is_reached(self, name: str, line: str) -> bool:
+        """Whether a location on the line has a current, successful result for the address."""
+        config = self.publisher.compiled.config
+        tasks = tasks_of(config.addresses[name], config) if name in config.addresses else ()
+        reports = (report for task in tasks for report, counts in self.health.reports_on(task, time.time()) if counts)
+        return any(
+            report.state is TaskState.OK and line in lines_of_location(report.place, config) for report in reports
+        )
+
     async def _note_delivered(self, what: DeliveryResult) -> None:
         self._event_log.delivered(what, time.time())
 
@@ -342,6 +360,8 @@ class Node(NodeStatus):
         return (
             self._delivery.run,
             self._check_problems.watch,
+            self.blind_spots.run,
+            self.overload.run,
             self._log_queries,
             self._state_file.save_loop,
             self.recorder.run,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 
 from trunkline.reasons.reason import Reason
@@ -18,9 +18,17 @@ NOT_COMPILED = "compiling"
 ROLLOUT, CLOCKS = "rollout", "clocks_differ"
 """The codes for a staged rollout that is held, and for clocks that differ."""
 
-SHARED = frozenset({ROLLOUT, CLOCKS})
+CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF = "cannot_check", "locations_silent", "locations_cut_off"
+"""The codes for checks that no location can run, locations without reports, and locations that reach no server."""
+
+OVERLOAD = "overload"
+"""The code for addresses that get more queries than their capacity."""
+
+SHARED = frozenset({ROLLOUT, CLOCKS, CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF})
 """Several nodes have these problems at the same time, and one of them sends the alert."""
 
+ALERT_DELAYS = {LOCATIONS_SILENT: 55.0}
+"""Seconds for which these problems must last before an alert is sent. The restart of an agent takes less."""
 
 PRIMARY_GONE = frozenset({"node_silent", "node_unreachable"})
 """Codes in the reason of a replica that cannot reach the primary. One node sends an alert that this is gone."""
@@ -46,12 +54,13 @@ class NodeProblem:
 class Problems:
     """The current problems, one for each code. Use it only in the event loop's thread.
 
-    `changed` is called with True when a problem begins, and with False when it ends.
+    `changed` is called with True when a problem begins or spreads, and with False when it ends.
     """
 
     def __init__(self, changed: Callable[[NodeProblem, bool], None] = lambda problem, exists: None) -> None:
         self._changed = changed
         self._known: dict[str, NodeProblem] = {}
+        self._subjects: dict[str, set[str]] = {}
 
     @property
     def present(self) -> tuple[NodeProblem, ...]:
@@ -77,8 +86,24 @@ class Problems:
         else:
             self.clear(code)
 
+    def note_about(self, code: str, subjects: Collection[str], reason: Reason) -> None:
+        """Reports a problem of some addresses or locations, or its end if there are none.
+
+        Each further subject is logged and causes an alert: a problem that operators put up with must not hide new ones.
+        """
+        if not subjects:
+            self.clear(code)
+            return
+        known = self._subjects.setdefault(code, set())
+        has_spread = bool(known) and not known.issuperset(subjects)
+        known.update(subjects)
+        self.report(code, reason, log_update=has_spread)
+        if has_spread:
+            self._changed(self._known[code], True)
+
     def clear(self, code: str) -> None:
         """Removes a problem, if it exists."""
+        self._subjects.pop(code, None)
         if problem := self._known.pop(code, None):
             log.info(f"over: {problem.message}")
             self._changed(problem, False)

@@ -13,7 +13,7 @@ from trunkline.reasons.reason import Reason
 class LocalCause(StrEnum):
     """The `cause` of a CannotProbe, and the code of the problem that a node reports.
 
-    `NO_ROUTE` is only reported if it affects all checks, because many machines have no route to IPv6 addresses.
+    `NO_ROUTE` counts as `NETWORK` if it affects all checks. Otherwise it concerns only the addresses without a route.
     """
 
     RESOLVER = "resolver"

@@ -262,8 +262,14 @@ TEMPLATES: Mapping[str, str] = {
     "network_down": "this machine's network is down: see its interface and gateway",
     "resolver_down": "the DNS resolver of this machine does not answer: see /etc/resolv.conf; addresses "
     "affected: {count}; they are checked at the IP addresses known last, and answers continue",
-    "locations_silent": "no reports from the agent at {places:, }: what only it checks keeps its last status; start "
-    "it again, or delete its location",
+    "locations_silent": "no reports from the location {places:, }[, so {effect}]: start its agent, or delete the "
+    "location",
+    "locations_cut_off": "the location {places:, } reaches no server, although others do: it may be cut off itself. "
+    "With by_line, its line gets the servers that other locations reach",
+    "checks_impossible": "{effect}; at the location {location}: {cause}",
+    "failures_unnoticed": "a failure of {addresses:, }[ and {more} more addresses][ for {lines:, }] would not be "
+    "noticed",
+    "checks_late": "the checks are more than a minute late: give the node more CPU time, or raise --max-checks",
     "node_name_taken": "another node named {name} runs at {url}: start each node with a --place of its own",
     "nodes_run_twice": "two nodes run with the name {nodes:, }, perhaps a virtual machine and its clone: stop the "
     "wrong one, remove everything from its state folder, and start it with a --place of its own",

@@ -134,7 +134,8 @@ class AddressStatus:
 
     `held` says that the brake holds its change of status: answers still use the previous one. `because` then includes
     the current result of its checks. `lines` is empty unless it is up for some lines and down for others; `available`
-    is then true or false for the line default.
+    is then true or false for the line default. `unchecked` says that no location runs one of its checks now, so that
+    its health is the last known one.
     """
 
     name: str
@@ -149,6 +150,7 @@ class AddressStatus:
     override: OverrideStatus | None = None
     referrers: DirectReferrers = NO_REFERRERS
     lines: tuple[LineHealth, ...] = ()
+    unchecked: bool = False
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,8 @@ import asyncio
 import os
 import sys
 import threading
-from collections.abc import Callable, Iterator
+import time
+from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
 from typing import ParamSpec, TypeVar
@@ -32,6 +33,12 @@ LONGEST_WAIT = 20.0
 LONGEST_TURN = 5.0
 """Seconds that it waits for other background work, which may be writing to a disk that hangs."""
 
+MAX_WATCH_SHARE = 0.02
+"""The share of the time that one of the loops of `repeat` may take."""
+
+MAX_PAUSE = 30.0
+"""Seconds that it waits at most because of that."""
+
 P = ParamSpec("P")
 T = TypeVar("T")
 
@@ -39,6 +46,16 @@ T = TypeVar("T")
 async def off_loop(work: Callable[[], T], count: int) -> T:
     """Runs `work` in a thread if it processes many documents, so that it does not delay health checks."""
     return await asyncio.to_thread(work) if count > MOST_IN_LOOP else work()
+
+
+async def repeat(look: Callable[[], Awaitable[None]], interval: float) -> None:
+    """Runs `look` every `interval` seconds until cancelled, or less often if it takes much processor time."""
+    while True:
+        began = time.monotonic()
+        used_before = time.process_time()
+        await look()
+        took = min(time.monotonic() - began, time.process_time() - used_before)
+        await asyncio.sleep(max(interval, min(took / MAX_WATCH_SHARE, MAX_PAUSE)))
 
 
 def in_daemon_thread(call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> asyncio.Future[T]:

@@ -14,7 +14,6 @@ from functools import partial
 from typing import Protocol
 
 from trunkline.api.app import create_app
-from trunkline.control.agents import LocationWatch
 from trunkline.control.dns_requests.receive import DnsRequests
 from trunkline.control.secondary.copy_watch import CopyWatch
 from trunkline.control.secondary.follow import SecondaryZones
@@ -81,7 +80,6 @@ class Server:
         self._loops = {
             "watch over other nodes": ClusterWatch(node, members).run,
             "check of new revisions": Rollout(node, members).run,
-            "watch over agents": LocationWatch(node, members.is_alerting).run,
             "zone transfers": secondary_zones.run,
             "NOTIFY to other servers": app.state.announcements.run,
             "watch over secondary servers": CopyWatch(node, members.is_alerting, destinations).run,

@@ -9,6 +9,7 @@ WORDS = {
     "A server stays down for their line (seconds)": "服务器对其线路保持异常的时长（秒）",
     "how long a server stays down for a line whose locations found it down and then stopped reporting": "某条线路的探测点判定服务器异常后停止上报时，该服务器对这条线路保持异常的时长",
     "Down for some lines": "对部分线路异常",
+    "Not checked": "未能检查",
     "Partly down": "对部分线路异常",
     "On the lines: {lines}": "所在线路：{lines}",
     "Codes or names, one per line. Empty: the lines of its own address.": "线路代码或名称，每行一个。留空则按探测点自身的地址确定。",

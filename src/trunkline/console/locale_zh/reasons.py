@@ -273,7 +273,11 @@ REASONS = {
     "certificate_ends": "证书 {path} 的有效期至 {at}：请续期，否则探测程序、其他节点和浏览器将无法连接",
     "network_down": "本机网络中断：请检查网络接口和网关",
     "resolver_down": "本机的 DNS 解析器没有响应：请检查 /etc/resolv.conf；受影响的地址：{count} 个；按最近已知的 IP 地址检查，应答照常",
-    "locations_silent": "探测点 {places:、} 的探测程序没有上报：仅由该探测点检查的项目保持最后的状态；请重新启动探测程序，或删除该探测点",
+    "locations_silent": "探测点 {places:、} 没有上报[，因此{effect}]：请启动其探测程序，或删除该探测点",
+    "locations_cut_off": "探测点 {places:、} 无法访问任何服务器，而其他探测点可以：可能是该探测点自身断网。开启 by_line 时，其线路会解析到其他探测点能访问的服务器",
+    "checks_impossible": "{effect}；探测点 {location}：{cause}",
+    "failures_unnoticed": "无法发现 {addresses:、}[ 及另外 {more} 个地址][ 对{lines:、}] 的故障",
+    "checks_late": "检查已延迟一分钟以上：请为节点提供更多 CPU 时间，或调高 --max-checks",
     "node_name_taken": "另一个同名节点 {name} 正在 {url} 运行：请用不同的 --place 启动每个节点",
     "nodes_run_twice": "有两个节点同时以 {nodes:、} 为名运行，可能是虚拟机及其克隆：请停止多余的节点，清空其状态目录，"
     "再用不同的 --place 启动",

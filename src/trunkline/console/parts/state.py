@@ -42,6 +42,7 @@ FORCED_UP = State("forced", "back_hand", "Forced up")
 FORCED_DOWN = State("forced", "back_hand", "Forced down")
 HELD_BY_BRAKE = State("partly", "pan_tool", "Held by the brake")
 UNKNOWN = State("unknown", "pending", "Unknown")
+UNCHECKED = State("partly", "visibility_off", "Not checked")
 
 NORMAL = State("ok", "check_circle", "Normal")
 FAILED_OVER = State("partly", "alt_route", "Failed over")
@@ -87,6 +88,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return HELD_BY_BRAKE
     if isinstance(row, AddressStatus | PoolStatus) and row.lines:
         return DOWN_FOR_SOME
+    if isinstance(row, AddressStatus) and row.unchecked and row.health == "ok":
+        return UNCHECKED
     if isinstance(row, LoggedStatus) and next(_steps(row.reason), "") == "up_for":  # entries have no `lines`
         return DOWN_FOR_SOME
     return _BY_HEALTH.get(row.health, UNKNOWN)

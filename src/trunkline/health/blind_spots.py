@@ -1,0 +1,104 @@
+"""Finds where failover has stopped working: checks that no location runs, and locations that seem to be cut off.
+
+An address without a result counts as up, so nothing else would show that clients may be getting a dead server.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from trunkline.documents.config import Config
+from trunkline.health.by_line import category_of
+from trunkline.health.health_state import ExpectedTask
+from trunkline.health.observation import Report, Task
+from trunkline.lines.catalogue import DEFAULT, Category, ancestors
+from trunkline.results.checks import TaskState
+
+MIN_UNREACHED = 2
+"""Addresses that a location must miss to seem cut off. With only one, the path to it is as likely the cause."""
+
+
+@dataclass(frozen=True, slots=True)
+class Unchecked:
+    """A task that a location should run and does not, while no other one does for the clients on `line`.
+
+    `report` is the last one of the location, if it has sent any.
+    """
+
+    task: Task
+    line: str
+    place: str
+    report: Report | None
+
+
+@dataclass
+class BlindSpots:
+    """What one look at all tasks found.
+
+    unchecked  the tasks of addresses in use that no location runs, for all clients or for a line
+    silent     the locations whose reports have all expired
+    cut_off    the locations that reach no address, although others reach some of them
+    """
+
+    unchecked: list[Unchecked] = field(default_factory=list)
+    silent: set[str] = field(default_factory=set)
+    cut_off: set[str] = field(default_factory=set)
+
+
+def find_blind_spots(
+    expected: Mapping[Task, ExpectedTask], reports: Mapping[Task, Mapping[str, Report]], config: Config, now: float
+) -> BlindSpots:
+    """Looks at every task once. `now` is in seconds since the epoch."""
+    spots = BlindSpots()
+    reporting = set[str]()
+    reaching = set[str]()
+    unreached: dict[str, set[str]] = {}
+    for task, rules in expected.items():
+        by_place = reports.get(task, {})
+        last = [report for report in tuple(by_place.values()) if report.place in rules.places]
+        spots.silent.update(report.place for report in last)
+        reporting.update(report.place for report in last if report.expires > now)
+        checking = {report.place: report.state for report in last if report.expires > now and not report.unable}
+        if TaskState.OK in checking.values():
+            _note_results(task, checking, reaching, unreached)
+        if len(checking) < len(rules.places):
+            for line, places in _lines_without_checks(rules, checking):
+                spots.unchecked += (Unchecked(task, line, place, by_place.get(place)) for place in sorted(places))
+    spots.unchecked = [spot for spot in spots.unchecked if _depends_on_checks(spot.task.address, config)]
+    spots.silent -= reporting
+    spots.cut_off = {place for place, addresses in unreached.items() if len(addresses) >= MIN_UNREACHED} - reaching
+    return spots
+
+
+def _note_results(
+    task: Task, results: Mapping[str, TaskState], reaching: set[str], unreached: dict[str, set[str]]
+) -> None:
+    """For a task that succeeds somewhere."""
+    for place, state in results.items():
+        if state is TaskState.OK:
+            reaching.add(place)
+        elif state is TaskState.ALERT:
+            unreached.setdefault(place, set()).add(task.address)
+
+
+def _lines_without_checks(
+    rules: ExpectedTask, checking: Mapping[str, TaskState]
+) -> Iterator[tuple[str, frozenset[str]]]:
+    """With their locations. Provinces and regions do not count, because wider lines decide for them."""
+    if not checking:
+        yield DEFAULT, rules.places
+        return
+    lines: Sequence[tuple[str, frozenset[str]]] = rules.by_line.lines if rules.by_line else ()
+    for line, places in lines:
+        if places.isdisjoint(checking) and category_of(line) < Category.REGION and ancestors(line) == (DEFAULT,):
+            yield line, places
+
+
+def _depends_on_checks(name: str, config: Config) -> bool:
+    """Whether health checks decide if clients get this address."""
+    address = config.addresses.get(name)
+    if address is None or not address.enabled or address.mode == "manual" or name in config.overrides:
+        return False
+    pools = (pool for pool in config.pools_of_address.get(name, ()) if config.pools[pool].enabled)
+    return any(config.access_domains[key].enabled for pool in pools for key in config.domains_of_pool.get(pool, ()))

@@ -1,0 +1,147 @@
+"""Where failover has stopped working, the node says so: checks that nobody runs, and locations without results."""
+
+import time
+from dataclasses import replace
+
+import pytest
+from in_process_node import MOBILE, UP, NodeHarness, two_names
+from test_health_by_line import ONE, RIGHT, alerts, all_up, cut_mobile, started
+
+import given
+from trunkline.control import object_status
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.settings import Settings
+from trunkline.errors import CannotProbe
+from trunkline.health.health_state import HealthState
+from trunkline.health.observation import Report, Task
+from trunkline.node.blind_spot_watch import BlindSpotWatch
+from trunkline.node.problems import Problems
+from trunkline.probes.assignment import expected_of
+from trunkline.reasons.reason import Reason, text
+from trunkline.results.checks import TaskState
+
+pytestmark = pytest.mark.anyio
+
+PLACES = {"m": "mobile", "t": "telecom"}
+NO_PING = Reason("cannot_check", cause=Reason("may_not_ping"))
+REPORT = Report(Task("", "", None), "", TaskState.OK, text("seen"), 0.0, 0.0)
+RESULTS = {
+    "+": REPORT,
+    "-": replace(REPORT, state=TaskState.ALERT),
+    "?": replace(REPORT, unable=True, reason=NO_PING),
+    "z": replace(REPORT, unable=True, reason=Reason("cannot_check", cause=Reason("process_paused", cause="refused"))),
+}
+
+
+class Watched:
+    """The addresses left and right, which two agents check."""
+
+    def __init__(self, *documents, has_local_fault=False):
+        places = (Location(name=name, lines=(line,)) for name, line in PLACES.items())
+        self.config = given.config(two_names(places=[*PLACES]), places, documents)
+        self.health, self.now, self.changes = HealthState(), 0.0, []
+        self.health.expect(expected_of(self.config, "here"), 0.0)
+        self.problems = Problems(lambda problem, exists: self.changes.append((problem.code, exists)))
+        self.watch = BlindSpotWatch(self.problems, self.health, lambda: self.config, "here", lambda: has_local_fault)
+
+    async def run(self, seconds, **results):
+        """Each second, each location sends its results for left and right. Returns the problems after that."""
+        for _ in range(seconds):
+            self.now += 1
+            for place, signs in results.items():
+                for address, sign in zip(("left", "right"), signs, strict=False):
+                    report = replace(RESULTS[sign], task=Task(address, "web", 80), place=place, expires=self.now + 4)
+                    self.health.add_reports([report], self.now)
+            await self.watch.update(self.now, self.now)
+        return {problem.code: problem.message for problem in self.problems.present}
+
+
+BY_LINE = Settings(by_line=True)
+LEFT_LOST = {"m": "?+", "t": "?+"}
+
+CASES = {
+    "all is well": ((), 100, {"m": "++", "t": "++"}, []),
+    "a server is down": ((), 100, {"m": "-+", "t": "-+"}, []),
+    "all servers are down": ((), 100, {"m": "--", "t": "--"}, []),
+    "no location can check an address": ((), 2, LEFT_LOST, ["cannot_check"]),
+    "for a moment": ((), 1, LEFT_LOST, []),
+    "a paused process is given time": ((), 30, {"m": "z+", "t": "z+"}, []),
+    "another location can": ((), 100, {"m": "??", "t": "++"}, []),
+    "but not for that line": ((BY_LINE,), 2, {"m": "??", "t": "++"}, ["cannot_check"]),
+    "the address is drained": ((given.override("left", "drain"),), 100, LEFT_LOST, []),
+    "it is disabled": ((given.address("left", monitors=["web"], enabled=False),), 100, LEFT_LOST, []),
+    "no access domain uses it": ((given.domain(ONE, ["Right"]),), 100, LEFT_LOST, []),
+    "an agent has never reported, and is not needed": ((), 100, {"t": "++"}, []),
+    "an agent is starting": ((BY_LINE,), 50, {"t": "++"}, []),
+    "the agent of a line has never reported": ((BY_LINE,), 62, {"t": "++"}, ["locations_silent"]),
+    "no agent reports on one address": ((), 62, {"m": "+", "t": "+"}, ["locations_silent"]),
+    "a location reaches nothing": ((), 6, {"m": "--", "t": "++"}, ["locations_cut_off"]),
+    "it reaches something": ((), 100, {"m": "-+", "t": "++"}, []),
+}
+
+
+@pytest.mark.parametrize(("documents", "seconds", "results", "codes"), CASES.values(), ids=CASES)
+async def test_what_is_a_problem(documents, seconds, results, codes):
+    assert [*await Watched(*documents).run(seconds, **results)] == codes
+
+
+async def test_the_problem_has_effect_cause_and_remedy_and_each_further_address_is_an_alert():
+    watched = Watched()
+    assert await watched.run(5, **LEFT_LOST) == {
+        "cannot_check": "a failure of left would not be noticed; at the location m: cannot check: this process may not "
+        "ping: give it CAP_NET_RAW, or let its group in with net.ipv4.ping_group_range"
+    }
+    assert "a failure of left, right would" in (await watched.run(5, m="??", t="??"))["cannot_check"]
+    assert await watched.run(1, m="++", t="++") == {}
+    assert watched.changes == [("cannot_check", True), ("cannot_check", True), ("cannot_check", False)]
+
+
+@pytest.mark.parametrize(
+    ("settings", "effect"),
+    [(Settings(), ""), (BY_LINE, ", so a failure of left, right for mobile would not be noticed")],
+)
+async def test_an_agent_that_stops_is_a_problem_soon_after_its_reports_expire(settings, effect):
+    watched = Watched(settings)
+    await watched.run(1, m="++", t="++")
+    assert await watched.run(8, t="++") == {}
+    assert await watched.run(1, t="++") == {
+        "locations_silent": f"no reports from the location m{effect}: start its agent, or delete the location"
+    }
+
+
+@pytest.mark.parametrize("has_local_fault", [False, True])
+async def test_a_fault_that_is_reported_already_is_not_reported_twice(has_local_fault):
+    watched = Watched(given.monitor(port=80), has_local_fault=has_local_fault)
+    assert bool(await watched.run(5, here="??")) != has_local_fault
+
+
+async def test_a_node_that_cannot_check_shows_and_logs_it_until_it_can(tmp_path):
+    harness = NodeHarness(tmp_path)
+    harness.prober.set_result("192.0.2.1", CannotProbe(Reason("may_not_ping")))
+    harness.prober.set_result("192.0.2.2", UP)
+    await harness.put(*two_names())
+    node = harness.node
+    async with harness.running():
+        await harness.first_checks()
+        await harness.wait_until(lambda: node.problems.present)
+        assert [problem.code for problem in node.problems.present] == ["cannot_check"]
+        assert [object_status.address(node, name).unchecked for name in ("left", "right")] == [True, False]
+        harness.prober.set_result("192.0.2.1", UP)
+        await harness.wait_until(lambda: object_status.address(node, "left").because == "connected")
+        await harness.wait_until(lambda: not node.problems.present)
+
+
+async def test_a_failure_that_ends_without_a_check_from_its_line_is_no_recovery(tmp_path):
+    harness = await started(tmp_path)
+    async with harness.running():
+        await all_up(harness)
+        await cut_mobile(harness)
+        await alerts(harness, 1)
+        now = time.time()
+        expired = Report(Task("left", "web", 80), "m", TaskState.ALERT, text("seen"), now, 0.0, checked=now)
+        harness.node.take_reports([expired])
+        await harness.wait_until(lambda: "stale" in object_status.address(harness.node, "left").because)
+        assert harness.query(ONE, MOBILE) == RIGHT
+        await harness.put(Settings(by_line=True, stale_seconds=0))
+        assert (await alerts(harness, 2))[1] == "left is used again for China Mobile, without a check from there"
+        assert (await alerts(harness, 2, "pool"))[1].startswith("pool Left is used again for China Mobile")
