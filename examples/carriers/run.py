@@ -39,8 +39,9 @@ def screen(network: Network, *, by_line: bool) -> Group:
         gets = f"server-{servers[0]}" if len(servers) == 1 else "all three"
         table.add_row(carrier, *paths, Text(gets, "green") if works else Text(f"{gets}: unreachable", "bold red"))
     health = (f"{one.name}: {one.because}" for one in network.client.statuses(AddressStatus) if one.health != "ok")
+    problems = (Text(problem.message, "yellow") for problem in network.client.status().problems)
     title = Text(f"{NAME}, by_line: {str(by_line).lower()}", "bold")
-    return Group(title, "", table, "", *map(Text, health), Text(HELP, "dim"))
+    return Group(title, "", table, "", *map(Text, health), *problems, Text(HELP, "dim"))
 
 
 @contextmanager

@@ -1,6 +1,8 @@
 """A node with locations on two carriers: what it answers, stores, logs and explains."""
 
+import re
 import time
+from contextlib import asynccontextmanager
 from ipaddress import ip_network
 
 import pytest
@@ -32,11 +34,11 @@ PLACES = {"m": "mobile", "t": "telecom", "u": "unicom"}
 DOWN_FOR_MOBILE = "up for telecom, unicom; down for mobile: 1 of 1 location, seen"
 
 
-def report(harness, address, places, state=TaskState.OK, latency=None):
-    now = time.time()
+def report(harness, address, places, state=TaskState.OK, latency=None, lasts=600, later=0):
+    now = time.time() + later
     task = Task(address, "web", 80)
     harness.node.take_reports(
-        Report(task, one, state, text("seen"), now, now + 600, False, now, latency) for one in places
+        Report(task, one, state, text("seen"), now, now + lasts, False, now, latency) for one in places
     )
 
 
@@ -220,12 +222,65 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
         await harness.node.rankings.update(0)
         await harness.wait_until(lambda: harness.node.compiled_config.rankings)
         found = explain(harness.node, ONE, MOBILE)
-        assert found.because.startswith("fastest from mobile: Right")
-        assert found.pools[0].because == "available, but not clearly faster than Right"
+        assert found.because.startswith("fastest from mobile: Right (50 ms from mobile)")
+        assert found.pools[0].because == "200 ms from mobile; available, but not clearly faster than Right"
     harness = harness.restarted()
     async with harness.running():
         await harness.first_checks()
         assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
+
+
+async def ranked(harness, now):
+    await harness.node.rankings.update(now)
+    assert await harness.node.wait_until_published(60)
+
+
+@asynccontextmanager
+async def fastest_for_all(folder):
+    """Left, without health by line."""
+    harness = await started(folder, given.domain(ONE, ["Left", "Right"], policy="fastest"), by_line=False)
+    async with harness.running():
+        await harness.first_checks()
+        report(harness, "left", PLACES, latency=0.01)
+        report(harness, "right", PLACES, latency=0.05)
+        await ranked(harness, time.monotonic())
+        yield harness
+
+
+async def test_fastest_leaves_at_once_a_server_that_a_line_does_not_reach_also_if_the_line_falls_silent(tmp_path):
+    async with fastest_for_all(tmp_path) as harness:
+        report(harness, "left", "m", TaskState.ALERT)
+        await ranked(harness, time.monotonic())
+        assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
+        found = explain(harness.node, ONE, MOBILE)
+        assert found.because.startswith("fastest from mobile: Right (50 ms from mobile)")
+        assert found.pools[0].because == "not reached from mobile"
+        report(harness, "left", "m", TaskState.ALERT, lasts=0)
+        report(harness, "right", "m", lasts=0)
+        for later in (0, 2 * LASTING):
+            await ranked(harness, time.monotonic() + later)
+        assert harness.query(ONE, MOBILE) == RIGHT
+
+
+async def test_explain_says_for_how_long_another_server_has_been_faster(tmp_path):
+    async with fastest_for_all(tmp_path) as harness:
+        for later in range(1, 4):
+            report(harness, "left", "m", latency=0.9, later=later)
+        await ranked(harness, time.monotonic() - 40)
+        found = explain(harness.node, ONE, MOBILE)
+    gain = r"50 ms from mobile, faster for \d+ of 300 s"
+    assert re.match(rf"Left \(900 ms from mobile\) stays until the gain of Right has lasted: {gain}", found.because)
+    assert re.fullmatch(gain, found.pools[1].because)
+
+
+async def test_a_line_without_reports_loses_its_own_order(tmp_path):
+    async with fastest_for_all(tmp_path) as harness:
+        for address in ("left", "right"):
+            report(harness, address, "m", lasts=0)
+        await ranked(harness, time.monotonic())
+        assert explain(harness.node, ONE, MOBILE).because.startswith("fastest from mobile: Left (10 ms from all")
+        await ranked(harness, time.monotonic() + LASTING)
+        assert explain(harness.node, ONE, MOBILE).because.startswith("fastest: Left (10 ms from all locations)")
 
 
 async def test_fastest_does_not_leave_a_server_that_the_brake_holds(tmp_path):

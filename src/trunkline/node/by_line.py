@@ -11,11 +11,13 @@ from math import inf
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import FoundLines
-from trunkline.health.availability import tasks_of
+from trunkline.health.availability import Status, address_status, tasks_of
+from trunkline.health.by_line import ByLine, locations_by_line
 from trunkline.health.health_state import HealthState
-from trunkline.lines.catalogue import DEFAULT
+from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.lines.table import LineTable
 from trunkline.node.node_status import NodeStatus
+from trunkline.probes.assignment import line_rules
 from trunkline.runtime.addresses import machine_addresses
 from trunkline.runtime.threads import in_background, is_set_within
 from trunkline.steering.choose import Owner
@@ -118,11 +120,41 @@ class Rankings:
             self._lists = config.pools, config.access_domains, await in_background(ranked_lists, config)
         if not (self._lists[2] or config.rankings):
             return
-        gains = {} if self._node.publisher.held else self._gains  # what the brake holds has no time, and must stay
-        ranker = Ranker(config, published.availability, cache(partial(self._times, config)), now, gains)
+        ranker = self.ranker(now)
         put, deleted = await in_background(ranker.documents_to_store, self._lists[2])
         self._gains = ranker.gains
         await self._write(config, put, deleted, "the fastest members")
+
+    def ranker(self, now: float) -> Ranker:
+        """The present times and health, for a look at that time of a monotonic clock.
+
+        While the brake holds changes, the order must not change either: what it holds has no time.
+        """
+        published = self._node.publisher.published
+        config = published.compiled.config
+        times = cache(partial(self._times, config))
+        if published.held:
+            return Ranker(config, published.availability, times, now)
+        lines = locations_by_line({*config.locations, *config.found_lines}, config)
+        status_of = cache(partial(self._status_by_line, config, lines))
+
+        def reaches(address: str, line: str) -> bool:
+            """With health by line, the availability says so already. A failure for all lines is left to it too."""
+            if config.settings.by_line or not status_of(address).is_split:
+                return True
+            return status_of(address).on(chain(line)).available
+
+        return Ranker(config, published.availability, times, now, self._gains, reaches)
+
+    def _status_by_line(self, config: Config, lines: ByLine[frozenset[str]], name: str) -> Status:
+        address = config.addresses[name]
+        verdicts = {
+            task: self._health.verdict_by_line(
+                task, line_rules(config.monitors[task.monitor], lines, config), time.time()
+            )
+            for task in tasks_of(address, config)
+        }
+        return address_status(address, config, verdicts)
 
     def _times(self, config: Config, name: str) -> Mapping[str, float]:
         """Those of the first monitor of the address: different checks cannot be compared."""

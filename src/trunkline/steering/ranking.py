@@ -1,7 +1,8 @@
 """Orders the members of lists with the policy `fastest` by their measured times, for each line that has locations.
 
 Answers depend only on the stored order, not on times, so they are the same on all nodes and after a restart. A member
-passes another one only for a clear and lasting gain, so a quiet network causes no writes.
+passes another one only for a clear and lasting gain, so a quiet network causes no writes. A member that the locations
+of a line do not reach leaves its order at once.
 """
 
 from __future__ import annotations
@@ -31,8 +32,28 @@ LASTING = 300.0
 Times = Callable[[str], Mapping[str, float]]
 """The seconds that checks of an address take, by location; infinite where they get no response."""
 
+Reaches = Callable[[str, str], bool]
+"""Whether an address is up by the locations on a line, also if health is not judged by line."""
+
 Gain = tuple[str, str, str, str]
-"""The kind of two members, a line, the faster member and the slower one. Without a faster one: any with a time."""
+"""The kind of two members, a line, the faster member and the slower one. Without a faster one: any with a time.
+Without both: the locations of other lines have times, and those of this one have none."""
+
+
+@dataclass(frozen=True, slots=True)
+class Measurement:
+    """The present time of a member for a client.
+
+    line        the line whose locations measure it; None if all do
+    seconds     None if it has no time
+    is_reached  whether these locations reach it
+    faster_for  the seconds for which it has been clearly faster than the member in use; None if it is not
+    """
+
+    line: str | None
+    seconds: float | None
+    is_reached: bool
+    faster_for: float | None
 
 
 def ranked_lists(config: Config) -> list[Owner]:
@@ -52,12 +73,14 @@ class Ranker:
     times: Times
     now: float
     before: Mapping[Gain, float] = field(default_factory=dict)
+    reaches: Reaches = lambda address, line: True
     gains: dict[Gain, float] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        self._places = locations_by_line({*self.config.locations, *self.config.found_lines}, self.config)
+        self._places = dict(locations_by_line({*self.config.locations, *self.config.found_lines}, self.config))
         self._on_line = cache(lambda line: self.availability.seen_from(chain(line)))
         self._time = cache(self._time_of)
+        self._addresses = cache(self._addresses_of)
 
     def documents_to_store(self, owners: Iterable[Owner]) -> tuple[list[Ranking], list[Key]]:
         """The rankings of these lists that change, and the keys of the rankings of all other lists."""
@@ -73,13 +96,36 @@ class Ranker:
                 put.append(Ranking(name=name, orders=found[alike]))
         return put, [(Ranking.kind, name) for name in obsolete]
 
+    def measurements(self, owner: Owner, active: str, client_lines: Sequence[str]) -> dict[str, Measurement]:
+        """Those of the available members, for a client on these lines that gets the member `active`."""
+        lines = (line for line in client_lines if line in self._places and not self._is_silent(owner, line))
+        line = next(lines, DEFAULT)
+        members = [member for member in self._members(owner, line) if member.available]
+        times = {member.name: self._time(member.kind, member.name, line) for member in members}
+        unreached = self._unreached(members, line)
+        measured = {}
+        for member in members:
+            gain = member.kind, line, member.name, active
+            is_faster = active in times and _is_clear_gain(times[member.name], times[active])
+            measured[member.name] = Measurement(
+                line=self._measuring_line(member, line) if member.name not in unreached else line,
+                seconds=times[member.name] if times[member.name] < inf else None,
+                is_reached=member.name not in unreached,
+                faster_for=self.now - self.before.get(gain, self.now) if is_faster else None,
+            )
+        return measured
+
     def _orders(self, owner: Owner, stored: Sequence[LineOrder]) -> tuple[LineOrder, ...]:
         by_line = {one.line: one for one in stored}
         found: dict[str, LineOrder] = {}
-        for line in (*dict(self._places), DEFAULT):
+        for line in (*self._places, DEFAULT):
             wider = chain(line) if category_of(line) >= Category.REGION else chain(line)[:-1]  # as they were left out
             own = next((by_line[one] for one in wider if one in by_line), None)
-            if order := self._next_order(self._members(owner, line), line, own):
+            if self._is_silent(owner, line) and (line not in by_line or self._note((owner.kind, line, "", ""))):
+                continue  # a short silence, such as a restart of the agent, changes no answer
+            members = self._members(owner, line)
+            unreached = self._unreached(members, line)
+            if order := self._next_order([member for member in members if member.name not in unreached], line, own):
                 found[line] = order
         return tuple(order for _, order in without_repeats(found, lambda one: (one.members, one.active)))
 
@@ -112,11 +158,34 @@ class Ranker:
         return LineOrder(line=line, members=known, active=next(iter(faster), active))
 
     def _has_lasted(self, gain: Gain, times: Mapping[str, float]) -> bool:
-        """Whether the gain is clear, and has been for long enough. Any time is a gain over none."""
-        time, other = times[gain[2]], times[gain[3]]
-        if time == inf or other - time < max(GAIN_SECONDS, GAIN_SHARE * other):
+        """Whether the gain is clear, and has been for long enough."""
+        return _is_clear_gain(times[gain[2]], times[gain[3]]) and self._note(gain)
+
+    def _unreached(self, members: Sequence[Member], line: str) -> set[str]:
+        """The available members of which the line reaches at most half of the addresses that it would get. None if that
+        is so for all: its locations may be what is cut off."""
+        available = [member for member in members if member.available]
+        unreached = set()
+        for member in available:
+            addresses = self._addresses(member.kind, member.name, line)
+            if 2 * sum(self.reaches(address, line) for address in addresses) <= len(addresses):
+                unreached.add(member.name)
+        return unreached if len(unreached) < len(available) else set()
+
+    def _is_silent(self, owner: Owner, line: str) -> bool:
+        """Whether only locations on other lines have anything to say about the members."""
+        places = self._places.get(line)
+        if places is None:
             return False
-        return self._note(gain)
+        members = [member for member in self._members(owner, line) if member.available]
+        addresses = (address for member in members for address in self._addresses(member.kind, member.name, line))
+        reporting = {place for address in addresses for place in self.times(address)}
+        return bool(reporting) and places.isdisjoint(reporting) and not self._unreached(members, line)
+
+    def _measuring_line(self, member: Member, line: str) -> str | None:
+        """The line whose locations have the times of a member for clients on `line`; None if all locations count."""
+        reporting = {place for name in self._addresses(member.kind, member.name, line) for place in self.times(name)}
+        return next((wider for wider in chain(line) if not reporting.isdisjoint(self._places.get(wider, ()))), None)
 
     def _note(self, gain: Gain) -> bool:
         """Records that a gain is there. Returns whether it has been for long enough."""
@@ -129,7 +198,7 @@ class Ranker:
             return address_members(owner, self.config, seen.addresses)
         return pool_members(owner, self.config, seen.pools)
 
-    def _addresses(self, kind: str, name: str, line: str) -> list[str]:
+    def _addresses_of(self, kind: str, name: str, line: str) -> list[str]:
         """The addresses that clients on the line get from an available member."""
         if kind != Pool.kind:
             return [name]
@@ -141,13 +210,13 @@ class Ranker:
         """The median of the times at the locations on the line, or else on a wider one, or else at all."""
         found = []
         for times in filter(None, map(self.times, self._addresses(kind, name, line))):
-            by_line = tuple((one, there) for one, places in self._places if (there := places & times.keys()))
+            by_line = tuple((one, there) for one, places in self._places.items() if (there := places & times.keys()))
             found.append(median(times[place] for place in for_client(by_line, chain(line), frozenset(times))))
         return median(found) if found else inf
 
     def _is_awaited(self, member: Member, line: str) -> bool:
         """Whether a member lacks a time from the line itself, although locations there check it."""
-        here = dict(self._places).get(line)
+        here = self._places.get(line)
         for name in self._addresses(member.kind, member.name, line):
             times = self.times(name).keys()
             for ref in self.config.addresses[name].monitors[:1]:
@@ -156,3 +225,8 @@ class Ranker:
                 if not times or (expected and expected.isdisjoint(times)):
                     return True
         return False
+
+
+def _is_clear_gain(time: float, other: float) -> bool:
+    """Any time is a gain over none."""
+    return time < inf and other - time >= max(GAIN_SECONDS, GAIN_SHARE * other)

@@ -6,13 +6,16 @@ An access domain is a DNS name whose answers are chosen from pools of addresses,
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
+from functools import partial
 from itertools import pairwise
 
 import dns.rdatatype
 from dns.rdatatype import RdataType
 
+from trunkline.control.diagnostics.times import MemberReasons, with_times
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import parse_name, with_parents
@@ -34,6 +37,7 @@ from trunkline.results.diagnostics import Considered
 from trunkline.snapshot.views import View
 from trunkline.steering.choice import Choice, ChosenPool
 from trunkline.steering.choose import CandidateList, choose, deciding_lines, pool_members, seen_by, split_lines, why_not
+from trunkline.steering.ranking import Ranker
 from trunkline.store.contract import LogEntry
 
 CNAME = "CNAME"
@@ -42,12 +46,13 @@ CNAME = "CNAME"
 @dataclass(frozen=True, slots=True)
 class DecisionState:
     """Everything that an answer depends on: documents, availability and line table. `choice` is the choice of an access
-    domain for clients on these lines."""
+    domain for clients on these lines. `ranker` has the present times of the policy `fastest`; None for the past."""
 
     config: Config
     availability: Availability
     table: LineTable
     choice: Callable[[AccessDomain, View], Choice | None]
+    ranker: Ranker | None = None
 
     @classmethod
     def now(cls, node: Node) -> DecisionState:
@@ -59,6 +64,7 @@ class DecisionState:
             found.availability,
             found.compiler.table,
             lambda domain, view: choices.get(domain.key, {}).get(view),
+            node.rankings.ranker(time.monotonic()),
         )
 
     @classmethod
@@ -82,6 +88,8 @@ class Decision:
     """The availability that the choice follows from."""
     line: str | None
     """The line that decided in a list; or else the one whose locations did, if health differs by line."""
+    slower: MemberReasons = field(default_factory=dict)
+    """Why the policy `fastest` has not chosen available members."""
 
 
 def keys_of(config: Config, names: Iterable[str], type_: str) -> Iterator[str]:
@@ -129,6 +137,15 @@ def find_decision(state: DecisionState, names: Iterable[str], type_: str, match:
     return None
 
 
+def with_present_times(state: DecisionState, decision: Decision, match: Match) -> Decision:
+    """The decision with the times of the policy `fastest` in its reasons, if they are known."""
+    if state.ranker is None:
+        return decision
+    measure = partial(state.ranker.measurements, client_lines=match.lines)
+    choice, slower = with_times(decision.choice, decision.domain, state.config, measure)
+    return replace(decision, choice=choice, slower=slower)
+
+
 def why_unsteered(config: Config, names: Sequence[str], type_: str) -> Reason:
     """Why no access domain answered. `names` begins with the queried name, followed by CNAME targets."""
     queried = names[0]
@@ -166,24 +183,29 @@ def _considered_pool(state: DecisionState, ref: PoolReference, decision: Decisio
     chosen = next((pool for pool in choice.pools if pool.name == ref.pool), None)
     names = tuple(pool.name for pool in choice.pools)
     first = _comes_first(ref.pool, names, order)
-    reason = (
-        chosen.reason if chosen else why_not(ref, status, decision.domain.policy, choice.served, names, first=first)
-    )
+    if chosen:
+        reason = chosen.reason
+    elif status.available and ("", ref.pool) in decision.slower:
+        reason = decision.slower["", ref.pool]
+    else:
+        reason = why_not(ref, status, decision.domain.policy, choice.served, names, first=first)
     row = Considered(ref.pool, chosen is not None, status.available, str(status.health), str(reason), reason, ref.lines)
-    return replace(row, addresses=tuple(_addresses(state, decision.seen, ref.pool, chosen)))
+    return replace(row, addresses=tuple(_addresses(state, decision, ref.pool, chosen)))
 
 
 def _addresses(
-    state: DecisionState, seen: Availability, pool_name: str, chosen: ChosenPool | None
+    state: DecisionState, decision: Decision, pool_name: str, chosen: ChosenPool | None
 ) -> Iterator[Considered]:
-    config, statuses = state.config, seen.addresses
+    config, statuses = state.config, decision.seen.addresses
     names = tuple(address.name for address in chosen.addresses) if chosen else ()
     refs = sorted(config.pools[pool_name].addresses, key=lambda ref: (ref.serial, ref.address))
     order = [ref.address for ref in refs]
     for ref in refs:
         status, is_chosen = statuses[ref.address], ref.address in names
         reason = status.reason
-        if chosen and not is_chosen:
+        if status.available and not is_chosen and (pool_name, ref.address) in decision.slower:
+            reason = decision.slower[pool_name, ref.address]
+        elif chosen and not is_chosen:
             first = _comes_first(ref.address, names, order)
             reason = why_not(ref, status, config.pools[pool_name].policy, chosen.served, names, first=first)
         if (whole := state.availability.addresses[ref.address]).is_split:

@@ -19,6 +19,7 @@ from trunkline.control.diagnostics.decision import (
     drain_or_disable,
     find_decision,
     why_unsteered,
+    with_present_times,
 )
 from trunkline.control.documents.rollback import config_at, revision_at
 from trunkline.control.lookup import read_parameter
@@ -79,6 +80,7 @@ async def explain_at(node: Node, name: str, client: str, type_: str, at: float) 
 def _explain(state: DecisionState, type_: str, client: str, answer: DnsAnswer, at: float | None = None) -> Explanation:
     match = state.table.find(client)
     decision = find_decision(state, answer.names, type_, match)
+    decision = with_present_times(state, decision, match) if decision else None
     choice = decision.choice if decision else None
     reason = choice.reason if choice else why_unsteered(state.config, answer.names, type_)
     zone = state.config.zone_of(answer.names[0])

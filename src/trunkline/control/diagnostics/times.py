@@ -1,0 +1,84 @@
+"""Adds the present times to the explanation of a choice by the policy `fastest`.
+
+The choice follows from a stored order, which changes only for a lasting gain. So the chosen member may no longer be the
+fastest, and its times may now be those of other locations.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.policies import find_policy
+from trunkline.reasons.reason import Reason, several
+from trunkline.steering.choice import FALLBACK_RULES, Choice
+from trunkline.steering.choose import Owner
+from trunkline.steering.ranking import LASTING, Measurement
+
+Measure = Callable[[Owner, str], Mapping[str, Measurement]]
+"""The measurements of the members of a list, by name. The second argument is the member that the client gets."""
+
+MemberReasons = dict[tuple[str, str], Reason]
+"""Why members are not chosen, by the name of their pool and their own. Pools themselves have no such name."""
+
+
+def with_times(choice: Choice, domain: AccessDomain, config: Config, measure: Measure) -> tuple[Choice, MemberReasons]:
+    """The choice with the times in its steps, and the reasons for the other members of these lists."""
+    not_chosen = MemberReasons()
+
+    def explained(steps: tuple[Reason, ...], owner: Owner, list_name: str, chosen: str) -> tuple[Reason, ...]:
+        if choice.rule in FALLBACK_RULES or not find_policy(owner.policy).by_time:
+            return steps
+        measured = measure(owner, chosen)
+        if chosen not in measured:
+            return steps
+        for name, measurement in measured.items():
+            not_chosen[list_name, name] = _why_not_chosen(measurement, chosen)
+        return *steps[:-1], _why_chosen(steps[-1], chosen, measured)
+
+    if not choice.pools:
+        return choice, not_chosen
+    pools = tuple(
+        replace(pool, steps=explained(pool.steps, config.pools[pool.name], pool.name, pool.addresses[0].name))
+        if pool.name
+        else pool
+        for pool in choice.pools
+    )
+    steps = explained(choice.steps, domain, "", pools[0].name)
+    return replace(choice, pools=pools, steps=steps), not_chosen
+
+
+def _why_chosen(stored: Reason, chosen: str, measured: Mapping[str, Measurement]) -> Reason:
+    """`stored` is what the order alone says."""
+    time = _time(measured[chosen])
+    gains = {name: member.faster_for for name, member in measured.items() if member.faster_for is not None}
+    if not gains:
+        return Reason("with_time", cause=stored, time=time)
+    challenger = max(gains, key=gains.__getitem__)
+    return Reason("kept_until_gain_lasts", name=chosen, time=time, other=challenger, cause=_gain(measured[challenger]))
+
+
+def _why_not_chosen(measurement: Measurement, chosen: str) -> Reason:
+    if measurement.faster_for is not None:
+        return _gain(measurement)
+    if measurement.seconds is None:
+        return _time(measurement)
+    return several([_time(measurement), Reason("not_faster", names=(chosen,))])
+
+
+def _gain(measurement: Measurement) -> Reason:
+    seconds = int(min(measurement.faster_for or 0.0, LASTING))
+    return Reason("faster_for", time=_time(measurement), seconds=seconds, needed=int(LASTING))
+
+
+def _time(measurement: Measurement) -> Reason:
+    if not measurement.is_reached:
+        return Reason("unreached_from", line=measurement.line)
+    if measurement.seconds is None:
+        return Reason("no_time")
+    milliseconds = round(measurement.seconds * 1000)
+    if measurement.line is None:
+        return Reason("time_from_all", milliseconds=milliseconds)
+    return Reason("time_from_line", milliseconds=milliseconds, line=measurement.line)
