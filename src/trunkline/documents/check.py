@@ -29,7 +29,7 @@ from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import MonitorReference, Share
 from trunkline.documents.settings import Settings
-from trunkline.documents.zones.rules import check_zone_rules, cname_targets
+from trunkline.documents.zones.rules import CnameCycles, check_zone_rules, cname_cycles, cname_targets
 from trunkline.documents.zones.secondary_zone import zone_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Problem
@@ -65,8 +65,9 @@ def check(config: Config, known_lines: Container[str], changed: Iterable[Key] | 
     """
     problems: list[Problem] = []
     once = OncePerSettings()
+    cycles = cname_cycles(config)
     for document in _affected(config, changed):
-        for found in findings(_problems_of, document, config, known_lines, once):
+        for found in findings(_problems_of, document, config, known_lines, once, cycles):
             if isinstance(found, MissingReference) and len(problems) < MAX_SUGGESTIONS:
                 found = found.with_suggestion()
             problems.append(found.at(f"{document.kind} {document.key}"))
@@ -97,13 +98,13 @@ def invisible_characters(name: str) -> Iterator[Reason]:
 
 
 def _problems_of(
-    document: Document, config: Config, known_lines: Container[str], once: OncePerSettings
+    document: Document, config: Config, known_lines: Container[str], once: OncePerSettings, cycles: CnameCycles
 ) -> FieldProblems:
     """Documents of other kinds need no check against other documents."""
     match document:
         case AccessDomain():
             yield from once(_of_steering, document, config, known_lines)
-            yield from check_zone_rules(document, config, once(cname_targets, document, config))
+            yield from check_zone_rules(document, config, once(cname_targets, document, config), cycles)
         case Zone():
             yield from zone_problems(document)
         case Monitor():

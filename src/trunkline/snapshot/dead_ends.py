@@ -5,22 +5,21 @@ Such an address stays in answers unless a monitor finds it down, so only the sta
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Set
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
-from functools import cache, partial
+from functools import partial
 
 from dns.rdatatype import RdataType
 
+from trunkline.documents.access_domain import ANSWERS_WITH
 from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.zones.targets import Target, Targets
 from trunkline.documents.zones.wildcard_gaps import existing_name
 from trunkline.health.availability import Availability, Health, Status, domain_status
 from trunkline.reasons.reason import Reason, several
+from trunkline.snapshot.chains import Chains, Step
 from trunkline.snapshot.compile import Compiled
-
-Step = Reason | Set[str] | None
-"""The names that the CNAME records of a name lead to; or why it has no address; None if it may have one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,36 +86,12 @@ def _with_dead_ends(status: Status, reasons: Collection[Reason], count: int) -> 
 
 
 def _finder(compiled: Compiled) -> Callable[[str, str], Reason | None]:
-    return cache(partial(_why_no_address, cache(partial(_step, compiled))))
+    """A function that says why a query of a name and type gets no address. For CNAME, any address counts."""
+    chains: dict[str, Chains] = {type_: Chains(partial(_step, compiled, type_)) for type_ in ANSWERS_WITH}
+    return lambda name, type_: chains[type_].why_no_address(name)
 
 
-def _why_no_address(step: Callable[[str, str], Step], name: str, type_: str) -> Reason | None:
-    """None if a query of that type can get an address, or if other servers decide. For CNAME, any address counts.
-
-    Each name is visited once: with a wildcard, all names of a pool may lead to each other.
-    """
-    reached, seen, reasons, following = [name], {name}, list[Reason](), dict[str, str]()
-    for one in reached:  # grows during the loop
-        if (found := step(one, type_)) is None:
-            return None
-        if isinstance(found, Reason):
-            reasons.append(found)
-        else:
-            following[one] = min(found)
-            reached += sorted(found - seen)
-            seen |= found
-    return reasons[0] if reasons else _loop(name, following)
-
-
-def _loop(name: str, following: Mapping[str, str]) -> Reason:
-    path = [name]
-    while following[path[-1]] not in path:
-        path.append(following[path[-1]])
-    first, *through = path[path.index(following[path[-1]]) :]
-    return Reason("cname_loop", name=first, through=tuple(through) or None)
-
-
-def _step(compiled: Compiled, name: str, type_: str) -> Step:
+def _step(compiled: Compiled, type_: str, name: str) -> Step:
     zone, parsed = compiled.config.zone_of(name), parse_name(name)
     if zone is None or zone.awaits_transfer:
         return None

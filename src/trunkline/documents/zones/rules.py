@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 
 from dns.rdatatype import RdataType
 
 from trunkline.documents.access_domain import AccessDomain, SteeringSettings
 from trunkline.documents.config import Config
+from trunkline.documents.cycles import Cycles
 from trunkline.documents.dns_name import parse_name, to_text
 from trunkline.documents.endpoint import endpoint_type
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
@@ -17,10 +19,18 @@ from trunkline.reasons.reason import Reason
 Targets = Sequence[tuple[str, str]]
 """Domain names that an access domain may answer with, each with the field that it comes from."""
 
+CnameCycles = Mapping[str, Cycles]
+"""The loops of CNAME records, for queries of type A and of type AAAA."""
+
 _NOT_TOGETHER: Mapping[str, tuple[str, ...]] = {"A": ("CNAME",), "AAAA": ("CNAME",), "CNAME": ("A", "AAAA")}
 
 
-def check_zone_rules(domain: AccessDomain, config: Config, targets: Targets) -> FieldProblems:
+def cname_cycles(config: Config) -> CnameCycles:
+    """Use it for all access domains of a config, so that a chain is followed once and not from each of its names."""
+    return {type_: Cycles(partial(_next_names, config, type_)) for type_ in ("A", "AAAA")}
+
+
+def check_zone_rules(domain: AccessDomain, config: Config, targets: Targets, cycles: CnameCycles) -> FieldProblems:
     """The zone must be hosted and answer for the name, and the answer must be allowed there. `targets` are those of
     `cname_targets`."""
     yield from _cname_is_alone(domain, config)
@@ -35,7 +45,7 @@ def check_zone_rules(domain: AccessDomain, config: Config, targets: Targets) -> 
     if domain.name == zone.name:
         yield from _no_cname_at_apex(domain, targets)
     if targets:
-        yield from _no_loop(domain, config, targets)
+        yield from _no_loop(domain, targets, cycles)
 
 
 def cname_targets(domain: SteeringSettings, config: Config) -> Iterator[tuple[str, str]]:
@@ -75,32 +85,19 @@ def _no_cname_at_apex(domain: AccessDomain, targets: Targets) -> FieldProblems:
         yield FieldProblem(field, Reason("domain_at_apex", name=domain.name))
 
 
-def _no_loop(domain: AccessDomain, config: Config, targets: Targets) -> FieldProblems:
+def _no_loop(domain: AccessDomain, targets: Targets, cycles: CnameCycles) -> FieldProblems:
     """A CNAME must not lead back to the access domain. Loops through wildcards are not found here; the engine limits
     them."""
     types = ("A", "AAAA") if domain.type == "CNAME" else (domain.type,)
-    names = dict(targets)
-    circular = [type_ for type_ in types if domain.name in _reachable_names(names, type_, config)]
-    for target, field in targets if circular else ():
-        if any(domain.name in _reachable_names([target], type_, config) for type_ in circular):
-            is_itself = target == domain.name
-            back = Reason("leads_back", target=target, name=domain.name)
-            yield FieldProblem(field, Reason("points_to_itself", target=target) if is_itself else back)
+    for target, field in targets:
+        if target == domain.name:
+            yield FieldProblem(field, Reason("points_to_itself", target=target))
+        elif any(cycles[type_].leads_back(target, domain.name) for type_ in types):
+            yield FieldProblem(field, Reason("leads_back", target=target, name=domain.name))
 
 
-def _reachable_names(starts: Iterable[str], type_: str, config: Config) -> set[str]:
-    """Every name that CNAME records of hosted zones lead to from `starts`, for queries of that type."""
-    found: set[str] = set()
-    waiting = [*starts]
-    while waiting:
-        name = waiting.pop()
-        if name not in found:
-            found.add(name)
-            waiting.extend(_next_names(name, type_, config))
-    return found
-
-
-def _next_names(name: str, type_: str, config: Config) -> Iterator[str]:
+def _next_names(config: Config, type_: str, name: str) -> Iterator[str]:
+    """The names that CNAME records of hosted zones lead to directly, for queries of that type."""
     keys = (f"{name}/CNAME", f"{name}/{type_}")
     for domain in (config.access_domains[key] for key in keys if key in config.access_domains):
         yield from (target for target, _ in cname_targets(domain, config))

@@ -1,0 +1,82 @@
+"""Follows chains of CNAME records to their ends. Each name is visited once, however many chains lead through it."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
+
+from trunkline.reasons.reason import Reason
+
+Step = Reason | Set[str] | None
+"""The names that the CNAME records of a name lead to; or why it has no address; None if it may have one."""
+
+MAX_NAMED = 16
+"""Names of a loop that its reason lists."""
+
+
+class Chains:
+    """The chains for one query type. `step` looks up a single name."""
+
+    def __init__(self, step: Callable[[str], Step]) -> None:
+        self._step = step
+        self._results: dict[str, Reason | None] = {}
+
+    def why_no_address(self, name: str) -> Reason | None:
+        """None if any chain from this name can lead to an address, or if other servers decide."""
+        if name not in self._results:
+            self._solve(name)
+        return self._results[name]
+
+    def _solve(self, start: str) -> None:
+        """Determines the result of every name that `start` leads to. An address counts before a name without one, and
+        that before a loop."""
+        reached = [start]
+        sources: dict[str, list[str]] = {start: []}
+        first_targets: dict[str, str] = {}
+        for name in reached:  # grows during the loop
+            step = self._results[name] if name in self._results else self._step(name)
+            if step is None or isinstance(step, Reason):
+                self._results[name] = step
+                continue
+            first_targets[name] = min(step)
+            for target in sorted(step):
+                if target not in sources:
+                    reached.append(target)
+                sources.setdefault(target, []).append(name)
+        ends = [name for name in reached if name in self._results]
+        self._pass_back([name for name in ends if self._results[name] is None], sources)
+        self._pass_back(ends, sources)
+        for name in reached:
+            if name not in self._results:
+                self._solve_loop(name, first_targets)
+
+    def _pass_back(self, ends: Iterable[str], sources: Mapping[str, Sequence[str]]) -> None:
+        """Gives each name without a result that of the closest of these names that it leads to."""
+        waiting = deque(ends)
+        while waiting:
+            name = waiting.popleft()
+            for source in sources[name]:
+                if source not in self._results:
+                    self._results[source] = self._results[name]
+                    waiting.append(source)
+
+    def _solve_loop(self, start: str, first_targets: Mapping[str, str]) -> None:
+        """For a name all of whose chains end in loops. Names before a loop get the reason of its first name."""
+        path: dict[str, int] = {}
+        name = start
+        while name not in path and name not in self._results:
+            path[name] = len(path)
+            name = first_targets[name]
+        for member in list(path)[path[name] :] if name in path else ():
+            self._results[member] = _loop_reason(member, first_targets)
+        for before in path:
+            self._results.setdefault(before, self._results[name])
+
+
+def _loop_reason(name: str, first_targets: Mapping[str, str]) -> Reason:
+    through: list[str] = []
+    target = first_targets[name]
+    while target != name and len(through) < MAX_NAMED:
+        through.append(target)
+        target = first_targets[target]
+    return Reason("cname_loop", name=name, through=tuple(through) or None)
