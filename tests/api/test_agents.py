@@ -15,6 +15,7 @@ from given import address, monitor
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound
+from trunkline.probes.agent_protocol import MAX_REPORTS
 from trunkline.reasons.reason import text
 from trunkline.results.checks import AcceptedReports, LocationStatus
 from trunkline.results.status import AddressStatus, LocationReport, TaskStatus
@@ -152,6 +153,13 @@ def test_locations_show_their_checks_and_last_contact(gtm: Client) -> None:
     assert location_status(gtm, BEIJING).heard >= before - 1
     assert location_status(gtm, "shanghai-unicom").heard is None
     assert (location_status(gtm, "here").here, location_status(gtm, "here").tasks) == (True, 0)
+
+
+def test_too_many_reports_are_refused_by_their_number_before_any_is_read(gtm: Client) -> None:
+    with pytest.raises(DocumentError) as refused:
+        gtm.json("POST", "/v1/reports", {}, json={"place": BEIJING, "reports": [{}] * (MAX_REPORTS + 1)})
+    (problem,) = refused.value.problems
+    assert problem.message == "should have at most 100000 items, not 100001"
 
 
 def test_both_routes_need_a_token(node: NodeProcess) -> None:

@@ -9,14 +9,14 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Annotated, Any, Literal
 
-from pydantic import AfterValidator, ConfigDict, Field, ValidationError
+from pydantic import AfterValidator, ConfigDict, Field, ValidationError, field_validator
 
 from trunkline.documents.document import Name, Part
 from trunkline.documents.monitors.monitor import Monitor, Port
 from trunkline.health.observation import Report, Task
 from trunkline.health.tally import Tally
 from trunkline.probes.assignment import Assignment
-from trunkline.reasons.reason import read_reason, text
+from trunkline.reasons.reason import Reason, read_reason, text
 from trunkline.results.checks import TaskState
 
 MAX_REPORTS = 100_000
@@ -118,6 +118,14 @@ class Reports(Message):
 
     place: Name
     reports: Annotated[tuple[CheckReport, ...], Field(max_length=MAX_REPORTS)]
+
+    @field_validator("reports", mode="before")
+    @classmethod
+    def _count_first(cls, reports: Any) -> Any:
+        """pydantic would validate all reports before it counts them."""
+        if isinstance(reports, list) and len(reports) > MAX_REPORTS:
+            raise ValueError(Reason("too_long", max_length=MAX_REPORTS, count=len(reports)))
+        return reports
 
 
 def previous_tallies(found: Mapping[str, Any], now: float) -> dict[tuple[Task, str], Tally]:
