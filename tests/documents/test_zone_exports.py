@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import pytest
 
+from given import records as record_set
+from given import zone
 from trunkline.documents.config import Config
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone_file import read_zone_file
 from trunkline.errors import DocumentError
+from trunkline.snapshot.zone import compile_zone
 
 CLOUDFLARE = """\
 ;;
@@ -109,6 +112,15 @@ www	300	IN	CNAME	lb.example.net.
 *.dev	300	IN	A	192.0.2.1
 """
 
+CLI53 = """\
+$ORIGIN example.com.
+@	172800	IN	NS	ns-1.example.net.
+www	60	IN	A	192.0.2.1 ; AWS routing="FAILOVER" failover="PRIMARY" healthCheckId="1234" identifier="one"
+www	60	IN	A	192.0.2.2 ; AWS routing="FAILOVER" failover="SECONDARY" identifier="two"
+geo	60	IN	AAAA	2001:db8::1 ; AWS routing="GEOLOCATION" countryCode="DE" identifier="de"
+note	60	IN	TXT	"; AWS routing=WEIGHTED is only text here"
+"""
+
 BIND = """\
 ; File written on Mon Jun  1 10:00:00 2026
 ; dig version 9.18
@@ -128,7 +140,12 @@ ns1			A	192.0.2.53
 """
 
 EXPORTS = {
-    "Cloudflare": (CLOUDFLARE, ["@ SOA 3600", "@ NS 86400", "www A 1", "@ TXT 1"], []),
+    "Cloudflare": (CLOUDFLARE, ["@ SOA 3600", "@ NS 86400", "www A 1", "@ TXT 1"], ["Cloudflare's proxy is on"]),
+    "cli53": (
+        CLI53,
+        ["@ NS 172800", "www A 60", "geo AAAA 60", "note TXT 60"],
+        ["the A records of www.example.com have Route 53's routing policy FAILOVER", "the AAAA records of geo"],
+    ),
     "Windows": (
         WINDOWS,
         ["@ SOA 3600", "@ NS 3600", "@ A 600", "dc1 A 3600", "pc07 A 1200", "pc07 AAAA 1200", "_ldap._tcp SRV 600"],
@@ -165,6 +182,13 @@ NOTATIONS = {
         ["_sip._tls.@ is read as _sip._tls", "sip.@ is read as sip"],
     ),
     "@ before the zone": ("@.example.com. 60 A 192.0.2.1", {" A": "192.0.2.1"}, ["@.example.com. is read as example"]),
+    "an origin without its final dot": (
+        "$ORIGIN example.com\na 60 A 192.0.2.1\n$ORIGIN sub.example.com\nb 60 A 192.0.2.2",
+        {"a A": "192.0.2.1", "b.sub A": "192.0.2.2"},
+        ["the origin example.com has no final dot", "the origin sub.example.com has no final dot"],
+    ),
+    "a relative origin": ("$ORIGIN sub\na 60 A 192.0.2.1", {"a.sub A": "192.0.2.1"}, []),
+    "an origin below the root": ("$ORIGIN .\n$ORIGIN example.com\na 60 A 192.0.2.1", {"a A": "192.0.2.1"}, []),
     "an escaped @ is part of a label": (r"a.\@ 60 A 192.0.2.1", {r"a.\@ A": "192.0.2.1"}, []),
     "octal text": (r'a 60 TXT "caf\303\251 \041" "\\303"', {"a TXT": r'"café !" "\\303"'}, ["read as café,"]),
     "octal names": (
@@ -222,3 +246,33 @@ def test_a_mistyped_type_is_refused(typed: str, meant: str) -> None:
         read_zone_file(f"@ 60 NS ns.example.net.\nwww 60 IN {typed} x", "example.com", "db")
     (problem,) = refused.value.problems
     assert str(problem) == f"db:2: unknown record type '{typed}' (did you mean {meant}?)"
+
+
+def test_name_servers_of_the_zones_name_without_a_final_dot_are_refused_with_their_line() -> None:
+    with pytest.raises(DocumentError, match=r"db:2: example\.com has no final dot, so these NS records"):
+        read_zone_file("$TTL 60\nexample.com NS ns.example.net.\n", "example.com", "db")
+
+
+def test_the_origin_of_an_included_file_may_lack_its_final_dot() -> None:
+    text = "@ 60 NS ns.example.net.\n$INCLUDE hosts lab.example.com\n"
+    found = read_zone_file(text, "example.com", "db", lambda name: (name, "a 60 A 192.0.2.1"))
+    assert (found.zone.records[1].name, found.warnings[0].place) == ("a.lab.example.com.", "db:2")
+
+
+def test_yaml_has_the_zones_name_for_an_at_sign_in_a_longer_name_too() -> None:
+    common = [record_set("ns1", "A", "192.0.2.53"), record_set("note", "TXT", "write to a.@")]
+    before = zone("example.com", *common)
+    written = zone("example.com", *common, record_set("_autodiscover._tcp.@", "SRV", "0 0 443 ns1.@"))
+    meant = zone("example.com", *common, record_set("_autodiscover._tcp", "SRV", "0 0 443 ns1"))
+    assert compile_zone(written, 1) == compile_zone(meant, 1)
+    assert compile_zone(written, 1, known=(before, compile_zone(before, 1))) == compile_zone(meant, 1)
+    assert [(warning.field, warning.message.partition(",")[0]) for warning in warn(Config.of([written]))] == [
+        ("records.3.name", "_autodiscover._tcp.@ is read as _autodiscover._tcp"),
+        ("records.3.data.0", "0 0 443 ns1.@ is read as 0 0 443 ns1"),
+    ]
+
+
+def test_cnames_with_a_routing_policy_are_refused_with_the_way_to_keep_it() -> None:
+    routed = [f'w 60 CNAME {host}.example.net. ; AWS routing="WEIGHTED" weight=1' for host in "ab"]
+    with pytest.raises(DocumentError, match=r"db:3: w\.example\.com has several CNAMEs.*trunkline import route53"):
+        read_zone_file("\n".join(["@ 60 NS ns.example.net.", *routed]), "example.com", "db")

@@ -228,9 +228,18 @@ def test_included_files_do_not_change_origin_and_owner() -> None:
         read_zone_file(f"$TTL 60\n{TOP}$INCLUDE loop.db\n", "example.com", "db", lambda name: (name, files[name]))
 
 
-def test_generate_has_a_limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(zone_reader, "MAX_RECORDS", 100)
-    assert refusal("$TTL 60\n$GENERATE 1-1000000000 a$ A 192.0.2.1\n") == "db.example:2: more than 100 records"
+@pytest.mark.parametrize(
+    ("text", "line"),
+    [
+        ("$GENERATE 1-1000000000 a$ A invalid\n", 1),
+        ("$GENERATE 1-1000000000 a$.example.net. A invalid\n", 1),
+        ("$GENERATE 1-600000 a$ A invalid\n$generate 1-800000/2 b$ A invalid\n$TTL 60\n; none\n A invalid\n", 5),
+        ("$GENERATE 1-999999 a$ A invalid\na A (\ninvalid )\nb A invalid\n", 4),
+    ],
+    ids=["generated", "outside the zone", "several ranges", "entries of several lines"],
+)
+def test_too_many_records_are_refused_before_any_is_parsed(text: str, line: int) -> None:
+    assert refusal(text).startswith(f"db.example:{line}: more than 1000000 records")
 
 
 def test_everything_but_the_records_is_kept() -> None:

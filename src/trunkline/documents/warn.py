@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from dns.rdatatype import RdataType
+
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain, OncePerSettings, SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.contact_group import DOMAIN_EVENTS
@@ -14,6 +16,7 @@ from trunkline.documents.index import in_order
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import Share
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
+from trunkline.documents.zones.host_warnings import HostWarnings, affected_through_hosts, unsteered_records
 from trunkline.documents.zones.records import ALLOWED_WITH_CNAME
 from trunkline.documents.zones.rules import cname_targets
 from trunkline.documents.zones.warnings import above_in, zone_warnings
@@ -27,10 +30,11 @@ from trunkline.reasons.reason import Reason
 def warn(config: Config, changed: Iterable[Key] | None = None) -> list[Problem]:
     """All warnings about a valid config; with `changed`, only those that these documents can have caused."""
     once = OncePerSettings()
+    hosts = HostWarnings(config)
     return [
         warning.at(f"{document.kind} {document.key}")
         for document in _affected(config, changed)
-        for warning in findings(_of_document, document, config, once)
+        for warning in findings(_of_document, document, config, once, hosts)
     ]
 
 
@@ -46,6 +50,7 @@ def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Documen
             for key in config.documents
             if key not in found and (zone := _enclosing_zone(key, config)) and zone.name in zones
         }
+        found.update(affected_through_hosts(zones, config))
     return [config.documents[key] for key in in_order(found) if key in config.documents]
 
 
@@ -57,13 +62,19 @@ def _enclosing_zone(key: Key, config: Config) -> Zone | None:
     return config.zone_of(name.partition(".")[2]) if kind == Zone.kind else None
 
 
-def _of_document(document: Document, config: Config, once: OncePerSettings) -> FieldProblems:
+def _of_document(document: Document, config: Config, once: OncePerSettings, hosts: HostWarnings) -> FieldProblems:
     match document:
         case AccessDomain():
             yield from once(_of_steering, document, config)
             if document.enabled and (zone := config.zone_of(document.name)):
                 yield from _of_other_records(document, zone, config)
                 yield from gap_problems(document, zone, config)
+                yield from unsteered_records(document, zone, config)
+                yield from hosts.of_hints(document)
+                if targets := once(cname_targets, document, config):
+                    _, field = targets[0]
+                    yield from hosts.of_alias(document, field)
+                    yield from _of_shared_alias(document, zone, config)
         case Zone():
             yield from zone_warnings(document, config)
         case Pool():
@@ -120,6 +131,19 @@ def _of_other_records(domain: AccessDomain, zone: Zone, config: Config) -> Field
         yield FieldProblem("type", Reason("hides_records", types=types, name=domain.name, zone=zone.name))
     elif field := next((field for _, field in cname_targets(domain, config)), None):
         yield FieldProblem(field, Reason("cname_hides_records", types=types, name=domain.name, zone=zone.name))
+
+
+def _of_shared_alias(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
+    """A CNAME that only a share of the queries gets does not answer the other type of address."""
+    pools = (config.pools[ref.pool] for ref in domain.pools)
+    pool_types = {pool.type for pool in pools if pool.enabled}
+    if len(pool_types) < 2 or not find_policy(domain.policy).by_weight:
+        return
+    other_type = "AAAA" if domain.type == "A" else "A"
+    other_domain = config.access_domains.get(f"{domain.name}/{other_type}")
+    has_records = zone.contents.has(parse_name(domain.name), RdataType[other_type])
+    if not has_records and not (other_domain and other_domain.enabled):
+        yield FieldProblem("policy", Reason("cname_for_share", type=other_type))
 
 
 def _other_access_domains(domain: AccessDomain, config: Config) -> list[str]:

@@ -27,6 +27,20 @@ ERRORS: Mapping[str, str] = {
     "them",
     "cname_hides_records": "resolvers that cache its CNAME do not query {types:, } of {name} in zone {zone} | use IP "
     "addresses instead of domain names, or a name without other records",
+    "cname_for_share": "only a share of the queries gets a CNAME, so queries for {type} get no answer unless the "
+    "resolver has cached it | give the IP addresses a name of their own and use only pools of domain names",
+    "host_is_alias": "the {type} of {owner} points to {host}, which is an alias: RFC 2181 does not allow that, and "
+    "some mail servers, resolvers and other clients do not follow it | point the record to a name with A or AAAA "
+    "records",
+    "host_can_be_alias": "it can answer with a CNAME, but the {type} of {owner}[ and of {more:other name|other names}] "
+    "points to it: RFC 2181 does not allow that, and some mail servers, resolvers and other clients do not follow it | "
+    "use pools of IP addresses, or point the record to another name",
+    "hint_not_steered": "the {hint} in the {type} record of {owner} is not steered: clients that use it still reach "
+    "that address after a failover or a drain | remove {hint} from the record",
+    "address_not_steered": "the {type} record of {name} is not steered: clients that use it still reach that address "
+    "after a failover or a drain | add an access domain of type {type}, or delete the record",
+    "service_not_steered": "the HTTPS record of {name} sends browsers to {host}, which is not steered: they still use "
+    "that host after a failover or a drain | write . as the record's target",
     "no_default": "none has the line default, so clients on none of these lines get the first available one | add the "
     "line default to one of them",
     "lines_ignored": "{policy} ignores lines | use the policy {policies: or }, or leave the lines out",

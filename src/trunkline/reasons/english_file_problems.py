@@ -78,6 +78,17 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "remove_spaces": "a line that begins with a space has the name of the line above: remove the space before {name}",
     "octal_escapes": "read as {name}, because the escapes in this file are octal numbers, as Route 53 writes them",
     "apex_label": "{given} is read as {name}, because GoDaddy also writes @ for the zone within names | write {name}",
+    "origin_without_dot": "the origin {name} has no final dot, and is read as if it had one; BIND would read {literal} "
+    "| write {name}. with a final dot",
+    "apex_without_dot": "{zone} has no final dot, so these NS records are those of {zone}.{zone}, and the zone has "
+    "none | write {zone}. with a final dot, or @, and check the other names too",
+    "routing_in_comment": "the {type} records of {name} have Route 53's routing policy {routing}, which is only a "
+    "comment: all are answered together, including standbys, without health checks",
+    "routed_cnames": "{name} has several CNAMEs, and Route 53's routing policy between them is only a comment",
+    "import_route53": "export the zone with aws route53 list-resource-record-sets, and convert it with trunkline "
+    "import route53",
+    "proxy_in_comment": "Cloudflare's proxy is on for the {type} record of {name}, which is only a comment: clients "
+    "will get the address of the server itself | check that it may be public and accepts them, then delete the comment",
     "text_ends_at_semicolon": "the text ends with {given}, because a comment begins at the ; | if the rest belongs to "
     "the text, put the whole text in double quotes",
     "record_skipped": "{type} is skipped: {cause}",
@@ -101,7 +112,7 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "unknown_directive": "{given} is an unknown directive: use $TTL, $ORIGIN, $INCLUDE and $GENERATE",
     "too_many_includes": "more than {limit} files are included: does one include itself?",
     "include_refused": "$INCLUDE works in the command line only: use `trunkline apply`, or insert the included lines",
-    "too_many_records": "more than {limit} records",
+    "too_many_records": "more than {limit} records | divide the zone into delegated zones",
     "more_warnings": "{count:,} more warnings",
     # Text files
     "file_too_large": "has more than {limit} MiB | divide it into several files, and apply one after the other",

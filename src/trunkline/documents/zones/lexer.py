@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from typing import NamedTuple
 
 from trunkline.reasons.reason import Reason
@@ -74,6 +75,11 @@ def split_words(text: str) -> list[str]:
     return words
 
 
+def comment_in(line: str) -> str:
+    """The comment at the end of a line, with its semicolon; empty if there is none."""
+    return next((token[0] for token in _TOKEN.finditer(line) if token.lastgroup == "comment"), "")
+
+
 def _read_line(line: str, number: int, words: list[str], depth: int) -> int:
     """Adds the words of one line, and returns how many parentheses are open at its end."""
     if not line.isascii() and '"' not in line:
@@ -129,6 +135,15 @@ def without_apex_label(name: str) -> str:
     return _APEX_LABEL.sub("", name) if "@" in name else name
 
 
+def without_apex_labels(data: str) -> str:
+    """The data of a record without the label @ in its names. Quoted text stays as it is."""
+
+    def replace(token: re.Match[str]) -> str:
+        return without_apex_label(token[0]) if token.lastgroup == "word" else token[0]
+
+    return _TOKEN.sub(replace, data) if "@" in data else data
+
+
 def _is_octal(escape: re.Match[str], text: str) -> bool:
     if int(escape[1]) > 255:
         return True
@@ -154,17 +169,33 @@ _PLACEHOLDER = re.compile(r"\\.|\$\$|\$(\{[^}]*\}?)?")
 _MODIFIER = re.compile(r"\{([-+]?\d{1,10})(?:,(\d{1,3})(?:,([doxXnN]))?)?\}")
 
 
-def generated_words(words: Sequence[str]) -> Iterator[list[str]]:
-    """The words of each record; `words` are those after $GENERATE. Raises ValueError for invalid syntax."""
+def record_counts(text: str) -> Iterator[tuple[int, int]]:
+    """The line of each entry with the number of its records, without parsing them. Errors are left to the reader."""
+    with suppress(LexerError):
+        for entry in read_entries(text):
+            if entry.indented or not entry.words[0].startswith("$"):
+                yield entry.line, 1
+            elif entry.words[0].upper() == "$GENERATE":
+                with suppress(ValueError):
+                    yield entry.line, len(_generated_numbers(entry.words[1:]))
+
+
+def _generated_numbers(words: Sequence[str]) -> range:
     if len(words) < 4:
         raise ValueError(Reason("generate_incomplete"))
     found = _RANGE.fullmatch(words[0])
     start, stop, step = (int(part or 1) for part in found.groups()) if found else (1, 0, 1)
     if start > stop or step < 1:
         raise ValueError(Reason("not_a_range", given=words[0]))
+    return range(start, stop + 1, step)
+
+
+def generated_words(words: Sequence[str]) -> Iterator[list[str]]:
+    """The words of each record; `words` are those after $GENERATE. Raises ValueError for invalid syntax."""
+    numbers = _generated_numbers(words)
     name, *middle, data = words[1:]
     data = data[1:-1].replace('\\"', '"') if data.startswith('"') else data  # escaped quotes are those of the record
-    for number in range(start, stop + 1, step):
+    for number in numbers:
         yield [_expand(name, number), *middle, *split_words(_expand(data, number))]
 
 

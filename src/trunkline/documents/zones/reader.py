@@ -40,6 +40,12 @@ MAX_WARNINGS = 100
 _COMMENT_IN_TEXT = re.compile(r"(?:[^;\uff1b\\]|\\.)*(?<=\S)[;\uff1b]")
 """Matches a line in which a comment begins directly after a word, as in `TXT v=DKIM1; k=rsa`."""
 
+_ROUTE_53_ROUTING = re.compile(r'\bAWS\b.*?\brouting="?(\w{1,30})')
+"""Matches the comment that cli53 writes after a record with a routing policy: `; AWS routing="FAILOVER" …`."""
+
+_CLOUDFLARE_PROXY = "cf-proxied:true"
+"""In the comment of a record whose clients get Cloudflare's addresses in place of its own data."""
+
 
 class _PartialSet:
     """The records of a set that were read so far, without duplicates."""
@@ -82,6 +88,15 @@ class ZoneReader:
             raise DocumentError([self._other_zone])
         if self._problems:
             raise DocumentError(self._problems)
+        self._refuse_doubled_apex()
+
+    def _refuse_doubled_apex(self) -> None:
+        """Names the line of NS records that are not at the apex only because their name has no final dot."""
+        name_servers = self._sets.get((self._doubled_apex, RdataType.NS))
+        if name_servers and (self._zone, RdataType.NS) not in self._sets:
+            zone = to_text(self._zone)
+            reason = Reason("apex_without_dot", zone=zone)
+            raise DocumentError([Problem(name_servers.location, "", reason)])
 
     def record_sets(self) -> tuple[RecordSet, ...]:
         """In the order of their first records."""
@@ -100,7 +115,15 @@ class ZoneReader:
         """File and line of each record set."""
         return tuple(one.location for one in self._sets.values())
 
+    def _count_records(self, text: str, file: str) -> None:
+        """Refuses too many records before they are parsed, which would take a minute. Skipped records count too."""
+        for line, count in lexer.record_counts(text):
+            self._count += count
+            if self._count > MAX_RECORDS:
+                raise DocumentError([Problem(f"{file}:{line}", "", Reason("too_many_records", limit=MAX_RECORDS))])
+
     def _read(self, text: str, file: str) -> None:
+        self._count_records(text, file)
         text, octal = lexer.to_decimal_escapes(text)
         if octal:
             self._location = f"{file}:{octal.line}"
@@ -139,11 +162,11 @@ class ZoneReader:
             case "$TTL", [ttl]:
                 self._default_ttl = self._limited(read_ttl(ttl))
             case "$ORIGIN", [origin]:
-                self._state = self._state._replace(origin=self._name(origin))
+                self._state = self._state._replace(origin=self._origin(origin))
             case "$INCLUDE", [file]:
                 self._read_included(file, self._state.origin)
             case "$INCLUDE", [file, origin]:
-                self._read_included(file, self._name(origin))
+                self._read_included(file, self._origin(origin))
             case "$GENERATE", _:
                 for owner, *rest in lexer.generated_words(words[1:]):
                     self._read_record(self._name(owner), rest, {})
@@ -182,10 +205,27 @@ class ZoneReader:
             reason = Reason("outside_zone_skipped", name=to_text(owner), zone=to_text(self._zone))
             self._skip(to_text(owner), reason)
             return
+        self._warn_of_lost_settings(owner, type_)
         rdata = self._data(type_, data)
         ttl = self._ttl(head.ttl, rdata)
         self._last_ttl = ttl = ttls.setdefault(type_, ttl)
         self._add(owner, ttl, rdata)
+
+    def _warn_of_lost_settings(self, owner: dns.name.Name, type_: RdataType) -> None:
+        """Some providers export what decides their answers only as a comment after the record."""
+        if ";" not in self._last_line:
+            return
+        comment = lexer.comment_in(self._last_line)
+        if routing := _ROUTE_53_ROUTING.search(comment):
+            reason = Reason("routing_in_comment", name=to_text(owner), type=type_.name, routing=routing[1].upper())
+            reason = reason.with_remedy(Reason("import_route53"))
+            if type_ == RdataType.CNAME and (owner, type_) in self._sets:
+                raise ValueError(Reason("routed_cnames", name=to_text(owner), remedy=Reason("import_route53")))
+        elif _CLOUDFLARE_PROXY in comment:
+            reason = Reason("proxy_in_comment", name=to_text(owner), type=type_.name)
+        else:
+            return
+        self._skip(f"comment of {to_text(owner)} {type_.name}", reason)
 
     def _note_other_zone(self, apex: dns.name.Name) -> None:
         """Keeps the reason for which there will be no records, unless the file has name servers of this zone."""
@@ -235,9 +275,6 @@ class ZoneReader:
         return 0
 
     def _add(self, name: dns.name.Name, ttl: int, rdata: dns.rdata.Rdata) -> None:
-        self._count += 1
-        if self._count > MAX_RECORDS:
-            raise DocumentError([Problem(self._location, "", Reason("too_many_records", limit=MAX_RECORDS))])
         found = self._sets.get((name, rdata.rdtype))
         if found is None:
             found = self._sets[name, rdata.rdtype] = _PartialSet(self._location)
@@ -261,6 +298,15 @@ class ZoneReader:
             cause = plain_text(str(error))
             raise ValueError(Reason("not_a_domain_name", given=reprlib.repr(word), cause=cause)) from None
 
+    def _origin(self, word: str) -> dns.name.Name:
+        """The name after $ORIGIN or $INCLUDE. If it ends with the zone's name, only the final dot is missing."""
+        literal = self._name(word)
+        absolute = dns.name.from_text(lexer.without_apex_label(word).strip('"'))
+        if absolute == literal or not absolute.is_subdomain(self._zone) or "@" in word:
+            return literal
+        self._warn(Reason("origin_without_dot", name=to_text(absolute), literal=to_text(literal)))
+        return absolute
+
     def _without_apex_label(self, word: str) -> str:
         name = lexer.without_apex_label(word)
         if name != word:
@@ -269,7 +315,11 @@ class ZoneReader:
 
     @property
     def _doubled_apex(self) -> dns.name.Name:
-        return self._zone.relativize(dns.name.root).concatenate(self._zone)
+        """What the zone's name means without its final dot; the zone itself if that name would be too long."""
+        try:
+            return self._zone.relativize(dns.name.root).concatenate(self._zone)
+        except dns.name.NameTooLong:
+            return self._zone
 
 
 def _strings(word: str) -> list[str]:

@@ -14,7 +14,7 @@ from dns.rdatatype import RdataType
 from dns.rdtypes.txtbase import TXTBase
 
 from trunkline.documents.dns_name import TYPOGRAPHIC_QUOTES
-from trunkline.documents.zones.lexer import not_closed
+from trunkline.documents.zones.lexer import not_closed, without_apex_labels
 from trunkline.reasons.reason import Reason, reason_of
 
 MAX_STRING_LENGTH = 255
@@ -62,7 +62,7 @@ def read_record_data(type_: RdataType, text: str, origin: dns.name.Name) -> dns.
     """
     if is_text_type(type_) and not text.startswith("\\#"):
         return text_record(type_, _typed_strings(text))
-    tokens = dns.tokenizer.Tokenizer(text)
+    tokens = dns.tokenizer.Tokenizer(without_apex_labels(text))
     rdata = dns.rdata.from_text(dns.rdataclass.IN, type_, tokens, origin=origin, relativize=False)
     if rdata.rdcomment is not None:
         raise UnquotedSemicolon

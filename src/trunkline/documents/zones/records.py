@@ -19,6 +19,7 @@ from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import refuse_typographic_quotes, to_text
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.zones import record_data
+from trunkline.documents.zones.lexer import without_apex_label
 from trunkline.reasons.reason import Reason, reason_of, text
 
 T = TypeVar("T")
@@ -254,6 +255,11 @@ def _read_sets(
     return sets, problems
 
 
+def owner_name(written: str, zone: dns.name.Name) -> dns.name.Name:
+    """The name of a record set in a document, in lower case. As in zone files, @ in a longer name is the zone."""
+    return dns.name.from_text(without_apex_label(written), zone).canonicalize()
+
+
 def name_problem(zone: dns.name.Name, written: str, field: str) -> FieldProblem | None:
     """What is wrong with a name that should be in this zone; None if it is valid."""
     try:
@@ -294,7 +300,7 @@ def _refuse_too_large(sizes: Collection[int], name: dns.name.Name, type_: RdataT
 def _read_name(zone: dns.name.Name, written: str, field: str) -> dns.name.Name:
     try:
         refuse_typographic_quotes(written)
-        name = dns.name.from_text(written, origin=zone).canonicalize()
+        name = owner_name(written, zone)
     except (dns.exception.DNSException, UnicodeError) as error:
         reason = Reason("not_a_domain_name", given=repr(written), cause=text(str(error)))
         raise InvalidRecord(field, reason) from None

@@ -8,6 +8,7 @@ from functools import partial
 from itertools import chain
 
 import dns.name
+import dns.rdatatype
 from dns.rdata import Rdata
 from dns.rdatatype import RdataType
 from dns.rdtypes.ANY.CAA import CAA
@@ -18,6 +19,9 @@ from trunkline.documents.config import Config
 from trunkline.documents.dns_name import parse_name, to_text, with_parents
 from trunkline.documents.field_problem import FieldProblem, FieldProblems
 from trunkline.documents.zones.dnssec_records import dnssec_problems, signing_problems
+from trunkline.documents.zones.host_warnings import static_aliases
+from trunkline.documents.zones.lexer import without_apex_label, without_apex_labels
+from trunkline.documents.zones.record_data import is_text_type
 from trunkline.documents.zones.targets import cname_loops, missing_glue, missing_targets, nameserver_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
@@ -59,6 +63,8 @@ def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
         dnssec_problems(zone.contents, signed=zone.dnssec),
         signing_problems(zone, parent, config),
         _odd_characters(zone),
+        _apex_labels(zone),
+        static_aliases(zone, config),
     )
     if zone.dynamic_records and not zone.updates:
         first = to_text(dns.name.from_text(zone.dynamic_records[0].name, origin))
@@ -115,6 +121,18 @@ def _odd_characters(zone: Zone) -> FieldProblems:
                 data = _bytes_of(rdata)
                 if not _PRINTABLE.fullmatch(data) and (found := odd_character(_decoded(data))):
                     yield FieldProblem(f"{one.field}.data.{number}", found)
+
+
+def _apex_labels(zone: Zone) -> FieldProblems:
+    """Names with @ as one of their labels, which is read as the name of the zone."""
+    for index, written in enumerate(zone.records):
+        if (name := without_apex_label(written.name)) != written.name:
+            yield FieldProblem(f"records.{index}.name", Reason("apex_label", given=written.name, name=name))
+        for number, data in enumerate(written.data):
+            if "@" not in data or (meant := without_apex_labels(data)) == data:
+                continue
+            if not is_text_type(dns.rdatatype.from_text(written.type)):
+                yield FieldProblem(f"records.{index}.data.{number}", Reason("apex_label", given=data, name=meant))
 
 
 def _bytes_of(rdata: Rdata) -> bytes:

@@ -15,11 +15,13 @@ from pydantic import Field, field_validator
 from trunkline.documents.copy_on_write import changed_keys, is_copy
 from trunkline.documents.dns_name import DomainName
 from trunkline.documents.document import Document, Part, Ttl
+from trunkline.documents.zones import hosts
 from trunkline.documents.zones.dynamic_updates import UpdatePermission
 from trunkline.documents.zones.primaries import ServerAddress, TsigKey
 from trunkline.documents.zones.records import (
     Contents,
     cached_per_object,
+    owner_name,
     read_dynamic_records,
     read_records,
     text_of,
@@ -113,6 +115,17 @@ class Zone(Document):
         return int(soa.rdatas[0].serial) if soa else None  # type: ignore[attr-defined]
 
     @cached_per_object
+    def hosts_without_alias(self) -> hosts.HostRecords:
+        """Its MX, NS and SRV records by host."""
+        return hosts.hosts_without_alias(self.contents.sets)
+
+    @cached_per_object
+    def hosts_with_hints(self) -> hosts.HostRecords:
+        """Its SVCB and HTTPS records with address hints, by host."""
+        has_services = not hosts.SERVICE_TYPES.isdisjoint(self.contents.types)
+        return hosts.hosts_with_hints(self.contents.sets) if has_services else {}
+
+    @cached_per_object
     def own_contents(self) -> Contents:
         """The parsed `records`, without those from dynamic updates."""
         return _parsed(read_records, self.name, self.ttl, self.records)
@@ -159,7 +172,7 @@ def changed_names(before: Zone, after: Zone) -> Collection[dns.name.Name]:
     sides = [side for field in RECORD_FIELDS for side in changed_records(getattr(before, field), getattr(after, field))]
     if before.ttl != after.ttl or old.problems or new.problems or sum(map(len, sides)) > len(new.sets):
         return new.sets.keys() | old.sets.keys()
-    return {dns.name.from_text(one.name, new.origin).canonicalize() for side in sides for one in side}
+    return {owner_name(one.name, new.origin) for side in sides for one in side}
 
 
 def _count_same(one: Records, other: Records) -> int:

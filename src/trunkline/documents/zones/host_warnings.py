@@ -1,0 +1,158 @@
+"""Warnings about records that name a host: those whose host is an alias, and those that lead past an access domain.
+
+The records and the host can be in different zones. If the host is an access domain, the warning is about that, because
+a change of its pools can cause it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from functools import cached_property
+
+from dns.rdatatype import RdataType
+
+from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain
+from trunkline.documents.config import Config, Key
+from trunkline.documents.dns_name import parse_name, to_text, with_parents
+from trunkline.documents.field_problem import FieldProblem, FieldProblems
+from trunkline.documents.zones.hosts import HostRecord, HostRecords, service_host
+from trunkline.documents.zones.targets import Target, Targets
+from trunkline.documents.zones.wildcard_gaps import existing_name
+from trunkline.documents.zones.zone import Zone
+from trunkline.reasons.reason import Reason
+
+_OTHER_FAMILY = {"A": "AAAA", "AAAA": "A"}
+_TYPE_OF_HINT = {"ipv4hint": "A", "ipv6hint": "AAAA"}
+
+
+class HostIndex:
+    """Some records of all zones, by host. It is built at the first question, which most changes never ask."""
+
+    def __init__(self, config: Config, of_zone: Callable[[Zone], HostRecords]) -> None:
+        self._config = config
+        self._of_zone = of_zone
+
+    def records_for(self, domain: AccessDomain) -> Sequence[HostRecord]:
+        """The records whose host this access domain answers."""
+        index = self._by_wildcard if domain.name.startswith("*.") else self._by_host
+        return index.get(domain.name, ())
+
+    @cached_property
+    def _by_host(self) -> HostRecords:
+        index: dict[str, list[HostRecord]] = {}
+        for zone in self._config.zones.values():
+            for host, records in self._of_zone(zone).items():
+                index.setdefault(host, []).extend(records)
+        return index
+
+    @cached_property
+    def _by_wildcard(self) -> HostRecords:
+        index: dict[str, list[HostRecord]] = {}
+        for host, records in self._by_host.items():
+            index.setdefault(_answering_name(host, self._config), []).extend(records)
+        return index
+
+
+class HostWarnings:
+    """The warnings about access domains of one config."""
+
+    def __init__(self, config: Config) -> None:
+        self._config = config
+        self._without_alias = HostIndex(config, lambda zone: zone.hosts_without_alias)
+        self._with_hints = HostIndex(config, lambda zone: zone.hosts_with_hints)
+
+    def of_alias(self, domain: AccessDomain, field: str) -> FieldProblems:
+        """MX, NS and SRV records that name an access domain which can answer with a CNAME, because of this field."""
+        records = self._without_alias.records_for(domain)
+        for type_ in sorted({record.type for record in records}):
+            owners = list(dict.fromkeys(record.owner for record in records if record.type == type_))
+            more = len(owners) - 1 or None
+            reason = Reason("host_can_be_alias", type=type_.name, owner=to_text(owners[0]), more=more)
+            yield FieldProblem(field, reason)
+
+    def of_hints(self, domain: AccessDomain) -> FieldProblems:
+        """Address hints for an access domain. With one for A and one for AAAA, each has those of its type."""
+        for record in self._with_hints.records_for(domain):
+            owner = to_text(record.owner)
+            if domain.type == "CNAME" and owner == domain.name:
+                continue  # hidden by the CNAME
+            for hint in record.hints:
+                type_ = _TYPE_OF_HINT[hint]
+                if type_ == domain.type or not _is_enabled(domain.name, type_, self._config):
+                    yield FieldProblem(
+                        "name", Reason("hint_not_steered", hint=hint, type=record.type.name, owner=owner)
+                    )
+
+
+def unsteered_records(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
+    """Records at the name of an access domain that clients use in its place: the other kind of address, and HTTPS
+    records with another host."""
+    if domain.type == "CNAME" or zone.contents.has_none_at(domain.name):
+        return
+    name = parse_name(domain.name)
+    sets = zone.contents.sets.get(name, {})
+    other_type = _OTHER_FAMILY[domain.type]
+    has_other_domain = _is_enabled(domain.name, other_type, config)
+    if RdataType[other_type] in sets and not has_other_domain:
+        yield FieldProblem("type", Reason("address_not_steered", type=other_type, name=domain.name))
+    services = sets.get(RdataType.HTTPS)
+    if services is None or (domain.type == "AAAA" and has_other_domain):
+        return
+    for host in dict.fromkeys(to_text(service_host(name, rdata, zone.contents.sets)) for rdata in services.rdatas):
+        if not _is_steered(host, config):
+            yield FieldProblem("name", Reason("service_not_steered", name=domain.name, host=host))
+
+
+def static_aliases(zone: Zone, config: Config) -> FieldProblems:
+    """MX, NS and SRV records whose host has a CNAME record, or is below a DNAME record, in any hosted zone."""
+    for host, records in zone.hosts_without_alias.items():
+        if not _is_static_alias(host, config):
+            continue
+        for record in records:
+            is_own_server = record.type == RdataType.NS and record.owner == zone.contents.origin
+            if not (is_own_server and config.zone_of(host) is zone):  # `nameserver_problems` has these
+                reason = Reason("host_is_alias", type=record.type.name, owner=to_text(record.owner), host=host)
+                yield FieldProblem(record.field, reason)
+
+
+def affected_through_hosts(changed_zones: Collection[str], config: Config) -> Iterator[Key]:
+    """The access domains that records of these zones name, and the zones that name an alias in one of them."""
+    for zone in config.zones.values():
+        if zone.name in changed_zones:
+            for host in (*zone.hosts_without_alias, *zone.hosts_with_hints):
+                keys = (f"{name}/{type_}" for name in _name_and_wildcards(host) for type_ in ANSWERS_WITH)
+                yield from ((AccessDomain.kind, key) for key in keys if key in config.access_domains)
+            continue
+        for host in zone.hosts_without_alias:
+            home = config.zone_of(host)
+            if home and home.name in changed_zones and _is_static_alias(host, config):
+                yield Zone.kind, zone.name
+
+
+def _is_static_alias(host: str, config: Config) -> bool:
+    home = config.zone_of(host)
+    if home is None or Targets(home.contents).find(parse_name(host)) is not Target.CNAME:
+        return False
+    return not any(_is_enabled(host, type_, config) for type_ in ANSWERS_WITH)
+
+
+def _name_and_wildcards(host: str) -> list[str]:
+    return [host, *(f"*.{parent}" for parent in with_parents(host)[1:])]
+
+
+def _answering_name(host: str, config: Config) -> str:
+    """The host itself if it exists or is not hosted, or else the wildcard that would answer for it (RFC 4592)."""
+    if config.zone_of(host) is None:
+        return host
+    closest = next((name for name in with_parents(host) if existing_name(name, config)), host)
+    return host if closest == host else f"*.{closest}"
+
+
+def _is_steered(host: str, config: Config) -> bool:
+    name = _answering_name(host, config)
+    return any(_is_enabled(name, type_, config) for type_ in ANSWERS_WITH)
+
+
+def _is_enabled(name: str, type_: str, config: Config) -> bool:
+    domain = config.access_domains.get(f"{name}/{type_}")
+    return domain is not None and domain.enabled

@@ -1,0 +1,77 @@
+"""The records of a zone that send clients to a host, by the name of that host."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+import dns.name
+from dns.rdata import Rdata
+from dns.rdatatype import RdataType
+from dns.rdtypes.svcbbase import ParamKey
+
+from trunkline.documents.dns_name import to_text
+from trunkline.documents.zones.records import NamedSets
+
+NO_ALIAS_TYPES = frozenset({RdataType.MX, RdataType.NS, RdataType.SRV})
+"""The hosts of these records must not be aliases (RFC 2181 section 10.3, RFC 2782)."""
+
+SERVICE_TYPES = frozenset({RdataType.SVCB, RdataType.HTTPS})
+
+MAX_CHAIN = 16
+"""CNAME records that are followed from the host of a service."""
+
+
+class HostRecord(NamedTuple):
+    """A record, and its `field` in the zone's document. `hints` are the parameters that give addresses of the host."""
+
+    owner: dns.name.Name
+    type: RdataType
+    field: str
+    hints: tuple[str, ...] = ()
+
+
+HostRecords = Mapping[str, Sequence[HostRecord]]
+"""By the normalized name of the host."""
+
+
+def hosts_without_alias(sets: NamedSets) -> HostRecords:
+    """The MX, NS and SRV records. The root as a host means that there is no such service."""
+    hosts: dict[dns.name.Name, list[HostRecord]] = {}
+    for owner, type_, field, rdata in _records(sets, NO_ALIAS_TYPES):
+        host = rdata.exchange if type_ == RdataType.MX else rdata.target
+        hosts.setdefault(host, []).append(HostRecord(owner, type_, field))
+    return {to_text(host): records for host, records in hosts.items() if host != dns.name.root}
+
+
+def hosts_with_hints(sets: NamedSets) -> HostRecords:
+    """The SVCB and HTTPS records with address hints (RFC 9460 section 7.3), after the CNAME records of this zone."""
+    hosts: dict[str, list[HostRecord]] = {}
+    for owner, type_, field, rdata in _records(sets, SERVICE_TYPES):
+        hints = tuple(key.name.lower() for key in (ParamKey.IPV4HINT, ParamKey.IPV6HINT) if key in rdata.params)
+        if hints:
+            host = service_host(owner, rdata, sets)
+            hosts.setdefault(to_text(host), []).append(HostRecord(owner, type_, field, hints))
+    return hosts
+
+
+def service_host(owner: dns.name.Name, rdata: Rdata, sets: NamedSets) -> dns.name.Name:
+    """The name whose addresses clients connect to, after the CNAME records of this zone. The root stands for the owner
+    (RFC 9460 section 2.5.2)."""
+    target: dns.name.Name = rdata.target  # type: ignore[attr-defined]
+    host = owner if target == dns.name.root else target
+    for _ in range(MAX_CHAIN):
+        alias = sets.get(host, {}).get(RdataType.CNAME)
+        if alias is None:
+            break
+        host = alias.rdatas[0].target  # type: ignore[attr-defined]
+    return host
+
+
+def _records(sets: NamedSets, wanted: frozenset[RdataType]) -> Iterator[tuple[dns.name.Name, RdataType, str, Any]]:
+    """Owner, type, field and data of each record of these types."""
+    for owner, types in sets.items():
+        for type_, record_set in types.items():
+            if type_ in wanted:
+                for number, rdata in enumerate(record_set.rdatas):
+                    yield owner, type_, f"{record_set.field}.data.{number}", rdata
