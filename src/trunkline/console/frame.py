@@ -78,6 +78,9 @@ UNTIL_DRAWN = """<script type="module">
 </script>"""
 """Removes the copy as soon as the framework has drawn the page."""
 
+DB_IP = "https://db-ip.com"
+"""The built-in line table has its data, whose terms require this link on pages that show results of it."""
+
 CLOSED = ("q-menu", "q-dialog")
 """Elements that are invisible until they are opened."""
 
@@ -124,6 +127,7 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.elemen
     offered = [one for one in pages if one.position is not None and (one is page or one.is_useful(ctx.state))]
     with drawer:
         named(MarkupElement("nav", *_menu(t, offered, page)), t("Pages"))
+        ui.link("IP Geolocation by DB-IP", DB_IP, new_tab=True).classes("credit").props("lang=en rel=noopener")
     with ui.element("div").classes("content").props("id=content tabindex=-1") as content:
         notice_area = MarkupElement("div", classes="notices").props("role=status aria-live=polite")
         if subject:
