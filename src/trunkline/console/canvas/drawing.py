@@ -10,6 +10,7 @@ from nicegui import events, ui
 from trunkline.console.canvas.graph import Card, Edge, Graph
 from trunkline.console.console_state import CACHED_STATES, DocumentId
 from trunkline.console.i18n import Translator
+from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, join_markup, span
 from trunkline.console.parts.state import chip
 from trunkline.console.parts.widgets import Text, focus, named
@@ -102,23 +103,24 @@ class _Column:
         with named(ui.element("section"), title).classes("canvas-column"):
             Text("h2", title)
             self._list = ui.element("ul").props("role=list")
+        self._rows = Rows[DocumentId, Card](self._list, self._draw)
         if on_drop is not None:
             self._list.on("dragstart", self._on_drag_event, js_handler=EMIT_CARD_NAME)
             self._list.on("dragover", js_handler="(event) => event.preventDefault()")
             self._list.on("drop", self._on_drop_event, js_handler=EMIT_CARD_NAME)
 
     def show(self, cards: Sequence[Card]) -> list[str]:
-        if [card.id for card in cards] != [*self.cards]:
-            with self._list.clear():
-                self.cards = {card.id: self._draw(card) for card in cards}
-            return []
+        """Returns the changes, for screen readers. A card keeps its element, so that no click on it is lost."""
+        self._rows.show({card.id: card for card in cards})
+        self.cards = {card.id: self.cards[card.id] for card in cards}
         return [text for card in cards if (text := self.cards[card.id].show_card(card))]
 
-    def _draw(self, card: Card) -> _Button:
+    def _draw(self, id: DocumentId) -> None:
+        card = self._rows.current[id]
         with ui.element("li") as item:
             if self._on_drop is not None and card.id[0] in MOVABLE:
                 item.props["draggable"], item.props["data-name"] = "true", card.id[1]
-            return _Button(self._t, card, self._on_select)
+            self.cards[id] = _Button(self._t, card, self._on_select)
 
     def _on_drag_event(self, event: events.GenericEventArguments) -> None:
         self._dragged = event.args

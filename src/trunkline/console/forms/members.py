@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from functools import partial
+from collections.abc import Callable, Sequence
 
 from nicegui import ui
 
@@ -13,10 +12,14 @@ from trunkline.console.forms.layout import NEW_LABELS, uses_lines, uses_weights
 from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.forms.related import MAX_SUGGESTIONS, FormContent, detail_of
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.data_table import Pager
+from trunkline.console.parts.chips import Chips
+from trunkline.console.parts.data_table import Pager, Rows
 from trunkline.console.parts.widgets import Text, focus, icon_button
 from trunkline.documents.line_names import code_of_line
 from trunkline.documents.words import has_words
+
+Share = dict[str, Json]
+"""A reference, as JSON."""
 
 ROWS = 10
 """Rows per page. Each row has several inputs and buttons, and the form should open at once."""
@@ -38,12 +41,14 @@ class MemberTable:
         found = sorted(values.get(self._field, ()), key=lambda one: one.get("serial", 0))
         values[self._field] = [dict(one) for one in found]
         self._dragged: int | None = None
+        self._shown: dict[int, Share] = {}
+        self._line_pickers: dict[int, Picker] = {}
         self._columns = self._applicable_columns()
         title, add, new = map(self._t, (*TEXTS[self._kind], NEW_LABELS[self._kind]))
         with ui.element("fieldset").classes("members"):
             Text("legend", title)
             self._line_names = LineNames(self._t)
-            self._list = ui.element("ol")
+            self._rows = Rows[int, int](ui.element("ol"), self._draw_share)
             self._pager = Pager(self._t, self._draw, ROWS)
             self._message = Text("p", "", "refused").props("role=alert")
             with ui.element("div").classes("row"):
@@ -71,61 +76,70 @@ class MemberTable:
         """Call it after a change of the policy: it decides whether there are lines and weights."""
         if self._columns != (columns := self._applicable_columns()):
             self._columns = columns
+            self._rows.show({})
+            self._line_pickers.clear()
             self._draw()
 
     def _applicable_columns(self) -> tuple[bool, bool]:
         return uses_lines(self._form.values), uses_weights(self._form.values)
 
     @property
-    def _shares(self) -> list[dict[str, Json]]:
-        found: list[dict[str, Json]] = self._form.values[self._field]
+    def _shares(self) -> list[Share]:
+        found: list[Share] = self._form.values[self._field]
         return found
 
-    def _draw(self, focus: int | None = None) -> None:
-        """Draws the current page again. `focus` is the position of the row that was moved by keyboard."""
-        self._line_pickers: dict[str, Picker] = {}
-        with self._list.clear():
-            for index, share in enumerate(self._pager.current_rows(self._shares), start=self._pager.first):
-                self._draw_share(index, share, has_focus=index == focus)
+    def _draw(self) -> None:
+        """Shows the current page. A reference keeps its row, so that no click or typed text in it is lost."""
+        page = self._pager.current_rows(self._shares)
+        self._shown = {id(share): share for share in page}
+        self._line_pickers = {key: picker for key, picker in self._line_pickers.items() if key in self._shown}
+        self._rows.show({key: position for position, key in enumerate(self._shown, start=self._pager.first + 1)})
 
-    def _draw_share(self, index: int, share: dict[str, Json], *, has_focus: bool) -> None:
-        t, name = self._t, share[self._kind]
+    def _index_of(self, share: Share) -> int:
+        """Two references to a monitor can be equal, so this compares identities."""
+        return next(index for index, other in enumerate(self._shares) if other is share)
+
+    def _draw_share(self, key: int) -> Callable[[int], object] | None:
+        """Returns the function that shows its position, if the order matters."""
+        t = self._t
+        share = self._shown[key]
+        name = share[self._kind]
+        is_ordered = self._kind != "monitor"
         detail = detail_of(self._form.related.document((self._kind, name)))
         with ui.element("li").props("draggable=true") as row:
             with ui.element("div").classes("member-name"):
-                if self._kind != "monitor":
-                    Text("span", f"{index + 1}.", "quiet")
+                number = Text("span", "", "quiet") if is_ordered else None
                 Text("span", name)
                 Text("span", detail if detail != name else "", "quiet")
             self._draw_columns(share, name)
             with ui.element("div").classes("member-buttons"):
-                if self._kind != "monitor":
-                    up = icon_button("arrow_upward", t("Move {name} up", name=name), lambda: self._step(index, -1))
-                    icon_button("arrow_downward", t("Move {name} down", name=name), lambda: self._step(index, 1))
-                    if has_focus:
-                        up.run_method("$el.focus")
-                icon_button("close", t("Remove {name}", name=name), lambda: self._remove(index))
-        row.on("dragstart", lambda: self._start_drag(index))
+                if is_ordered:
+                    self._draw_step_button(share, -1, "arrow_upward", t("Move {name} up", name=name))
+                    self._draw_step_button(share, 1, "arrow_downward", t("Move {name} down", name=name))
+                icon_button("close", t("Remove {name}", name=name), lambda: self._remove(share))
+        row.on("dragstart", lambda: self._start_drag(self._index_of(share)))
         row.on("dragover", js_handler="(event) => event.preventDefault()")
-        row.on("drop", lambda: self._drop(index))
+        row.on("drop", lambda: self._drop(self._index_of(share)))
+        return None if number is None else lambda position: number.set_text(f"{position}.")
 
-    def _draw_columns(self, share: dict[str, Json], name: str) -> None:
+    def _draw_step_button(self, share: Share, by: int, icon: str, label: str) -> None:
+        def step() -> None:
+            self._reorder(move_by(range(len(self._shares)), self._index_of(share), by))
+            if not button.is_deleted:  # the row may be on another page now
+                focus(button)  # browsers take it from an element that moves
+
+        button = icon_button(icon, label, step)
+
+    def _draw_columns(self, share: Share, name: str) -> None:
         has_lines, has_weights = self._columns
         if has_lines:
-            with ui.element("div").classes("member-lines"):
-                for code in share.get("lines", ()):
-                    chip = ui.chip(self._line_names.label(code), removable=True).props("dense outline")
-                    chip.props["remove-aria-label"] = self._t("Remove {name}", name=self._line_names.label(code))
-                    chip.on_value_change(lambda code=code: self._remove_line(share, code))
-                label = self._t("Line for {name}", name=name)
-                add = partial(self._add_line, share)
-                self._line_pickers[name] = Picker(self._t, label, self._suggest_lines, add, self._t("Add line"))
+            self._draw_lines(share, name)
         if has_weights:
             self._number(share, "weight", self._t("Weight"), 1)
         if self._kind == "monitor":
             self._number(share, "port", self._t("Port"), None)
 
-    def _number(self, share: dict[str, Json], name: str, label: str, default: int | None) -> None:
+    def _number(self, share: Share, name: str, label: str, default: int | None) -> None:
         def update(value: float | None) -> None:
             share[name] = default if value is None else int(value)
             self._form.changed()
@@ -136,15 +150,23 @@ class MemberTable:
     async def _suggest_lines(self, typed: str) -> Sequence[Option]:
         return self._line_names.options(typed)
 
-    async def _add_line(self, share: dict[str, Json], code: str) -> None:
-        share["lines"] = [*dict.fromkeys([*share.get("lines", ()), code])]
-        self._redraw()
-        if picker := self._line_pickers.get(share[self._kind]):
-            focus(picker.input)
+    def _draw_lines(self, share: Share, name: str) -> None:
+        def set_lines(codes: list[str]) -> None:
+            share["lines"] = codes
+            chips.show(codes)
+            self._form.changed()
 
-    def _remove_line(self, share: dict[str, Json], code: str) -> None:
-        share["lines"] = [one for one in share["lines"] if one != code]
-        self._redraw()
+        async def add(code: str) -> None:
+            set_lines([*dict.fromkeys([*share.get("lines", ()), code])])
+
+        def remove(code: str) -> None:
+            set_lines([other for other in share["lines"] if other != code])
+
+        with ui.element("div").classes("member-lines"):
+            chips = Chips(self._t, self._line_names.label, remove)
+            label = self._t("Line for {name}", name=name)
+            self._line_pickers[id(share)] = Picker(self._t, label, self._suggest_lines, add, self._t("Add line"))
+        chips.show(share.get("lines", ()))
 
     async def _suggest(self, typed: str) -> Sequence[Option]:
         return await self._form.related.options(self._form.ctx, self._kind, typed, self._form.values)
@@ -168,8 +190,8 @@ class MemberTable:
         if name := await self._form.create(self._kind):
             await self._add(name)
 
-    def _remove(self, index: int) -> None:
-        del self._shares[index]
+    def _remove(self, share: Share) -> None:
+        del self._shares[self._index_of(share)]
         self._redraw()
 
     def _start_drag(self, index: int) -> None:
@@ -179,19 +201,15 @@ class MemberTable:
         if self._dragged is not None:
             self._reorder(move_onto(range(len(self._shares)), self._dragged, onto))
 
-    def _step(self, index: int, by: int) -> None:
-        order = move_by(range(len(self._shares)), index, by)
-        self._reorder(order, order.index(index))
-
-    def _reorder(self, order: Sequence[int], focus: int | None = None) -> None:
+    def _reorder(self, order: Sequence[int]) -> None:
         self._form.values[self._field] = [self._shares[index] for index in order]
-        self._redraw(focus)
+        self._redraw()
 
-    def _redraw(self, focus: int | None = None) -> None:
+    def _redraw(self) -> None:
         if self._kind != "monitor":
             for serial, share in enumerate(self._shares, start=1):
                 share["serial"] = serial
-        self._draw(focus)
+        self._draw()
         self._form.changed()
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from functools import partial
 from typing import Any
 
 from nicegui import ui
@@ -16,6 +15,7 @@ from trunkline.console.forms.members import LineNames
 from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
+from trunkline.console.parts.chips import Chips
 from trunkline.console.parts.confirm import draw_answer_rows, draw_answer_table
 from trunkline.console.parts.data_table import ListPager
 from trunkline.console.parts.fields import OFFERED
@@ -51,8 +51,8 @@ class _Choice:
         with ui.element("div").classes("chosen"):
             Text("span", label, "quiet").props("aria-hidden=true")
             Picker(ctx.t, label, self._suggest, self._add, ctx.t("Search"))
-            self._chips = ui.element("div")
-        self._draw()
+            self._chips = Chips(ctx.t, self._label, self._remove)
+        self._chips.show(self.value)
 
     async def _suggest(self, typed: str) -> Sequence[Option]:
         if self._kind == "line":
@@ -70,17 +70,11 @@ class _Choice:
 
     def _set(self, value: list[str]) -> None:
         self.value = value
-        self._draw()
+        self._chips.show(value)
         self._on_change()
 
-    def _draw(self) -> None:
-        t = self._ctx.t
-        with self._chips.clear():
-            for name in self.value:
-                label = LineNames(t).label(name) if self._kind == "line" else name
-                chip = ui.chip(label, removable=True).props("dense outline")
-                chip.props["remove-aria-label"] = t("Remove {name}", name=label)
-                chip.on_value_change(partial(self._remove, name))
+    def _label(self, name: str) -> str:
+        return LineNames(self._ctx.t).label(name) if self._kind == "line" else name
 
 
 class _Simulate:

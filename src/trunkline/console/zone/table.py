@@ -10,7 +10,7 @@ from nicegui import ui
 
 from trunkline.console.drafts.zone import RecordInput, RecordRow, ZoneDraft, absolute
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.data_table import Pager
+from trunkline.console.parts.data_table import Pager, Rows
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.markup import MarkupElement, html_tag
@@ -177,7 +177,7 @@ class RecordTable:
                     Text("th", title).props("scope=col")
                 with ui.element("th").props("scope=col"):
                     Text("span", t("Actions"), "visually-hidden")
-            self._body = ui.element("tbody")
+            self._rows = Rows[int, RecordRow](ui.element("tbody"), self._draw_row)
         self._none = Text("p", t("No records found."), "quiet")
         self._pager = Pager(t, self._draw)
 
@@ -193,11 +193,13 @@ class RecordTable:
         return {absolute(drawn.row.shown.name, zone) for drawn in self._drawn.values()}
 
     def show(self, draft: ZoneDraft, access_domains: Collection[tuple[str, str]]) -> None:
-        """Redraws only the rows that changed, unless rows were added or removed. Rows that are being edited are not
+        """Redraws only the rows that changed. Rows that are being edited are not
         redrawn, because text that the browser has not sent yet would be lost."""
         before, self._draft = self._draft, draft
         access_domains_changed = access_domains != self._access_domains
         self._access_domains = access_domains
+        if before is None:
+            self._rows.show({})
         if before is None or [row.number for row in before.rows] != [row.number for row in draft.rows]:
             self._draw()
             return
@@ -228,21 +230,32 @@ class RecordTable:
     def _draw(self) -> None:
         if self._draft is None:
             return
-        typed = {number: drawn.typed() for number, drawn in self._drawn.items() if drawn.editing}
+        editing = {number for number, drawn in self._drawn.items() if drawn.editing}
         search_text = (self._search.value or "").strip().lower()
         found = [row for row in self._draft.rows if search_text in _row_text(row)]
         cut = self._pager.current_rows(found)
-        open_rows = [row for row in self._draft.rows if row.number in typed and row not in cut]
+        open_rows = [row for row in self._draft.rows if row.number in editing and row not in cut]
         self._none.set_visibility(not found)
-        with self._body.clear():
-            self._drawn = {row.number: self._row(row, typed.get(row.number)) for row in (*open_rows, *cut)}
+        self._rows.show({row.number: row for row in (*open_rows, *cut)})
+        self._drawn = {number: self._drawn[number] for number in self._rows.current}
         self._on_draw()
 
-    def _row(self, row: RecordRow, typed: RecordInput | None) -> RecordRowView:
+    def _draw_row(self, number: int) -> Callable[[RecordRow], None]:
+        row = self._rows.current[number]
         drawn = RecordRowView(self._t, row, self._actions, self._access_domains_of(row), may_write=self._may_write)
+        self._drawn[number] = drawn
+        return partial(self._update_row, drawn)
+
+    def _update_row(self, drawn: RecordRowView, row: RecordRow) -> None:
+        """Redraws the row only if it changed, so that no click on it is lost. Open inputs keep their text."""
+        access_domains = self._access_domains_of(row)
+        if (drawn.row, drawn.access_domains) == (row, access_domains):
+            return
+        typed = drawn.typed() if drawn.editing else None
+        drawn.access_domains = access_domains
+        drawn.show(row)
         if typed:
             drawn.edit(typed)
-        return drawn
 
     def _access_domains_of(self, row: RecordRow) -> list[tuple[str, str]]:
         """The access domains of the row's name."""
