@@ -17,7 +17,7 @@ def run(bed: Testbed) -> None:
     """The servers have their own network, together with the reference address by which the node detects the
     interruption."""
     servers = Servers(SERVERS, bed.timeline, apart=True, other=[REFERENCE])
-    connect(servers)
+    connect(servers, [*SERVERS.values(), REFERENCE])
     bed.start(servers=servers, options=["--reference", f"{REFERENCE}:8080"])
     bed.fail("telecom", "refuses")
     there = inside(servers)
@@ -38,15 +38,15 @@ def run(bed: Testbed) -> None:
     bed.fail_over()
 
 
-def connect(servers: Servers) -> None:
-    """A link from the node's network to that of the servers."""
+def connect(servers: Servers, addresses: list[str]) -> None:
+    """A link from the node's network to that of the servers, which has these addresses."""
     run_program("ip", "link", "add", "near", "type", "veth", "peer", "name", "far")
     run_program("ip", "link", "set", "far", "netns", str(servers.thread_id))
     run_program("ip", "address", "add", f"{NODE}/24", "dev", "near")
     run_program("ip", "link", "set", "near", "up")
     there = inside(servers)
     run_program(*there, "link", "set", "far", "up")
-    for address in (*SERVERS.values(), REFERENCE):
+    for address in addresses:
         run_program(*there, "address", "add", f"{address}/24", "dev", "far")
 
 

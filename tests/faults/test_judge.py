@@ -4,7 +4,18 @@ from __future__ import annotations
 
 import pytest
 
-from faults.testbed.judge import Answer, Figures, Interruption, Limits, LostTime, Period, all_down, judge
+from faults.testbed.judge import (
+    AllClear,
+    Answer,
+    Figures,
+    Interruption,
+    Limits,
+    LostTime,
+    Period,
+    all_down,
+    judge,
+    judge_status,
+)
 
 LIMITS = Limits(removal=3.0, outage=2.0)
 B_UP = Period("b", True, 0.0)
@@ -94,3 +105,14 @@ def test_overlapping_interruptions_count_once() -> None:
 
 def test_run_without_answers_fails() -> None:
     assert judge([B_UP], [], LIMITS).remarks == ["no answer could be judged"]
+
+
+@pytest.mark.parametrize(
+    ("asked", "servers", "stopped", "remarks"),
+    [(12.9, "a", 0, 0), (13.1, "a", 0, 1), (13.1, "a", 1, 0), (20, "", 0, 0), (20, "b", 0, 0)],
+)
+def test_a_status_without_problems_is_wrong_while_a_long_dead_server_is_answered(
+    asked: float, servers: str, stopped: float, remarks: int
+) -> None:
+    looks = [AllClear(asked, frozenset(servers))] * 2
+    assert len(judge_status([*FAILED_AT_10, B_UP], looks, 3.0, [Interruption(11, 12, stopped)])) == remarks

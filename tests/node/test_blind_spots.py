@@ -92,6 +92,7 @@ async def test_the_problem_has_effect_cause_and_remedy_and_each_further_address_
         "ping: give it CAP_NET_RAW, or let its group in with net.ipv4.ping_group_range"
     }
     assert "a failure of left, right would" in (await watched.run(5, m="??", t="??"))["cannot_check"]
+    assert await watched.run(9, m="++", t="++") != {}
     assert await watched.run(1, m="++", t="++") == {}
     assert watched.changes == [("cannot_check", True), ("cannot_check", True), ("cannot_check", False)]
 
@@ -115,7 +116,7 @@ async def test_a_fault_that_is_reported_already_is_not_reported_twice(has_local_
     assert bool(await watched.run(5, here="??")) != has_local_fault
 
 
-async def test_a_node_that_cannot_check_shows_and_logs_it_until_it_can(tmp_path):
+async def test_a_node_that_cannot_check_shows_it_until_it_can(tmp_path):
     harness = NodeHarness(tmp_path)
     harness.prober.set_result("192.0.2.1", CannotProbe(Reason("may_not_ping")))
     harness.prober.set_result("192.0.2.2", UP)
@@ -128,7 +129,7 @@ async def test_a_node_that_cannot_check_shows_and_logs_it_until_it_can(tmp_path)
         assert [object_status.address(node, name).unchecked for name in ("left", "right")] == [True, False]
         harness.prober.set_result("192.0.2.1", UP)
         await harness.wait_until(lambda: object_status.address(node, "left").because == "connected")
-        await harness.wait_until(lambda: not node.problems.present)
+        assert not object_status.address(node, "left").unchecked
 
 
 async def test_a_failure_that_ends_without_a_check_from_its_line_is_no_recovery(tmp_path):

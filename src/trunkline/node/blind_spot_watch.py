@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable, Hashable, Sequence
 
@@ -9,6 +10,7 @@ from trunkline.documents.config import Config
 from trunkline.health.blind_spots import BlindSpots, Unchecked, find_blind_spots
 from trunkline.health.health_state import HealthState
 from trunkline.lines.catalogue import DEFAULT
+from trunkline.node.check_problems import ENDS
 from trunkline.node.problems import CANNOT_CHECK, LOCATIONS_CUT_OFF, LOCATIONS_SILENT, Problems
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import off_loop, repeat
@@ -47,6 +49,7 @@ class BlindSpotWatch:
         self._has_local_fault = has_local_fault
         self._first_seen: dict[Hashable, float] = {}
         self._seen: dict[Hashable, float] = {}
+        self._last_unable = -math.inf
 
     async def run(self) -> None:
         """Until cancelled."""
@@ -70,7 +73,11 @@ class BlindSpotWatch:
         without_reports = [spot for spot in unchecked if spot.place != self._here and not _says_why(spot, now)]
         silent.update(spot.place for spot in without_reports)
         cut_off = {place for place in spots.cut_off if has_lasted((LOCATIONS_CUT_OFF, place), SILENT_AFTER)}
-        self._report_unable(unable, now)
+        if unable:
+            self._last_unable = monotonic
+            self._report_unable(unable, now)
+        elif monotonic - self._last_unable >= ENDS:  # the first checks after that may not have decided yet
+            self._problems.clear(CANNOT_CHECK)
         self._report_silent(silent, without_reports)
         self._problems.note_about(LOCATIONS_CUT_OFF, cut_off, Reason(LOCATIONS_CUT_OFF, places=tuple(sorted(cut_off))))
 
@@ -90,9 +97,6 @@ class BlindSpotWatch:
         return (spot.task, spot.place, delay), delay
 
     def _report_unable(self, spots: Sequence[Unchecked], now: float) -> None:
-        if not spots:
-            self._problems.clear(CANNOT_CHECK)
-            return
         first = min(spots, key=lambda spot: (spot.task.address, spot.task.monitor, spot.place))
         cause = first.report.reason if first.report and _says_why(first, now) else Reason("checks_late")
         reason = Reason("checks_impossible", effect=_no_failover(spots), location=first.place, cause=cause)

@@ -39,6 +39,14 @@ class Interruption:
     seconds: float
 
 
+@dataclass(frozen=True, slots=True)
+class AllClear:
+    """The status of a node, asked for at that time, had no problem. It answered with these dead servers meanwhile."""
+
+    asked: float
+    servers: frozenset[str]
+
+
 class LostTime:
     """How much of any time span was lost to interruptions; one that overlaps with the span in part counts in part."""
 
@@ -136,6 +144,28 @@ def judge(
             wrong |= _judge_down(period.server, begins, seen, limits, lost_or_paused, figures, origin, was_out=was_out)
     figures.wrong = len(wrong)
     return figures
+
+
+def judge_status(
+    periods: Sequence[Period],
+    all_clear: Iterable[AllClear],
+    limit: float,
+    interruptions: Sequence[Interruption] = (),
+    origin: float = 0.0,
+) -> list[str]:
+    """A remark for each failure in which the node reported no problem, although it still answered with the server
+    more than `limit` seconds after its death. Unlike `judge`, this has no exception for when failover cannot work."""
+    lost = LostTime(interruptions)
+    remarks: dict[Period, str] = {}
+    for look in all_clear:
+        for period in periods:
+            if period.up or period.server not in look.servers or not period.begins <= look.asked <= period.ends:
+                continue
+            took = look.asked - period.begins - lost.between(period.begins, look.asked)
+            if took > limit:
+                dead = f"{period.server}, dead since {period.begins - origin:.2f},"
+                remarks[period] = f"{dead} was answered for {took:.1f} s, and the status had no problem"
+    return [*remarks.values()]
 
 
 def _was_out(server: str, moment: float, judged: Sequence[Answer]) -> bool:

@@ -111,6 +111,11 @@ class QueryLoad:
         self._excused.append((begins, ends))
 
     @property
+    def runs(self) -> bool:
+        """Whether it still sends queries."""
+        return not self._over.is_set()
+
+    @property
     def lost(self) -> list[float]:
         """When each query was sent that was not answered, and should have been."""
         sent = sorted([*self._unanswered, *(sent for _, sent in self._waiting.values())])

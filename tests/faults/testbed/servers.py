@@ -16,7 +16,10 @@ from faults.testbed.timeline import Timeline
 PORT = 8080
 RESPONSE = b"HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: 3\r\nConnection: close\r\n\r\nok\n"
 
-Failure = Literal["refuses", "hangs"]
+Failure = Literal["refuses", "hangs", "is cut off"]
+
+CUT_OFF = "behind-the-cut"
+"""A server that is cut off hangs only for requests with this text."""
 
 CLONE_NEWNET = 0x40000000
 
@@ -40,7 +43,8 @@ class Servers:
         self.thread_id = 0
         self._since: dict[str, tuple[float, bool]] = {}
         self._past: list[Period] = []
-        self._hanging: set[str] = set()
+        self._hanging: dict[str, bytes] = {}
+        """With the text in the requests for which they do."""
         self._listening: dict[str, asyncio.Server] = {}
         self.latency = 0.01
         """Seconds that an answer takes."""
@@ -116,13 +120,13 @@ class Servers:
             before = now
 
     async def _fail(self, name: str, how: Failure) -> None:
-        if how == "hangs":
-            self._hanging.add(name)
+        if how != "refuses":
+            self._hanging[name] = CUT_OFF.encode() if how == "is cut off" else b""
         elif listening := self._listening.pop(name, None):
             listening.close()
 
     async def _recover(self, name: str) -> None:
-        self._hanging.discard(name)
+        self._hanging.pop(name, None)
         if name not in self._listening:
             await self._listen(name, self.endpoints[name])
 
@@ -134,9 +138,9 @@ class Servers:
 
     async def _answer(self, name: str, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with suppress(OSError, asyncio.IncompleteReadError, asyncio.LimitOverrunError):
-            await reader.readuntil(b"\r\n\r\n")
+            request = await reader.readuntil(b"\r\n\r\n")
             await asyncio.sleep(self.latency)
-            if name in self._hanging:
+            if name in self._hanging and self._hanging[name] in request:
                 await reader.read()  # until the client gives up
             else:
                 writer.write(RESPONSE)

@@ -9,19 +9,22 @@ from pathlib import Path
 from time import monotonic, sleep
 
 from faults.testbed.documents import (
+    CLIENTS,
     EVALUATION_COUNT,
     INTERVAL,
     TIMEOUT,
+    Documents,
     documents,
     documents_of_names,
     questions,
     questions_of_names,
 )
-from faults.testbed.judge import Figures, Interruption, Limits, judge
+from faults.testbed.judge import Figures, Interruption, Limits, judge, judge_status
 from faults.testbed.node import Node
 from faults.testbed.queries import QueryLoad
 from faults.testbed.reports import alerts_of, message_of, missing_reports, show
 from faults.testbed.servers import Failure, Servers, names_of
+from faults.testbed.status_watch import StatusWatch
 from faults.testbed.timeline import Timeline
 from faults.testbed.writes import WriteLoad
 
@@ -66,12 +69,15 @@ class Testbed:
         self.timeline = Timeline()
         self.tolerance = 1.0
         self.node = Node(self.state, self.timeline)
+        self.documents: Documents
         self.servers: Servers
         self.queries: QueryLoad
         self.writes: WriteLoad
         self.reasons: list[str] = []
         self._nodes: list[Node] = []
         self._loads: list[tuple[Node, QueryLoad]] = []
+        self._watches: list[tuple[Node, StatusWatch]] = []
+        self._without_failover: list[Interruption] = []
         self._silent, self._rotation = 0, 0
         self._alerted: dict[str, str] = {}
 
@@ -85,21 +91,23 @@ class Testbed:
         prefix: Sequence[str] = (),
         servers: Servers | None = None,
         named: str = "",
+        line: str = "",
     ) -> None:
         """Everything runs and is as it should be when this returns.
 
-        `named` is a domain: the documents then have names of the servers below it instead of addresses.
+        `named` is a domain: the documents then have names of the servers below it instead of addresses. With `line`,
+        only clients on that line send queries.
         """
         self.servers = servers or Servers(ENDPOINTS, self.timeline)
         self.servers.listen()
         endpoints = {name: f"{name}.{named}" for name in ENDPOINTS} if named else self.servers.endpoints
         self.node = self.add_node(options, environment, prefix)
         self.wait("the node is ready", lambda: self.node.api.request("GET", "/readyz").status == 200)
-        applied = documents_of_names(endpoints) if named else documents(endpoints)
-        reply = self.node.api.request("POST", "/v1/apply", applied, within=30)
-        if reply.status != 200:
-            raise RuntimeError(f"the documents are not taken: {reply.status} {reply.text}")
+        self.documents = documents_of_names(endpoints) if named else documents(endpoints)
+        self.apply(self.documents)
         self._questions = tuple(questions_of_names(endpoints) if named else questions(endpoints))
+        if line:
+            self._questions = tuple(question for question in self._questions if question.client == CLIENTS[line])
         self._names = names_of(endpoints)
         self.queries = self.ask(self.node)
         self.writes = WriteLoad(lambda: self.node.api, self.timeline, lambda: self._silent > 0)
@@ -124,7 +132,19 @@ class Testbed:
         load = QueryLoad((node.host, node.dns), self._questions, self._names, self.timeline)
         self._loads.append((node, load))
         load.start()
+
+        def answered_dead() -> frozenset[str]:
+            answered = (server for answer in [*load.latest.values()] for server in answer.present)
+            return frozenset(server for server in answered if load.runs and not self.servers.is_up(server))
+
+        self._watches.append((node, StatusWatch(node.api, answered_dead)))
         return load
+
+    def apply(self, applied: Documents) -> None:
+        """Writes documents at the node."""
+        reply = self.node.api.request("POST", "/v1/apply", applied, within=30)
+        if reply.status != 200:
+            raise RuntimeError(f"the documents are not taken: {reply.status} {reply.text}")
 
     # Steps of a fault
 
@@ -193,6 +213,13 @@ class Testbed:
             for node, load in self._loads:
                 if node is silent:
                     load.excuse(begins - MARGIN, monotonic() + MARGIN)
+
+    @contextmanager
+    def without_failover(self) -> Iterator[None]:
+        """The node cannot notice failures during the block. It may answer with dead servers, but not in silence."""
+        begins = monotonic()
+        yield
+        self._without_failover.append(Interruption(begins, monotonic(), monotonic() - begins))
 
     def restart(self, *, meanwhile: Callable[[], None] = lambda: None) -> None:
         """Kills the node and restarts it on the same state folder; `meanwhile` runs before the restart."""
@@ -319,8 +346,13 @@ class Testbed:
 
     def _judge(self, result: Result) -> None:
         total = result.figures
+        for node, watch in self._watches:
+            interruptions = [*self.servers.interruptions, *node.interruptions, *node.pauses]
+            periods, origin = self.servers.periods, self.timeline.begins
+            for remark in judge_status(periods, watch.all_clear, self.limits.removal, interruptions, origin):
+                self.fault(remark)
         for node, load in self._loads:
-            interruptions = [*self.servers.interruptions, *node.interruptions]
+            interruptions = [*self.servers.interruptions, *node.interruptions, *self._without_failover]
             found = judge(
                 self.servers.periods, load.answers, self.limits, interruptions, node.pauses, self.timeline.begins
             )
@@ -341,6 +373,8 @@ class Testbed:
         """Ends all processes and threads that were started."""
         for _, load in self._loads:
             load.stop()
+        for _, watch in self._watches:
+            watch.stop()
         for node in self._nodes:
             node.kill()
         if hasattr(self, "servers"):
