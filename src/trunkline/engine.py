@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from trunkline import _engine
-from trunkline.lines.catalogue import lines_in
+from trunkline.documents.line_names import lines_in
 from trunkline.snapshot.format import encode, split_frames
 from trunkline.snapshot.snapshot import Change
 

@@ -144,5 +144,5 @@ async def test_a_failure_that_ends_without_a_check_from_its_line_is_no_recovery(
         await harness.wait_until(lambda: "stale" in object_status.address(harness.node, "left").because)
         assert harness.query(ONE, MOBILE) == RIGHT
         await harness.put(Settings(by_line=True, stale_seconds=0))
-        assert (await alerts(harness, 2))[1] == "left is used again for China Mobile, without a check from there"
+        assert (await alerts(harness, 2))[1] == "left is used again for China Mobile, without a successful check"
         assert (await alerts(harness, 2, "pool"))[1].startswith("pool Left is used again for China Mobile")

@@ -13,9 +13,8 @@ from zoneinfo import ZoneInfo
 
 from trunkline.alerts.limits import TextLimit
 from trunkline.documents.contact_group import BAD, Event, Severity
-from trunkline.documents.line_names import name_of_line
+from trunkline.documents.line_names import lines_in, name_of_line
 from trunkline.health.events import AlertReasons, Message
-from trunkline.lines.catalogue import lines_in
 from trunkline.reasons.reason import ENGLISH, Language, Reason
 
 

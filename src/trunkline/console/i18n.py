@@ -14,8 +14,8 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 from trunkline.console import locale_zh
 from trunkline.console.locale_zh.reasons import CERTIFICATE_ERRORS, REASONS_OF_NODES, STATES
 from trunkline.console.locale_zh.reasons import REASONS as CHINESE_REASONS
+from trunkline.documents.line_names import lines_in
 from trunkline.errors import Conflict, DocumentError, Problem
-from trunkline.lines.catalogue import lines_in
 from trunkline.reasons.direction import without_direction_marks
 from trunkline.reasons.english import TEMPLATES
 from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of

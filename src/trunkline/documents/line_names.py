@@ -6,7 +6,7 @@ A node needs this before its first answer, so it imports no document classes, wh
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from csv import DictReader
 from functools import cache
 from importlib.resources import files
@@ -55,6 +55,16 @@ def _codes_by_words() -> Mapping[frozenset[str], str]:
     for name, code in _codes().items():
         found.setdefault(_words(name), set()).add(code)
     return {words: codes.pop() for words, codes in found.items() if words and len(codes) == 1}
+
+
+def combine(lines: Iterable[str]) -> str:
+    """A code for the clients that are on all of these lines, such as `telecom+cn_region_xinan`."""
+    return "+".join(lines)
+
+
+def lines_in(code: str) -> list[str]:
+    """The lines of a code that `combine` made, or the line itself."""
+    return code.split("+")
 
 
 def name_of_line(code: str) -> str:

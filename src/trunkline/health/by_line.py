@@ -6,7 +6,8 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import TypeVar
 
 from trunkline.documents.config import Config
-from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain, combine, find_line, lines_in
+from trunkline.documents.line_names import combine, lines_in
+from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain, find_line
 
 T = TypeVar("T")
 

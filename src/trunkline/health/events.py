@@ -11,10 +11,11 @@ from typing import Literal
 from trunkline.documents.access_domain import SharedSettings
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import BAD, DOMAIN_EVENTS, Event
+from trunkline.documents.line_names import lines_in
 from trunkline.documents.settings import Settings
 from trunkline.health.availability import Availability, Health, Status
 from trunkline.health.by_line import ByLine, main_lines
-from trunkline.lines.catalogue import chain, lines_in
+from trunkline.lines.catalogue import chain
 from trunkline.reasons.reason import Reason
 
 Subject = Literal["address", "pool"]

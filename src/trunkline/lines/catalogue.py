@@ -13,7 +13,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from csv import DictReader
 from dataclasses import dataclass
 from enum import IntEnum
@@ -113,16 +113,6 @@ def chain(*narrowest: str) -> tuple[str, ...]:
     """These lines and their ancestors in order of precedence, with `default` at the end."""
     widened = [line for code in narrowest for line in (canonical(code), *ancestors(code)) if line != DEFAULT]
     return (*dict.fromkeys(widened), DEFAULT)
-
-
-def combine(lines: Iterable[str]) -> str:
-    """A code for the clients that are on all of these lines, such as `telecom+cn_region_xinan`."""
-    return "+".join(lines)
-
-
-def lines_in(code: str) -> list[str]:
-    """The lines of a code that `combine` made, or the line itself."""
-    return code.split("+")
 
 
 def province_code(iso: str) -> str:

@@ -47,7 +47,7 @@ class EventLog:
     """Use it only in the event loop's thread.
 
     `config` returns the newest documents. `node` is the name of this node in alerts. Errors while writing the logs are
-    reported to `problems`. `situation` has the functions that tell alerts what is wrong now.
+    reported to `problems`. `situation` has the functions that find what is wrong now.
     """
 
     def __init__(

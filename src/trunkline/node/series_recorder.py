@@ -14,9 +14,9 @@ from operator import itemgetter, sub
 from pathlib import Path
 from threading import Lock
 
+from trunkline.documents.line_names import lines_in
 from trunkline.engine import Engine
 from trunkline.health.recent import CheckCounts, Recent
-from trunkline.lines.catalogue import lines_in
 from trunkline.node.journal import write_whole
 from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import EVERY, QueryMeter, name_text, type_text

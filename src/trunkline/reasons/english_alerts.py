@@ -10,7 +10,7 @@ ALERTS = {
     "pool_lost": "pool {pool} is no longer available",
     "pool_back": "pool {pool} is available again",
     "flapping": "{name} is flapping[ for {lines:, }]",
-    "used_unchecked": "[{address}][pool {pool}] is used again for {lines:, }, without a check from there",
+    "used_unchecked": "[{address}][pool {pool}] is used again for {lines:, }, without a successful check",
     "unconfirmed_recovery": "No location on {lines:, } has reached it since it failed. Other locations decide now",
     "without_server": "{title}: no working server for {count:access domain|access domains}",
     "with_server_again": "A server works again for {count:access domain|access domains} that had none",

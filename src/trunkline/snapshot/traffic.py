@@ -11,7 +11,8 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import NamedTuple
 
-from trunkline.lines.catalogue import DEFAULT, lines_in
+from trunkline.documents.line_names import lines_in
+from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.table import LineTable
 from trunkline.snapshot.compile import Choices, Compiled
 from trunkline.snapshot.views import View

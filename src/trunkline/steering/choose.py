@@ -21,11 +21,12 @@ from typing import Literal, Self
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.line_names import lines_in
 from trunkline.documents.node_documents import LineOrder, list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
 from trunkline.health.availability import Availability, Health, Status, can_serve, pool_status
-from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, lines_in
+from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 from trunkline.policies.policy import Member, Members, Picked, PolicyInput, selected
 from trunkline.reasons.reason import Reason

@@ -15,8 +15,9 @@ from functools import cached_property
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
+from trunkline.documents.line_names import combine
 from trunkline.health.by_line import ByLine, locations_by_line, without_repeats
-from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, combine
+from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
 
 MAX_COUNTED_LINES = 3
