@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from replicated_stores import Connections, pools, promotion, write
 
+from trunkline.cli.nodes import _render_promoted
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.errors import Conflict, Unreachable
@@ -126,3 +127,9 @@ async def test_node_that_does_not_know_where_the_primary_is_says_so(join: Callab
     await first.roles.learn(promotion("ns2", url=""))
     with pytest.raises(Conflict, match=r"ns2 is the primary now.*--follow"):
         await Command(first).run("ns3")
+
+
+def test_command_says_in_whole_sentences_what_a_promotion_without_the_primary_lacks() -> None:
+    lines = [str(line) for line in _render_promoted(Promoted("ns2", 5, replaced="http://ns1", silent=("ns3",)))]
+    assert lines[1].endswith("only that node has; when it is back, it saves them in a file and reports that.")
+    assert lines[2] == "ns3 could not be reached either; the same applies to them."

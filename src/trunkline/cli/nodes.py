@@ -59,11 +59,13 @@ def promote(
 def _render_promoted(done: Promoted) -> Output:
     yield Text(f"{done.name} is the primary, from revision {done.revision} on")
     if done.replaced:
-        text = f"The node at {done.replaced} could not be reached. The new primary lacks the writes that only that "
-        "node has; when it is back, it saves them in a file and reports that."
+        text = (
+            f"The node at {done.replaced} could not be reached. The new primary lacks the writes that only that "
+            "node has; when it is back, it saves them in a file and reports that."
+        )
         yield Text(text, "yellow")
     if done.silent:
-        yield Text(f"{', '.join(done.silent)} could not be reached either: the same counts for them.", "yellow")
+        yield Text(f"{', '.join(done.silent)} could not be reached either; the same applies to them.", "yellow")
 
 
 def _render(nodes: Sequence[Member]) -> Output:
