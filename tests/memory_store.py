@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from itertools import count, islice, takewhile
 
 from trunkline.errors import StoreUnreadable
+from trunkline.reasons.reason import Reason
 from trunkline.store.contract import (
     LIMITED,
     STATUS,
@@ -223,6 +224,9 @@ class MemoryStore:
         """See Store.limit_logs."""
         self._refuse_if_closed()
         self._log.limit(most)
+
+    def cause_of_delay(self) -> Reason:
+        return Reason("store_busy")
 
     async def check(self) -> None:
         """See Store.check."""

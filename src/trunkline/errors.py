@@ -12,6 +12,7 @@ TrunklineError
 │   ├── StoreReplaced    all documents were replaced by those of another node: read them again
 │   ├── EntryUnreadable  one document or log entry is damaged; the others can be read
 │   └── StoreNotWritable the store can be read, but not written: the disk is full, or read-only
+│       └── WriteTimeout a write has waited too long for the store, or for earlier writes
 ├── SnapshotUnreadable   the data is no snapshot of this version
 ├── LineTableUnreadable  the data is no line table of this version
 ├── LayerRefused         a file cannot be imported into the line table
@@ -146,6 +147,10 @@ class EntryUnreadable(StoreUnreadable):
 
 class StoreNotWritable(StoreUnreadable):
     """The store can be read, but not written."""
+
+
+class WriteTimeout(StoreNotWritable):
+    """A write has waited too long for the store, or for earlier writes."""
 
 
 class SnapshotUnreadable(TrunklineError):

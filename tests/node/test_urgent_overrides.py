@@ -85,3 +85,19 @@ async def test_end_of_an_override_counts_though_the_store_gets_the_override_late
         assert await harness.node.wait_for_revision(await harness.store.revision())
         assert harness.query("one.example.com") == {"192.0.2.1"}
         assert not (await harness.store.read(Override.kind)).documents
+
+
+async def test_override_is_reported_as_created_though_its_first_attempt_had_put_it_into_effect(
+    tmp_path: Path,
+) -> None:
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        node = harness.node
+        override = given.override("left", "down")
+
+        async def refused_write_that_waits_for_the_publication() -> Any:
+            await node.documents.change_without_store([override], [])
+            await asyncio.Event().wait()
+
+        write = refused_write_that_waits_for_the_publication()
+        result = await urgent.at_once(node, write, [override], (), given.ANN)
+        assert [(change.key, change.what) for change in result.documents] == [("left", "created")]

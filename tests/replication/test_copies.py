@@ -101,7 +101,7 @@ async def test_copy_follows_its_source_while_the_disk_is_full(tmp_path: Path) ->
         followed = [(await anext(watch)).changes[0].after for _ in large]
     assert followed == [{"text": text} for text in large]
     assert "disk is full" in await problem(replica)
-    with pytest.raises(StoreNotWritable, match="disk is full"):
+    with pytest.raises(StoreNotWritable, match=r"^this node cannot write to its own disk: .*disk is full"):
         await write(replica, 5)
     await limit(1_000_000)
     await replica.check()

@@ -13,7 +13,7 @@ import pytest
 from etcd_process import running_etcd
 from trunkline.replication import etcd_client
 from trunkline.replication.etcd_client import EtcdClient, EtcdWatch
-from trunkline.replication.etcd_transaction import Range, Transaction
+from trunkline.replication.etcd_transaction import Transaction
 
 pytestmark = pytest.mark.anyio
 
@@ -44,10 +44,9 @@ async def test_next_member_is_asked_while_one_is_silent(client: EtcdClient) -> N
 
 async def test_change_is_noticed_though_the_watched_member_is_silent(client: EtcdClient, etcd: str) -> None:
     key, other = f"/{uuid4()}", EtcdClient([etcd])
-    _, at = await other.read(Range(key))
     async with asyncio.timeout(60):
         watch = EtcdWatch(client, key)
-        waiting = asyncio.create_task(watch.wait(at + 1, within=1000))
+        waiting = asyncio.create_task(watch.wait(1, within=1000))
         await other.put(key, b"value")
         await waiting
         await watch.close()

@@ -54,6 +54,7 @@ from trunkline.node.staged_documents import StagedDocuments
 from trunkline.node.state_file import HealthChange, StateFile
 from trunkline.node.store_session import StoreSession, config_reusing
 from trunkline.node.upkeep import Upkeep
+from trunkline.node.write_lock import WriteLock
 from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import AT_ONCE
 from trunkline.reasons.reason import Reason
@@ -106,7 +107,7 @@ class Node(NodeStatus):
         self.publisher = Publisher(engine, line_tables.current.table, self._engine_updated, identity, self._record)
         self.dns: tuple[tuple[str, int], ...] = ()
         self.known_addresses: Sequence[str] = ()
-        self.writing = asyncio.Lock()
+        self.writing = WriteLock(self.problems)
         self._answering, self._saved_last = answering, False
         self._opened: Store | None = None
         self._newest = self.publisher.compiled.snapshot, SavedState(0, {})

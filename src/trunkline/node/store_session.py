@@ -40,6 +40,9 @@ CHECK_INTERVAL = 1.0
 SILENCE_TIMEOUT = 15.0
 """Seconds without a reply after which the store is reported as a problem. A very large write takes a few seconds."""
 
+CONFLICT_DELAY = 0.1
+"""Seconds before changes that conflict with those of others are compared with the store again."""
+
 SYSTEM_USER = "trunkline"
 """The author of changes that the node itself writes, as shown in the history."""
 
@@ -146,6 +149,10 @@ class StoreSession:
     def has_failed(self) -> bool:
         """Whether the store cannot be used, so that the documents may be outdated."""
         return self._store is None and not isinstance(self._failure, HandoverRequested)
+
+    def cause_of_delay(self) -> Reason:
+        """See Store.cause_of_delay."""
+        return self._store.cause_of_delay() if self._store else reason_of(self._failure)
 
     async def run(self) -> None:
         """Runs until cancelled. Raises StoreUnreadable if the store fails and there are no other documents to use."""
@@ -281,9 +288,12 @@ class StoreSession:
                 if contents.revision >= self.config.revision:  # else the disk is full and lacks the newest
                     self._drop_outdated(contents)
             if changes := dict(self._unwritten):
-                with suppress(Conflict):  # a document was written after `read`: compare again
-                    edits = [change.edit(key) for key, change in changes.items()]
+                edits = [change.edit(key) for key, change in changes.items()]
+                try:
                     await store.write(edits, by=SYSTEM_USER, why="kept while the store took no writes", at=time.time())
+                except Conflict:  # compare again, when the write of another node may have arrived
+                    await asyncio.sleep(CONFLICT_DELAY)
+                else:
                     stored = {(one.kind, one.key): one.revision for one in (await store.read(*kinds)).documents}
                     self._unwritten = {  # what has been changed again meanwhile replaces what was written now
                         key: replace(change, replaces=stored.get(key, 0)) if key in changes else change

@@ -185,6 +185,17 @@ ERRORS: Mapping[str, str] = {
     "revision_not_yet": "there is no revision {revision} yet: the store is at revision {last}",
     "revision_negative": "there is no revision {revision}: the first write made revision 1",
     "revision_forgotten": "revision {revision} is no longer in the history, which begins with revision {first}",
+    "source_silent": "{name} does not respond in time",
+    "source_lacks_writes": "it has newer writes than revision {revision}, but sends neither them nor a newer "
+    "configuration | if keys were deleted in etcd, move the configuration to another prefix: see "
+    "docs/several-nodes.md",
+    "own_disk_not_writable": "this node cannot write to its own disk: {error}",
+    "primary_undecided": "the nodes are still deciding which one is the primary",
+    "store_busy": "an earlier change is still being written",
+    "write_timeout": "the store has not finished within {seconds} s: {cause} | the change may still be made: look at "
+    "`trunkline history`, or repeat the request with the same Idempotency-Key",
+    "writes_blocked": "an earlier change has kept other writes waiting for {seconds} s | repeat the write later; if "
+    "no large change is being applied, read the node's log and restart it",
     "source_not_writable": "{name} takes no writes: {error}",
     "own_url": "this is the URL of this node itself | start it without --follow to make it the primary, or give the "
     "URL of another node",

@@ -250,9 +250,15 @@ class EtcdWatch:
         self._etcd, self._key = etcd, key
         self._changed, self._event = 0, asyncio.Event()
         self._following: asyncio.Task[None] | None = None
+        self._last_since = 0
 
     async def wait(self, since: int, within: float) -> None:
-        """Returns when the key may have changed at the etcd revision `since` or later, or after `within` seconds."""
+        """Returns when the key may have changed, or after `within` seconds. `since` is the etcd revision after that of
+        its last known change. A key that is older, because etcd has lost its data or was restored, has changed too.
+        """
+        if since < self._last_since:
+            await self.close()  # what it has reported is from before that loss
+        self._last_since = since
         until = time.monotonic() + within
         while self._changed < since and (left := until - time.monotonic()) > 0:
             self._event.clear()
@@ -260,7 +266,7 @@ class EtcdWatch:
                 self._following = asyncio.create_task(self._follow(since))
             if await is_set_within(self._event, min(left, POLL_INTERVAL)):
                 continue
-            if (await self._etcd.get(self._key)).changed >= since:
+            if (await self._etcd.get(self._key)).changed != since - 1:
                 await self.close()  # the next request goes to the member that has just answered
                 return
 
@@ -270,6 +276,7 @@ class EtcdWatch:
             self._following.cancel()
             await asyncio.wait({self._following})
         self._following = None
+        self._changed = 0
 
     async def _follow(self, since: int) -> None:
         while True:

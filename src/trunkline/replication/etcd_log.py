@@ -117,6 +117,14 @@ class EtcdLog:
         """See Source.revision."""
         return (await self.head()).revision
 
+    async def require_write(self, revision: Revision, digest: str) -> None:
+        """Raises Conflict if the log ends before that write, or with another write of that revision."""
+        head = await self.head()
+        if head.revision < revision:
+            raise Conflict(Reason("etcd_is_older", revision=revision, found=head.revision))
+        if head.revision == revision:
+            _refuse_other(revision, digest, head.digest)
+
     async def copy(self) -> Copy:
         """See Source.copy. These are the documents of the last checkpoint."""
         found = _checkpoint_in(await self._values.get("checkpoint"))

@@ -21,7 +21,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict, StoreNotWritable, StoreUnreadable, TrunklineError
 from trunkline.node.state_file import is_backup
 from trunkline.node.store_session import SYSTEM_USER
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog, Head
 from trunkline.replication.etcd_transaction import Item
@@ -192,11 +192,18 @@ class EtcdSource:
                 self._offered.put_nowait(one)
 
     async def _current_head(self) -> Head:
-        """The head of the log, when the copy has all writes up to it. The next write is based on the copy."""
+        """The head of the log, when the copy has all writes up to it. The next write is based on the copy.
+
+        Raises StoreNotWritable if etcd lacks writes of the copy, or the copy does not get those of etcd.
+        """
         head = self.shared.seen
-        while head.revision != self._store.copied:
-            if head.revision < self._store.copied:
-                await self.shared.head()
+        while (head.revision, head.digest) != (self._store.copied, self._store.digest):
+            if head.revision <= self._store.copied:
+                try:
+                    await self.shared.require_write(self._store.copied, self._store.digest)
+                except Conflict as lost:  # not a conflict of this write, which would be worked out again
+                    refusal = Reason("source_not_writable", name=self.name, error=reason_of(lost))
+                    raise StoreNotWritable(refusal) from None
             head = self.shared.seen
             await self._store.wait_until_copied(head.revision)
             if self._store.copied < head.revision:

@@ -13,7 +13,7 @@ import asyncio
 import time
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
-from contextlib import asynccontextmanager
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, ParamSpec, TypeVar
@@ -22,8 +22,9 @@ from trunkline import errors
 from trunkline.control.documents.new_problems import work_for
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.source import Copy, Source, WriteRequest, digest_of
+from trunkline.runtime.deadline import deadline
 from trunkline.runtime.logs import log
-from trunkline.runtime.threads import off_loop
+from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
 from trunkline.store.contract import ClientToken, Edit, Recheck, Revision, UsedToken, Write
 from trunkline.store.edits import require_distinct
 from trunkline.store.json_object import JsonObject, encode
@@ -42,6 +43,14 @@ RETRY_DELAY = 1.0
 
 COPY_TIMEOUT = 10.0
 """Seconds that a write waits until it is in the copy. The source has already stored it then."""
+
+WRITE_TIMEOUT = 40.0
+"""Seconds after which a request to the store fails, whatever it waits for. Clients give up after 60."""
+
+LARGE_WRITE_TIMEOUT = 300.0
+"""Seconds for a write of many objects or of a zone, which may be very large."""
+
+OWN_DISK = "own_disk_not_writable"
 
 OF_ONE_REQUEST = (errors.BadRequest, errors.DocumentError)
 """Errors after which the source may accept other requests."""
@@ -74,10 +83,15 @@ class ReplicatedStore:
         """Why this node accepts no writes, whatever the source says."""
         self.copied: Revision = 0
         """The revision of the last write in the copy."""
-        self._digest, self._progress, self._copying = "", Notifier(), asyncio.Lock()
+        self.digest = ""
+        """The digest of that write."""
+        self._progress = Notifier()
+        self._copying = asyncio.Lock()
         self._following = set[asyncio.Task[None]]()
         self._failure: Reason | None = None
         """Why the source cannot be followed now."""
+        self._open_requests = 0
+        """How many calls for writes are waiting for the source."""
         self._is_away = False
         """Whether the source cannot be reached."""
         self._refused: Reason | None = None
@@ -104,29 +118,33 @@ class ReplicatedStore:
         recheck: Recheck | None = None,
     ) -> Revision:
         """See Store.write. Raises StoreNotWritable while the source accepts no writes."""
-        await self.writable.wait()
-        source = self._writes_to()
-        if source is None:
-            return await self.local.write(edits, by=by, why=why, at=at, expected=expected, token=token)
-        require_distinct(edits)
-        for edit in edits:
-            encode(edit.body or {})
-        request = WriteRequest(tuple(edits), by, why, at, expected, token, rechecked=recheck is not None)
-        revision = await self._request(source.write, request, recheck)
+        is_large = work_for(edits) > MOST_IN_LOOP
+        async with self._deadline(LARGE_WRITE_TIMEOUT if is_large else WRITE_TIMEOUT):
+            await self.writable.wait()
+            source = self._writes_to()
+            if source is None:
+                return await self.local.write(edits, by=by, why=why, at=at, expected=expected, token=token)
+            require_distinct(edits)
+            for edit in edits:
+                encode(edit.body or {})
+            request = WriteRequest(tuple(edits), by, why, at, expected, token, rechecked=recheck is not None)
+            revision = await self._request(source.write, request, recheck)
         await self.wait_until_copied(revision)
         return revision
 
     async def written_with(self, token: ClientToken) -> Write | None:
         """See Store.written_with."""
         source = self._writes_to()
-        return await (self._request(source.written_with, token) if source else self.local.written_with(token))
+        async with self._deadline(WRITE_TIMEOUT):
+            return await (self._request(source.written_with, token) if source else self.local.written_with(token))
 
     async def catch_up(self) -> Revision:
         """See Store.catch_up."""
         source = self._writes_to()
-        if source is None:
-            return await self.local.catch_up()
-        revision = await self._request(source.revision)
+        async with self._deadline(WRITE_TIMEOUT):
+            if source is None:
+                return await self.local.catch_up()
+            revision = await self._request(source.revision)
         await self.wait_until_copied(revision)
         return revision
 
@@ -139,9 +157,20 @@ class ReplicatedStore:
         if self._unsaved:
             await self.save()
         if self._failure:
-            raise errors.StoreNotWritable(Reason("source_not_followed", name=source.name, error=self._failure))
+            not_followed = Reason("source_not_followed", name=source.name, error=self._failure)
+            raise errors.StoreNotWritable(self._failure if self._failure.code == OWN_DISK else not_followed)
         if refusal := await source.refusal():
             raise self._not_writable(refusal)
+
+    def cause_of_delay(self) -> Reason:
+        """See Store.cause_of_delay."""
+        if failure := self._known_failure():
+            return reason_of(self._not_writable(failure))
+        if not self.writable.is_set():
+            return Reason("primary_undecided")
+        if self._open_requests and not self.local.is_stalled:
+            return Reason("source_silent", name=self._source_name)
+        return self.local.cause_of_delay()
 
     async def close(self) -> None:
         """See Store.close."""
@@ -161,9 +190,16 @@ class ReplicatedStore:
             raise errors.StoreUnreadable(Reason("store_closed"))
         return self.source
 
+    def _deadline(self, seconds: float) -> AbstractAsyncContextManager[None]:
+        def timed_out() -> errors.WriteTimeout:
+            return errors.WriteTimeout(Reason("write_timeout", seconds=round(seconds), cause=self.cause_of_delay()))
+
+        return deadline(seconds, timed_out)
+
     async def _request(self, call: Callable[P, Awaitable[T]], *sent: P.args, **options: P.kwargs) -> T:
         """Calls a method of the source. Raises Conflict, or StoreNotWritable for all other errors."""
         self.refuse_if_failing()
+        self._open_requests += 1
         try:
             return await call(*sent, **options)
         except (
@@ -176,19 +212,26 @@ class ReplicatedStore:
             if not isinstance(error, OF_ONE_REQUEST):
                 self._refused, self._refused_until = reason_of(error), time.monotonic() + RETRY_DELAY
             raise self._not_writable(reason_of(error)) from error
+        finally:
+            self._open_requests -= 1
 
     def refuse_if_failing(self) -> None:
         """Raises StoreNotWritable at once while the source is known to fail, so that overrides take effect without
         delay."""
+        if failure := self._known_failure():
+            raise self._not_writable(failure)
+
+    def _known_failure(self) -> Reason | None:
         recent = self._refused if time.monotonic() < self._refused_until else None
-        if known := self._failure or self._disk_failure or recent:
-            raise self._not_writable(known)
+        return self._failure or self._disk_failure or recent
 
     def accept_again(self) -> None:
         """The source takes writes again."""
         self._refused_until = 0.0
 
     def _not_writable(self, error: Reason) -> errors.StoreNotWritable:
+        if error.code == OWN_DISK:
+            return errors.StoreNotWritable(error)
         remedy = Reason("start_or_promote") if self._is_away and self.roles else None
         return errors.StoreNotWritable(
             Reason("source_not_writable", name=self._source_name, error=error, remedy=remedy)
@@ -237,7 +280,10 @@ class ReplicatedStore:
         one."""
         revision = await source.revision()
         while self.copied < revision:
+            before = self.copied
             await self.copy_next(source)
+            if self.copied <= before:
+                raise errors.Conflict(Reason("source_lacks_writes", revision=before))
 
     async def wait_until_copied(self, revision: Revision) -> None:
         """Waits until the copy has that revision, for at most COPY_TIMEOUT."""
@@ -275,6 +321,8 @@ class ReplicatedStore:
                     self._note_failure(None)
                 self._is_away = False
                 await (self.roles.copy_next() if self.roles else self.copy_next(self.source))
+            except errors.StoreNotWritable as error:
+                failure = Reason(OWN_DISK, error=reason_of(error))
             except errors.TrunklineError as error:
                 self._is_away, failure = isinstance(error, errors.Unreachable), reason_of(error)
             except Exception as error:
@@ -301,8 +349,10 @@ class ReplicatedStore:
             await self._lacks_history.wait()
             source = self.source or source
             try:
-                if found := await source.earlier_writes(await self.first_revision()):
-                    await self.local.prepend_history(found)
+                first = await self.first_revision()
+                earlier = await source.earlier_writes(first)
+                if earlier and earlier[0].revision == first - 1:
+                    await self.local.prepend_history(earlier)
                 else:
                     self._lacks_history.clear()
             except errors.TrunklineError:
@@ -310,10 +360,14 @@ class ReplicatedStore:
 
     async def copy_next(self, source: Source) -> None:
         """Copies the next writes; waits for some time if there are none yet."""
-        found = await source.writes(self.copied, self._digest)
+        after = self.copied
+        found = await source.writes(after, self.digest)
         if found.forgotten:
-            log.info(f"{source.name} has no history back to revision {self.copied}: copying the whole configuration")
-            await self.replace(await source.copy())
+            copy = await source.copy()
+            if copy.last is None or copy.last.revision <= after:  # the same writes would be missing again
+                raise errors.Conflict(Reason("source_lacks_writes", revision=after))
+            log.info(f"{source.name} has no history back to revision {after}: copying the whole configuration")
+            await self.replace(copy)
         tokens = deque(sorted(found.tokens, key=lambda one: one.revision))
         for write in found.writes:
             used = [tokens.popleft() for _ in range(sum(one.revision <= write.revision for one in tokens))]
@@ -332,7 +386,7 @@ class ReplicatedStore:
             try:
                 await self._save()
             except errors.StoreNotWritable as failure:
-                self._disk_failure = reason_of(failure)
+                self._disk_failure = Reason(OWN_DISK, error=reason_of(failure))
                 self.local.show(self._unsaved[-1][0])
             except BaseException:
                 self._unsaved.pop()
@@ -374,7 +428,7 @@ class ReplicatedStore:
                 self._note_copied(newest)
 
     def _note_copied(self, write: Write) -> None:
-        self.copied, self._digest = write.revision, digest_of(write)
+        self.copied, self.digest = write.revision, digest_of(write)
         self._progress.notify()
 
 

@@ -17,7 +17,7 @@ from trunkline.api.app import create_app
 from trunkline.control.dns_requests.receive import DnsRequests
 from trunkline.control.secondary.copy_watch import CopyWatch
 from trunkline.control.secondary.follow import SecondaryZones
-from trunkline.errors import Conflict, NotReady
+from trunkline.errors import Conflict, NotReady, WriteTimeout
 from trunkline.node.node import Node
 from trunkline.replication.cluster_watch import ClusterWatch
 from trunkline.replication.exchange import NotifiedZones
@@ -183,7 +183,7 @@ class Server:
                     except BaseException:
                         self._node.writing.release()
                         raise
-        except (UpgradeFailed, Conflict) as failure:
+        except (UpgradeFailed, Conflict, WriteTimeout) as failure:
             log.error(f"{failure}; this process keeps running")
             self._systemd.notify(READY=1, STATUS=f"not replaced: {failure}")
             return

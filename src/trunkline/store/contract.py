@@ -300,6 +300,10 @@ class Store(Protocol):
         """Returns if the store works. Otherwise raises StoreUnreadable, or StoreNotWritable if only writing fails."""
         ...
 
+    def cause_of_delay(self) -> Reason:
+        """What a write that takes long is waiting for at this moment."""
+        ...
+
     async def close(self) -> None:
         """Ends all watches and closes the storage; may be called twice."""
         ...

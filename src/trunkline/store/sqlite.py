@@ -7,7 +7,9 @@ may use the file.
 from __future__ import annotations
 
 import asyncio
+import math
 import sqlite3
+import time
 from collections.abc import AsyncIterator, Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
@@ -18,6 +20,7 @@ from typing import Self, TypeVar
 from weakref import WeakValueDictionary
 
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreReplaced, StoreUnreadable
+from trunkline.reasons.reason import Reason
 from trunkline.store import contract, sqlite_groups, sqlite_history, sqlite_log
 from trunkline.store.edits import changed, require_store_revision
 from trunkline.store.large_texts import COMPLETE_LAST
@@ -30,6 +33,9 @@ from trunkline.store.sqlite_tables import VERSION
 from trunkline.store.watch import Notifier, follow
 
 _T = TypeVar("_T")
+
+STALLED_AFTER = 0.3
+"""Seconds after which one operation counts as waiting for the disk or for another program."""
 
 SLICE = 2000
 """Rows that are deleted at once, so that other operations need not wait for long."""
@@ -58,6 +64,8 @@ class SqliteStore:
         to the file."""
         self._last: tuple[int, contract.Revision] = -1, 0
         self._unused: tuple[int, contract.ClientToken | None] = -1, None
+        self._work_began = math.inf
+        """When the thread began its present work, in monotonic time; infinite while it is idle."""
 
     @classmethod
     def open(cls, path: Path | str, *, create: bool = True) -> Self:
@@ -326,6 +334,15 @@ class SqliteStore:
             await self.revision()
             self._poll_damage()
 
+    @property
+    def is_stalled(self) -> bool:
+        """Whether the file has kept an operation waiting for unusually long."""
+        return time.monotonic() - self._work_began > STALLED_AFTER
+
+    def cause_of_delay(self) -> Reason:
+        """See Store.cause_of_delay."""
+        return Reason("store_silent" if self.is_stalled else "store_busy")
+
     def _poll_damage(self) -> None:
         try:
             self._damage.poll()
@@ -373,9 +390,13 @@ class SqliteStore:
         self._refuse_if_closed()
 
         def translate() -> _T:
-            with translated(self.path):
-                self._identity.check()
-                return work()
+            self._work_began = time.monotonic()
+            try:
+                with translated(self.path):
+                    self._identity.check()
+                    return work()
+            finally:
+                self._work_began = math.inf
 
         try:
             return await asyncio.get_running_loop().run_in_executor(self._thread, translate)

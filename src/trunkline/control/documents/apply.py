@@ -177,9 +177,11 @@ async def at_once(
     keys = [*((one.kind, one.key) for one in put), *deleted]
     if not keys or any(kind != Override.kind for kind, _ in keys):
         return await write
+    before = node.config
     writing = asyncio.create_task(write)
     try:
         await asyncio.wait({writing}, timeout=WITHIN)
+        cause = node.documents.cause_of_delay()
     finally:
         writing.cancel()
         await asyncio.wait({writing})
@@ -189,8 +191,9 @@ async def at_once(
     candidate = present.changed(put, deleted, present.revision)
     if problems := await new_problems(present, candidate, keys, put):
         raise DocumentError(problems)
-    changes = allowed_changes(present, candidate, by)
-    return await override_without_store(node, candidate, keys, changes, StoreUnreadable(Reason("store_silent")))
+    # The cancelled write may have put the overrides into effect already, so `present` would show no change.
+    changes = allowed_changes(before, before.changed(put, deleted, before.revision), by)
+    return await override_without_store(node, candidate, keys, changes, StoreUnreadable(cause))
 
 
 def with_author(document: Document, config: Config, *, by: str, at: float) -> Document:

@@ -15,7 +15,7 @@ from trunkline.control.documents.commit import PUBLISH_WITHIN, commit, published
 from trunkline.documents.config import Config, differences
 from trunkline.documents.document import Document
 from trunkline.documents.zones.zone import Zone
-from trunkline.errors import Conflict, TrunklineError
+from trunkline.errors import Conflict, TrunklineError, WriteTimeout
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
@@ -152,6 +152,8 @@ async def _on_newest(
         before, result, failure = node.config.revision, None, None
         try:
             result = await attempt()
+        except WriteTimeout:
+            raise  # the next request to the store would take as long
         except TrunklineError as error:
             failure = error
         # A lower revision is that of an earlier request with the same client token.

@@ -1,0 +1,40 @@
+"""The lock that lets one change at a time read and write the configuration of a node."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Literal
+
+from trunkline.errors import WriteTimeout
+from trunkline.node.problems import Problems
+from trunkline.reasons.reason import Reason
+
+LOCK_TIMEOUT = 50.0
+"""Seconds that a change waits for earlier ones. Clients give up after 60, and would not learn the cause then."""
+
+PROBLEM = "writes_blocked"
+
+
+class WriteLock(asyncio.Lock):
+    """A lock with a deadline. When a change gives up waiting, the node has a problem until the lock is released."""
+
+    def __init__(self, problems: Problems, timeout: float = LOCK_TIMEOUT) -> None:
+        super().__init__()
+        self._problems = problems
+        self._timeout = timeout
+
+    async def acquire(self) -> Literal[True]:
+        """Raises WriteTimeout if earlier changes take too long."""
+        try:
+            async with asyncio.timeout(self._timeout):
+                return await super().acquire()
+        except TimeoutError:
+            reason = Reason(PROBLEM, seconds=round(self._timeout))
+            if self.locked():
+                self._problems.report(PROBLEM, reason)
+            raise WriteTimeout(reason) from None
+
+    def release(self) -> None:
+        """Lets the next change begin."""
+        super().release()
+        self._problems.clear(PROBLEM)

@@ -1,0 +1,30 @@
+"""A time limit whose error can say what took too long."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
+
+
+@asynccontextmanager
+async def deadline(seconds: float, make_error: Callable[[], Exception]) -> AsyncIterator[None]:
+    """Cancels the context after that time, and raises the error of `make_error`. That function is called before the
+    cancellation, while it can still see what the context is waiting for."""
+    error: Exception | None = None
+
+    def expire() -> None:
+        nonlocal error
+        error = make_error()
+        timeout.reschedule(0)
+
+    timer = asyncio.get_running_loop().call_later(seconds, expire)
+    try:
+        async with asyncio.timeout(None) as timeout:
+            yield
+    except TimeoutError:
+        if error is None:
+            raise
+        raise error from None
+    finally:
+        timer.cancel()

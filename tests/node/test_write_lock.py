@@ -1,0 +1,29 @@
+"""No change waits for ever for an earlier one."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from in_process_node import NodeHarness, healthy
+
+import given
+from trunkline.control.documents.apply import put
+from trunkline.errors import WriteTimeout
+from trunkline.node.write_lock import WriteLock
+
+pytestmark = pytest.mark.anyio
+
+
+async def test_write_behind_one_that_hangs_fails_and_is_a_problem_until_that_one_ends(tmp_path: Path) -> None:
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        node = harness.node
+        usual_lock = node.writing
+        node.writing = WriteLock(node.problems, timeout=0.01)
+        async with node.writing:
+            with pytest.raises(WriteTimeout, match="an earlier change has kept other writes waiting"):
+                await put(node, given.address("new"), by=given.ANN, why="")
+            assert [problem.code for problem in node.problems.present] == ["writes_blocked"]
+        assert not node.problems.present
+        node.writing = usual_lock
+        assert (await put(node, given.address("new"), by=given.ANN, why="")).documents
