@@ -5,9 +5,11 @@ from __future__ import annotations
 import shutil
 import subprocess
 import time
+from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 
 import httpx
 import pytest
@@ -52,3 +54,29 @@ def _wait(url: str, until: float) -> None:
         except (httpx.HTTPError, ValueError):
             assert time.monotonic() < until, "etcd does not start"
         time.sleep(0.05)
+
+
+class Operator:
+    """Changes users and roles of etcd."""
+
+    def __init__(self, url: str) -> None:
+        self._http, self._token = httpx.Client(base_url=url), ""
+
+    def post(self, path: str, **body: Any) -> Any:
+        response = self._http.post(path, json=body, headers={"Authorization": self._token} if self._token else {})
+        assert response.is_success, response.text
+        return response.json()
+
+    def log_in(self) -> None:
+        self._token = self.post("/v3/auth/authenticate", name="root", password="secret")["token"]
+
+    def require_users(self, first: str = "/", end: str = "0") -> None:
+        """The user trunkline may use the keys from `first` up to `end`."""
+        for name in ("root", "trunkline"):
+            self.post("/v3/auth/user/add", name=name, password="secret")
+            self.post("/v3/auth/role/add", name=name)
+            self.post("/v3/auth/user/grant", user=name, role=name)
+        keys = {"key": b64encode(first.encode()).decode(), "range_end": b64encode(end.encode()).decode()}
+        self.post("/v3/auth/role/grant", name="trunkline", perm={"permType": "READWRITE", **keys})
+        self.post("/v3/auth/enable")
+        self.log_in()

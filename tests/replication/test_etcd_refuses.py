@@ -9,12 +9,11 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-import httpx
 import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
-from etcd_process import running_etcd
+from etcd_process import Operator, running_etcd
 from store_primary import join_etcd
 from trunkline.errors import StoreNotWritable, Unauthorized
 from trunkline.replication import etcd_source
@@ -35,31 +34,6 @@ def anyio_backend() -> str:
 @pytest.fixture(autouse=True)
 def looks_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(etcd_source, "LOOK_EVERY", 0.0)
-
-
-class Operator:
-    """Changes users and roles of etcd."""
-
-    def __init__(self, url: str) -> None:
-        self._http, self._token = httpx.Client(base_url=url), ""
-
-    def post(self, path: str, **body: Any) -> Any:
-        response = self._http.post(path, json=body, headers={"Authorization": self._token} if self._token else {})
-        assert response.is_success, response.text
-        return response.json()
-
-    def log_in(self) -> None:
-        self._token = self.post("/v3/auth/authenticate", name="root", password="secret")["token"]
-
-    def require_users(self) -> None:
-        for name in ("root", "trunkline"):
-            self.post("/v3/auth/user/add", name=name, password="secret")
-            self.post("/v3/auth/role/add", name=name)
-            self.post("/v3/auth/user/grant", user=name, role=name)
-        everything = {"key": b64encode(b"/").decode(), "range_end": b64encode(b"0").decode()}
-        self.post("/v3/auth/role/grant", name="trunkline", perm={"permType": "READWRITE", **everything})
-        self.post("/v3/auth/enable")
-        self.log_in()
 
 
 @pytest.fixture

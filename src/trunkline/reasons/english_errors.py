@@ -216,6 +216,8 @@ ERRORS: Mapping[str, str] = {
     "`trunkline move-store`: see docs/several-nodes.md",
     "etcd_full": "etcd has no space: {alarms: and } | compact its history, defragment each member and end the alarm: "
     "`etcdctl compact REVISION`, `etcdctl defrag --cluster`, `etcdctl alarm disarm`",
+    "etcd_not_compacted": "etcd does not let this node compact its history, so its database grows until it refuses "
+    "writes: {error} | give this node's etcd user the role root, or start etcd with --auto-compaction-retention=1h",
     "etcd_alarm": "etcd has an alarm: {alarms: and } | see `etcdctl alarm list`, and replace that member",
     # The way to the node
     "node_silent": "no answer from {url} in time",

@@ -13,7 +13,7 @@ from typing import Any
 
 import httpx
 
-from trunkline.client.tls import tls_context
+from trunkline.client.tls import CLIENT_CERTIFICATE, tls_context
 from trunkline.errors import TrunklineError, Unauthorized, Unreachable
 from trunkline.replication.etcd_transaction import Item, Range, Result, Transaction, encoded, items_of
 from trunkline.runtime.threads import is_set_within
@@ -27,13 +27,16 @@ NEXT_MEMBER_AFTER = 1.0
 RETRY_DELAY = 0.1
 """Seconds before a refused request is repeated."""
 
-FINAL = {3, 5, 7, 8, 11}
-"""gRPC status codes that all members would return: invalid argument, unknown lease, no permission, no space, compacted
-revision."""
+# Status codes of gRPC
+INVALID_ARGUMENT = 3  # a wrong password, and also some tokens
+UNKNOWN_LEASE = 5
+PERMISSION_DENIED = 7
+NO_SPACE = 8
+COMPACTED = 11
+UNAUTHENTICATED = 16  # a missing or expired token
 
-
-INVALID_ARGUMENT, UNAUTHENTICATED = 3, 16
-"""gRPC status codes: for a wrong password, and also for some tokens; for a missing or expired token."""
+FINAL = {INVALID_ARGUMENT, UNKNOWN_LEASE, PERMISSION_DENIED, NO_SPACE, COMPACTED}
+"""The codes that all members would return."""
 
 OUTDATED = ("revision of auth store is old", "revision in header is old", "invalid auth token", "user name is empty")
 """Parts of the messages of etcd about a token that is not valid any more, or missing."""
@@ -48,14 +51,27 @@ WATCH_AGAIN_AFTER = 0.1
 """Seconds until the request is sent again after it has ended."""
 
 
+MAX_QUOTED = 200
+"""Characters of a response in plain text that an error quotes."""
+
+
+class EtcdRefusal(Unreachable):
+    """All members would refuse this request. `code` is one of FINAL, and `problem` has the words of one member."""
+
+    def __init__(self, problem: str, code: int) -> None:
+        super().__init__(f"etcd refuses this: {problem}")
+        self.problem = problem
+        self.code = code
+
+
 @dataclass(frozen=True, slots=True)
 class _Response:
-    """The response of one member. If it refused the request or failed, `problem` says why. `is_final`: all others would
-    refuse it too."""
+    """The response of one member. If it refused the request or failed, `problem` says why. `final_code` is set if all
+    others would refuse it too."""
 
     body: Any
     problem: str = ""
-    is_final: bool = False
+    final_code: int = 0
 
 
 class _Transport(httpx.AsyncHTTPTransport):
@@ -111,18 +127,34 @@ class EtcdClient:
         return int((await self._request("/v3/lease/grant", {"TTL": seconds}))["ID"])
 
     async def used_bytes(self) -> int:
-        """The size of the database of the member that responds."""
-        return int((await self._request("/v3/maintenance/status", {}))["dbSizeInUse"])
+        """The size of the database of the member that responds; 0 if this user may not know it."""
+        return int((await self._status()).get("dbSizeInUse", 0))
 
     async def alarms(self) -> Sequence[str]:
         """The codes of the alarms of all members, such as NOSPACE. With one, none of them takes writes."""
-        errors = (await self._request("/v3/maintenance/status", {})).get("errors", ())
+        errors = (await self._status()).get("errors", ())
         return [one.partition("alarm:")[2].strip() for one in errors if "alarm:" in one]
 
     async def compact(self, revision: int) -> None:
         """Removes the history of all keys before an etcd revision."""
-        with suppress(Unreachable):  # another node may have compacted it already
-            await self._request("/v3/kv/compaction", {"revision": revision})
+        await self._request("/v3/kv/compaction", {"revision": revision})
+
+    async def has_revision(self, key: str, revision: int) -> bool:
+        """Whether a key can still be read as it was at that etcd revision."""
+        try:
+            await self._request("/v3/kv/range", {"key": encoded(key), "revision": revision, "count_only": True})
+        except EtcdRefusal as refusal:
+            if refusal.code != COMPACTED:
+                raise
+            return False
+        return True
+
+    async def _status(self) -> Any:
+        """Empty if it is refused: some versions of etcd show it only to the role root."""
+        try:
+            return await self._request("/v3/maintenance/status", {})
+        except EtcdRefusal:
+            return {}
 
     async def watch(self, key: str, since: int) -> AsyncIterator[Any]:
         """What a member reports of a key from that etcd revision on, or from now on if it is 0. Ends when the member
@@ -158,8 +190,8 @@ class EtcdClient:
                         if not response.problem:
                             return response.body
                     for response in responses:
-                        if response.is_final:
-                            raise Unreachable(f"etcd refuses this: {response.problem}")
+                        if response.final_code:
+                            raise EtcdRefusal(response.problem, response.final_code)
                         problems.add(response.problem)
                         await asyncio.sleep(RETRY_DELAY)
         except TimeoutError:
@@ -174,16 +206,29 @@ class EtcdClient:
         try:
             headers = await self._login.headers(url)
             response = await self._http.post(url + path, json=body, headers=headers)
-            result = response.json()
-        except ValueError:
-            return _Response(None, f"{url}: this is not the address for clients of etcd, which is usually on port 2379")
+            result = _json_of(response)
         except httpx.HTTPError as error:
             return _Response(None, f"{url}: {str(error) or 'the connection closed: does it use TLS, as the URL says?'}")
         if response.is_success:
             self._last_member = number
             return _Response(result)
-        is_final = result.get("code") in FINAL and not self._login.is_outdated(headers, result)
-        return _Response(None, f"{url}: {result.get('message', response.reason_phrase)}", is_final)
+        message = result.get("message", response.reason_phrase)
+        code = PERMISSION_DENIED if "permission denied" in message else result.get("code")  # some have no code
+        is_final = not self._login.is_outdated(headers, result) and code in FINAL
+        return _Response(None, f"{url}: {message}", code if is_final else 0)
+
+
+def _json_of(response: httpx.Response) -> Any:
+    """The object in a response. Raises HTTPError with the text of any other response, and its likely cause."""
+    with suppress(ValueError):
+        if isinstance(body := response.json(), dict):
+            return body
+    text = " ".join(response.text.split())[:MAX_QUOTED]
+    if "CommonName" in text:
+        remedy = f"with a login, the certificate in {CLIENT_CERTIFICATE} must have no common name"
+    else:
+        remedy = "is this the address for clients of etcd, which is usually on port 2379?"
+    raise httpx.HTTPError(f"HTTP {response.status_code} {text!r}: {remedy}")
 
 
 def _trusted(urls: Sequence[str]) -> Any:
@@ -227,7 +272,7 @@ class EtcdLogin:
 
     async def _log_in(self, url: str) -> None:
         response = await self._http.post(f"{url}/v3/auth/authenticate", json=self._account)
-        found = response.json()
+        found = _json_of(response)
         message = found.get("message", "")
         if found.get("code") == INVALID_ARGUMENT:
             raise Unauthorized(f"etcd refuses the user {self._account['name']}: {message}")

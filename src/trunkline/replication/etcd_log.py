@@ -22,7 +22,8 @@ from typing import Any
 
 from trunkline.errors import Conflict, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.replication.etcd_client import EtcdClient, EtcdWatch
+from trunkline.replication.etcd_client import NO_SPACE, EtcdClient, EtcdRefusal, EtcdWatch
+from trunkline.replication.etcd_compaction import Compaction
 from trunkline.replication.etcd_transaction import Item, Range, Result, Transaction
 from trunkline.replication.etcd_values import PART, EtcdOffers, EtcdValues, Offer, encoded_json, id_of_parts
 from trunkline.replication.source import COPY, WRITE, Copy, Writes, digest_of
@@ -98,6 +99,7 @@ class EtcdLog:
         self._etcd, self._values = etcd, EtcdValues(etcd, prefix)
         self._watch = EtcdWatch(etcd, self._values.key("head"))
         self.offers = EtcdOffers(etcd, self._values)
+        self.compaction = Compaction(etcd, self._values.key("head"))
         self._lease, self._lease_ends, self._refused = 0, 0.0, False
         self._step, self._last, self._bytes_read = 4, b"", 0
         self._parts, self._parts_read = frozenset[str](), 0.0
@@ -217,7 +219,7 @@ class EtcdLog:
     async def refusal(self) -> Reason | None:
         """Why etcd takes no writes, though it answers; None if it does."""
         alarms: Sequence[str] = ()
-        with suppress(Unreachable):  # following reports that, and a user may not be permitted to ask
+        with suppress(Unreachable):  # following reports that
             alarms = await self._etcd.alarms()
         if alarms:
             return Reason("etcd_full" if "NOSPACE" in alarms else "etcd_alarm", alarms=tuple(alarms))
@@ -225,7 +227,8 @@ class EtcdLog:
             try:
                 await self._etcd.put(self._values.key("trial"), b"")
             except Unreachable as error:
-                return reason_of(error)
+                is_full = isinstance(error, EtcdRefusal) and error.code == NO_SPACE  # a user may not see alarms
+                return Reason("etcd_full", alarms=("NOSPACE",)) if is_full else reason_of(error)
             self._refused = False
         return None
 
@@ -246,7 +249,7 @@ class EtcdLog:
             await self._values.delete_parts(_checkpoint_in(former).id)
         await self._delete_writes(revision if await self.is_large() else revision - KEPT)
         _, at = await self._head()
-        await self._etcd.compact(at)
+        await self.compaction.compact(at, earlier=former.changed or 1)
 
     async def delete_lost_parts(self) -> None:
         """Deletes the parts of large values whose node failed before it stored where they are."""

@@ -29,6 +29,7 @@ from trunkline.replication.history import copy_of
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import Copy, WriteRequest
 from trunkline.runtime.logs import log
+from trunkline.runtime.supervise import restart_on_error
 from trunkline.store.contract import ClientToken, Recheck, Revision, Write
 from trunkline.store.document_codec import config_of, edit_of
 from trunkline.store.edits import require_store_revision
@@ -75,7 +76,7 @@ class EtcdSource:
         """Begins to follow etcd."""
         self._store.follow(self)
         await self._store.start()
-        self._limiting = asyncio.create_task(self._keep_log_small())
+        self._limiting = asyncio.create_task(restart_on_error(self._keep_log_small, "checkpoints in etcd"))
         with suppress(StoreNotWritable, TimeoutError):  # the copy is enough to start with
             async with asyncio.timeout(JOIN_TIMEOUT):
                 await self._store.catch_up()
@@ -125,8 +126,11 @@ class EtcdSource:
 
     async def limit_log(self) -> None:
         """Saves a checkpoint if there were many or large writes since the last one."""
+        compaction = self.shared.compaction
+        await compaction.repeat()
         new = self._store.copied - await self.shared.checkpoint()
-        if new >= CHECKPOINT_AFTER or (new and await self.shared.is_large()):
+        frees_space = new > 0 and not compaction.is_pending  # without compaction each checkpoint only takes more
+        if new >= CHECKPOINT_AFTER or (frees_space and await self.shared.is_large()):
             await self.shared.save_checkpoint(await copy_of(self._store))
 
     async def next_offer(self) -> WriteRequest:

@@ -6,7 +6,7 @@ import asyncio
 import time
 from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from trunkline.control.documents.new_problems import check_again
 from trunkline.control.internal_documents import create_internal_documents
@@ -22,6 +22,11 @@ from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.same_name import NAME_TAKEN, can_connect, refuses_connections
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.supervise import restart_on_error
+
+if TYPE_CHECKING:
+    from trunkline.replication.etcd_source import EtcdSource
+
+NOT_COMPACTED = "etcd_not_compacted"
 
 RETRY_DELAY = 5.0
 """Seconds between checks that this node is in the shared documents."""
@@ -42,6 +47,7 @@ class Mesh:
         async with asyncio.TaskGroup() as group:
             group.create_task(restart_on_error(self._register, "registration of this node"))
             group.create_task(restart_on_error(partial(make_offered_writes, self._node), "writes for other nodes"))
+            group.create_task(restart_on_error(partial(report_compaction, self._node), "watch over etcd's history"))
             connect = partial(_connect, self._secret)
             group.create_task(Exchanges(self._node, self._members, self._url, connect).run())
 
@@ -90,15 +96,31 @@ async def make_offered_writes(node: Node) -> None:
 
     They do not wait for `node.writing`, but go before the next writes of this node: those are always faster.
     """
-    from trunkline.replication.etcd_source import EtcdSource  # loads an HTTP client, which most nodes do not need
-
     while True:
         with suppress(StoreUnreadable):
-            if isinstance(store := node.store, ReplicatedStore) and isinstance(store.source, EtcdSource):
-                asked = await store.source.next_offer()
+            if source := _etcd_of(node):
+                asked = await source.next_offer()
                 recheck = partial(check_again, node, asked.edits) if asked.rechecked else None
                 account: Any = {"by": asked.by, "why": asked.why, "at": asked.at, "token": asked.token}
                 with suppress(TrunklineError):
-                    await store.write(asked.edits, expected=asked.expected, recheck=recheck, **account)
+                    await node.store.write(asked.edits, expected=asked.expected, recheck=recheck, **account)
                 continue
         await asyncio.sleep(LOOK_EVERY)
+
+
+async def report_compaction(node: Node) -> None:
+    """Reports a problem while etcd keeps history that this node may not remove, until cancelled."""
+    while True:
+        if source := _etcd_of(node):
+            node.problems.note(NOT_COMPACTED, source.shared.compaction.problem)
+        await asyncio.sleep(LOOK_EVERY)
+
+
+def _etcd_of(node: Node) -> EtcdSource | None:
+    """None while the store is not open."""
+    from trunkline.replication.etcd_source import EtcdSource  # loads an HTTP client, which most nodes do not need
+
+    with suppress(StoreUnreadable):
+        if isinstance(node.store, ReplicatedStore) and isinstance(node.store.source, EtcdSource):
+            return node.store.source
+    return None

@@ -172,6 +172,8 @@ ERRORS = {
     "`trunkline promote --force`",
     "etcd_full": "etcd 空间已满：{alarms:、} | 请压缩历史、整理各成员的碎片并解除告警：`etcdctl compact REVISION`、"
     "`etcdctl defrag --cluster`、`etcdctl alarm disarm`",
+    "etcd_not_compacted": "etcd 不允许本节点压缩历史，其数据库将持续增长，直至拒绝写入：{error} | 请为本节点的 etcd 用户授予 root 角色，"
+    "或用 --auto-compaction-retention=1h 启动 etcd",
     "etcd_alarm": "etcd 有告警：{alarms:、} | 请用 `etcdctl alarm list` 查看，并替换该成员",
     "source_has_others": "对方节点的配置版本 {revision} 与从节点的内容不同：两者的配置不一致 | " + _WHICH_DOCUMENTS,
     "etcd_is_older": "etcd 处于配置版本 {found}，而本节点处于配置版本 {revision}：etcd 是新建的，或从备份恢复 | 为避免丢失写入，"
