@@ -11,8 +11,9 @@ import ssl
 import subprocess
 import sys
 import threading
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from datetime import datetime
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from typing import Any, ClassVar
@@ -21,6 +22,10 @@ import kubernetes_validate
 import pytest
 import trustme
 import yaml
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from processes import eventually
 
 from faults.testbed.machine import UNSHARE, has, missing_namespaces
@@ -52,9 +57,10 @@ ALL_VALUES = {
 pytestmark = pytest.mark.skipif(has("helm")() != "", reason=has("helm")())
 
 
-def rendered(values: Mapping[str, Any]) -> str:
+def rendered(values: Mapping[str, Any], release: str = "gtm", namespace: str = "default") -> str:
     """As Argo CD does it: without a cluster."""
-    command = ["helm", "template", "gtm", str(CHART), "--kube-version", "1.26", "--values", "-"]
+    command = ["helm", "template", release, str(CHART), "--namespace", namespace]
+    command += ["--kube-version", "1.26", "--values", "-"]
     done = subprocess.run(command, input=json.dumps(values), capture_output=True, text=True, timeout=60)
     assert done.returncode == 0, done.stderr
     return done.stdout
@@ -71,6 +77,16 @@ def test_what_the_chart_creates_is_valid_and_the_same_each_time(name: str) -> No
     for document in yaml.safe_load_all(first):
         kubernetes_validate.validate(document, "1.26", strict=True)
     assert rendered(ALL_VALUES[name]) == first
+
+
+@pytest.mark.parametrize("name", ["2024", "off", "null", "1e3"])
+@pytest.mark.parametrize("has_token_secret", [False, True])
+def test_names_stay_text_whatever_they_look_like(name: str, has_token_secret: bool) -> None:
+    values = {"tls": {"secret": name}, "persistence": {"storageClass": name}}
+    text = rendered(values | {"tokenSecret": name if has_token_secret else ""}, release=name, namespace=name)
+    assert not re.search(rf": {name}\s*[,}}\n]", text)
+    for document in yaml.safe_load_all(text):
+        kubernetes_validate.validate(document, "1.26", strict=True)
 
 
 def pod(name: str) -> dict[str, Any]:
@@ -97,25 +113,67 @@ def command(container: Mapping[str, Any], variables: Mapping[str, str]) -> list[
 
 
 class Cluster(BaseHTTPRequestHandler):
-    """The API of Kubernetes, as far as the chart uses it."""
+    """The API of Kubernetes, as far as the chart uses it. It returns the `failures` first."""
 
-    changes: ClassVar[list[tuple[str, str | None, Any]]] = []
+    changes: ClassVar[list[tuple[str, str | None, Any]]]
+    failures: ClassVar[list[int]]
 
     def do_PATCH(self) -> None:
         change = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.changes.append((self.path, self.headers["Authorization"], change))
-        self.send_response(200)
+        status = self.failures.pop() if self.failures else 200
+        if status == 200:
+            self.changes.append((self.path, self.headers["Authorization"], change))
+        self.send_response(status)
         self.end_headers()
 
 
-def test_the_first_node_writes_its_token_into_the_secret(tmp_path: Path) -> None:
-    account, authority = tmp_path / "account", trustme.CA()
+def authority_without_key_usage() -> trustme.CA:
+    """Like those of some MicroK8s and EKS clusters."""
+    key = ec.generate_private_key(ec.SECP256R1())
+    name = x509.Name.from_rfc4514_string("CN=kubernetes")
+    certificate = (
+        x509.CertificateBuilder(name, name, key.public_key(), 1, datetime(2020, 1, 1), datetime(2100, 1, 1))
+        .add_extension(x509.BasicConstraints(ca=True, path_length=None), critical=True)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
+        .sign(key, hashes.SHA256())
+    )
+    key_pem = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
+    return trustme.CA.from_pem(certificate.public_bytes(Encoding.PEM), key_pem)
+
+
+STRICT_AS_IN_THE_IMAGE = """
+import ssl
+
+def strict_context(*, create=ssl.create_default_context, **options):
+    context = create(**options)
+    context.verify_flags |= ssl.VERIFY_X509_STRICT
+    return context
+
+ssl.create_default_context = strict_context
+"""
+"""Makes every version of Python verify certificates as 3.13 does."""
+
+
+@pytest.mark.parametrize(
+    ("make_authority", "failures"),
+    [(trustme.CA, []), (authority_without_key_usage, []), (trustme.CA, [503])],
+    ids=["at once", "an authority without key usage", "an API server that fails briefly"],
+)
+def test_the_first_node_writes_its_token_into_the_secret(
+    tmp_path: Path, make_authority: Callable[[], trustme.CA], failures: list[int]
+) -> None:
+    Cluster.changes = []
+    Cluster.failures = [*failures]
+    authority = make_authority()
+    account = tmp_path / "account"
     account.mkdir()
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     authority.issue_cert("127.0.0.1").configure_cert(context)
     authority.cert_pem.write_to_path(str(account / "ca.crt"))
+    (tmp_path / "sitecustomize.py").write_text(STRICT_AS_IN_THE_IMAGE)
     (first,) = pod("default")["initContainers"]
     variables = environment(first, tmp_path) | {"API_ACCOUNT": str(account), "KUBERNETES_SERVICE_HOST": "127.0.0.1"}
+    variables["PYTHONPATH"] = str(tmp_path)
     with HTTPServer(("127.0.0.1", 0), Cluster) as server:
         server.socket = context.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, daemon=True).start()

@@ -5,12 +5,18 @@ import json
 import os
 import ssl
 import sys
+import time
+from http.client import HTTPException
 from pathlib import Path
 from urllib.request import Request, urlopen
 
-host, port = os.environ.get("KUBERNETES_SERVICE_HOST"), os.environ.get("KUBERNETES_SERVICE_PORT", "443")
+# Seconds after each failed attempt. The API server may be restarting, or may not know the account's role yet.
+RETRY_DELAYS = (1, 2, 4, 8, 15, 30, 0)
+
+host = os.environ.get("KUBERNETES_SERVICE_HOST")
+port = os.environ.get("KUBERNETES_SERVICE_PORT", "443")
 if not host:
-    sys.exit("this is no cluster: the token is not shared")
+    sys.exit("this is not a cluster: the token is not shared")
 account = Path(os.environ["API_ACCOUNT"])
 change = {"stringData": {"token": Path("token").read_text().strip()}}
 headers = {
@@ -19,4 +25,14 @@ headers = {
 }
 url = f"https://{f'[{host}]' if ':' in host else host}:{port}{os.environ['TOKEN_SECRET']}"
 request = Request(url, json.dumps(change).encode(), headers, method="PATCH")
-urlopen(request, timeout=10, context=ssl.create_default_context(cafile=str(account / "ca.crt"))).close()
+context = ssl.create_default_context(cafile=str(account / "ca.crt"))
+context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # the authorities of some clusters have no key usage
+
+for delay in RETRY_DELAYS:
+    try:
+        urlopen(request, timeout=10, context=context).close()
+        sys.exit()
+    except (OSError, HTTPException) as error:
+        print(f"cannot store the token at {url}: {error}", file=sys.stderr, flush=True)
+        time.sleep(delay)
+sys.exit("the token is not shared, so new replicas cannot start: restart this pod, or set tokenSecret")

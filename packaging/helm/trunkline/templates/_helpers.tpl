@@ -5,7 +5,7 @@
 
 {{- define "trunkline.selector" -}}
 app.kubernetes.io/name: {{ .Chart.Name }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
 {{- define "trunkline.labels" -}}
@@ -16,11 +16,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- end }}
 
 {{- define "trunkline.image" -}}
-{{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion | toString) | quote }}
 {{- end }}
 
 {{- define "trunkline.scheme" -}}
-{{ ternary "https" "http" (ne .Values.tls.secret "") }}
+{{ ternary "https" "http" (not (empty .Values.tls.secret)) }}
 {{- end }}
 
 {{/* The domain with the name of each node. */}}

@@ -2,7 +2,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "trunkline.name" . }}
+  name: {{ include "trunkline.name" . | quote }}
   labels: {{- include "trunkline.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1

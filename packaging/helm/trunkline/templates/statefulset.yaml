@@ -2,7 +2,7 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
+  name: {{ $name | quote }}
   labels: {{- include "trunkline.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
@@ -22,7 +22,7 @@ spec:
       terminationGracePeriodSeconds: {{ add .Values.stopDelay 30 }}
       automountServiceAccountToken: false
       {{- if not (or .Values.store .Values.tokenSecret) }}
-      serviceAccountName: {{ $name }}
+      serviceAccountName: {{ $name | quote }}
       {{- end }}
       topologySpreadConstraints:
         {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
@@ -55,7 +55,7 @@ spec:
                 [ -s token ] || echo "${TRUNKLINE_TOKEN:-$(python3 -c 'import secrets; print(secrets.token_hex(16))')}" >token
                 [ "$(<token)" = "${TRUNKLINE_TOKEN:-}" ] || python3 -c "$SHARE_TOKEN" || true
               else
-                [ -s replica-token ] || [ "${TRUNKLINE_TOKEN:-}" ] || { echo "the first node has not shared its token yet"; exit 1; }
+                [ -s replica-token ] || [ "${TRUNKLINE_TOKEN:-}" ] || { echo "the first node has not shared its token yet: see the log of its container token"; exit 1; }
                 until [ -s replica-token ]; do
                   trunkline token revoke "$POD_NAME" 2>/dev/null || true
                   trunkline token create "$POD_NAME" --role replica >new-token && mv new-token replica-token || sleep 1
@@ -66,7 +66,7 @@ spec:
             - name: TRUNKLINE_URL
               value: {{ include "trunkline.first" . }}
             - name: TRUNKLINE_TOKEN
-              valueFrom: {secretKeyRef: {name: {{ .Values.tokenSecret | default $name }}, key: token, optional: true}}
+              valueFrom: {secretKeyRef: {name: {{ .Values.tokenSecret | default $name | quote }}, key: token, optional: true}}
             {{- if not .Values.tokenSecret }}
             - {name: TOKEN_SECRET, value: /api/v1/namespaces/{{ .Release.Namespace }}/secrets/{{ $name }}}
             - {name: API_ACCOUNT, value: /run/api}
@@ -112,7 +112,7 @@ spec:
             - --console=127.0.0.1:8301
             {{- end }}
             {{- with .Values.store }}
-            - --store={{ . }}
+            - {{ print "--store=" . | quote }}
             {{- end }}
             {{- range .Values.options }}
             - {{ . | quote }}
@@ -158,7 +158,7 @@ spec:
         {{- end }}
         {{- with .Values.tls.secret }}
         - name: tls
-          secret: {secretName: {{ . }}, defaultMode: 0440}
+          secret: {secretName: {{ . | quote }}, defaultMode: 0440}
         {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
@@ -174,6 +174,6 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ . }}
+        storageClassName: {{ . | quote }}
         {{- end }}
         resources: {requests: {storage: {{ .Values.persistence.size }}}}
