@@ -157,3 +157,32 @@ def alike(node: Node) -> set[str]:
         found = client.nodes()
         digests = {one.digest for one in found}
         return {one.name for one in found if one.reachable and len(digests) == 1 and digests != {""}}
+
+
+def test_request_that_is_repeated_after_a_promotion_gets_its_first_response(tmp_path: Path, token: Path) -> None:
+    """The promotion renames the token that sent it."""
+    with ExitStack() as stack:
+        primary = stack.enter_context(running_node(tmp_path / "ns1", http=free_port()))
+        eventually(primary.is_ready)
+        replica = stack.enter_context(running_node(tmp_path / "ns2", *follow(primary, token), http=free_port()))
+        eventually(replica.is_fresh)
+        eventually(lambda: alike(primary) == {"here", "ns2"})
+        headers = {"Authorization": f"Bearer {token.read_text().strip()}", "Idempotency-Key": "key"}
+
+        def create(node: Node, endpoint: str = "192.0.2.1") -> httpx.Response:
+            address = {"name": "new", "endpoint": endpoint}
+            url = f"http://127.0.0.1:{node.http}/v1/addresses/new"
+            return httpx.put(url, json=address, headers=headers | {"If-None-Match": "*"}, timeout=60)
+
+        def token_name(node: Node) -> str:
+            return str(httpx.get(f"http://127.0.0.1:{node.http}/v1/me", headers=headers, timeout=60).json()["name"])
+
+        revision = create(primary).json()["revision"]
+        done = replica.run("promote")
+        assert done.returncode == 0, done.stderr
+        for node in (replica, primary):
+            eventually(lambda node=node: token_name(node) == "local-here")
+            repeated = create(node)
+            assert repeated.is_success, repeated.text
+            assert repeated.json()["revision"] == revision
+            assert "used for another request" in create(node, "192.0.2.2").text

@@ -7,13 +7,14 @@ executed once, and gets the same response.
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Annotated
 
 from fastapi import Depends, Header, Request
 
 from trunkline.api.access import Caller, CallerName, ThisNode, Why
 from trunkline.api.bodies import read_bytes
+from trunkline.control.tokens import LOCAL, local_name
 from trunkline.errors import BadRequest, Conflict
 from trunkline.store.contract import ClientToken
 
@@ -25,6 +26,7 @@ _TAG = re.compile(r'"(0|[1-9]\d{0,17})"')
 
 async def client_token(
     request: Request,
+    node: ThisNode,
     caller: CallerName,
     sent: Annotated[
         str | None,
@@ -42,8 +44,15 @@ async def client_token(
     if sent is None:
         return None
     headers = [request.headers.get(one, "") for one in RELEVANT_HEADERS]
-    request_line = "\n".join([caller, request.method, request.url.path, request.url.query, *headers])
-    return ClientToken.of(sent, request_line.encode() + b"\n" + await read_bytes(request))
+    request_line = "\n".join([request.method, request.url.path, request.url.query, *headers])
+    body = await read_bytes(request)
+
+    def token_of(name: str) -> ClientToken:
+        return ClientToken.of(sent, f"{name}\n{request_line}\n".encode() + body)
+
+    if caller in map(local_name, node.config.nodes):  # a promotion renames the token of the first primary
+        return replace(token_of(caller), former_digest=token_of(LOCAL).digest)
+    return token_of(caller)
 
 
 IdempotencyKey = Annotated[ClientToken | None, Depends(client_token)]

@@ -99,7 +99,7 @@ class PrimaryNode:
 
     async def written_with(self, token: ClientToken) -> Write | None:
         """See Source.written_with."""
-        query = {"token": token.value, "digest": token.digest}
+        query = {"token": token.value, "digest": token.digest, "former_digest": token.former_digest}
         return await self._request(self._http, WRITTEN, "GET", "/written", params=query)
 
     async def earlier_writes(self, before: Revision) -> tuple[Write, ...]:

@@ -88,12 +88,14 @@ class ClientToken:
     """A client's key for a write, so that a repeated request is executed once.
 
     `value` is 1 to 64 printable ASCII characters; `digest` identifies the content of the request.
+    `former_digest` is what the same request had before its sender was renamed.
 
     Raises DocumentError for any other value.
     """
 
     value: str
     digest: str
+    former_digest: str = ""
 
     def __post_init__(self) -> None:
         if not _PRINTABLE.fullmatch(self.value):
@@ -107,7 +109,7 @@ class ClientToken:
 
     def refuse_other(self, digest: str, revision: int) -> None:
         """Raises Conflict if the token was used for a request with another digest, which made that revision."""
-        if digest != self.digest:
+        if digest not in (self.digest, self.former_digest):
             raise Conflict(
                 f"the client token {self.value} was used for another request already, answered at revision {revision}: "
                 "use a new token for a new request"
