@@ -8,10 +8,19 @@ import pytest
 from hypothesis import given as given_any
 from hypothesis import strategies as st
 
-from given import address, domain, pool, records, zone
+from given import (
+    address,
+    availability,
+    carriers,
+    domain,
+    pool,
+    records,
+    zone,
+)
 from trunkline.documents.config import Config, Key, affected_domains
 from trunkline.documents.document import Document
 from trunkline.documents.zones.serial import copied_revisions, have_same_zones, noted_deletions
+from trunkline.snapshot.compile import Compiler
 
 COPIED = zone(secondaries=["192.0.2.53"])
 BEFORE = Config.of(
@@ -100,3 +109,13 @@ def test_the_serial_after_each_change_is_that_of_a_new_start(writes: list[Docume
         revisions = copied_revisions(after, affected_domains(config, after), revisions)
         assert revisions == copied_revisions(after)
         config = after
+
+
+def test_the_serial_after_another_history_was_copied_is_that_of_a_new_start() -> None:
+    """As at a former primary that gives up its own writes."""
+    own = BEFORE.changed([zone(secondaries=["192.0.2.54"])], [], 13)
+    copied = Config.of([*BEFORE.documents.values()], revision=11)
+    compiler = Compiler(carriers())
+    before = compiler.compile(own, availability(own))
+    after = compiler.recompile(before, copied, availability(copied), affected_domains(own, copied))
+    assert after.copied == {"example.com": 11}

@@ -9,8 +9,10 @@ from typing import Any, cast
 
 import pytest
 
+from given import records, zone
 from trunkline.documents.config import Config
-from trunkline.documents.node_documents import ClusterNode
+from trunkline.documents.document import Document
+from trunkline.documents.node_documents import NO_SKIP, ClusterNode, KeptSerial
 from trunkline.replication.cluster_watch import nodes_behind
 from trunkline.replication.members import SILENT_AFTER, Members
 from trunkline.results.nodes import Member, NodeRole, RolloutState
@@ -91,3 +93,30 @@ def test_replica_is_only_blamed_for_a_revision_that_it_can_get(primary_silent_fo
     primary = replace(this, name="ns1", role=NodeRole.PRIMARY, heard=now - primary_silent_for)
     replica = replace(this, name="ns2", revision=5, published=5, heard=now - replica_silent_for, rollout=rollout)
     assert nodes_behind(this, [primary, replica]) == behind
+
+
+COPIED = zone(secondaries=["192.0.2.53"])
+OWN_SERIAL = zone("example.com", records("@", "SOA", "ns1 admin 2026122201 7200 900 1209600 300"))
+
+
+@pytest.mark.parametrize(
+    ("documents", "differ"),
+    [
+        ([COPIED], False),
+        ([COPIED, NO_SKIP.raised()], True),
+        ([COPIED, KeptSerial(name="example.com", serial=500, after=1)], True),
+        ([OWN_SERIAL, NO_SKIP.raised()], False),
+        ([NO_SKIP.raised()], False),
+    ],
+    ids=["plain serials", "after a promotion", "a kept serial", "the zone's own serial", "no zone"],
+)
+def test_node_of_an_older_release_is_named_if_it_has_other_serials(
+    members: Members, documents: list[Document], differ: bool
+) -> None:
+    node: Any = members._node
+    node.config = node.config.changed(documents, [], 2)
+    old = member("ns2", time.time())
+    new = replace(member("ns3", time.time()), asks_to_take_over=True)
+    members.note(new)
+    members.note(old, [replace(new, asks_to_take_over=False)])  # it drops the fields that it does not know
+    assert members.with_other_serials() == (("ns2",) if differ else ())

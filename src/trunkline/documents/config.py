@@ -107,6 +107,11 @@ class Config:
         last = self._steps[-1] if self._steps else None
         return last is not None and last.base is before._identity and last.keys == {*keys}
 
+    def is_derived_from(self, before: Config) -> bool:
+        """Whether it is known that changes of `before` led to this config. One that was read anew may have another
+        history."""
+        return self is before or any(step.base is before._identity for step in self._steps)
+
     def written(self, revision: int) -> Config:
         """The same documents, with the revision at which the last change was written."""
         written = {key: revision for key in self._steps[-1].keys if key in self.documents}

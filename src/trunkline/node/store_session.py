@@ -379,7 +379,7 @@ def _parsed(edits: Iterable[Edit], documents: Mapping[Key, Document]) -> Parsed:
 def config_reusing(contents: Contents, known: Config) -> Config:
     """The documents of a store. Unchanged ones are the same objects as in `known`, so they are not published again."""
     config = config_of(contents)
-    if config.revision == known.revision and config.documents == known.documents:
+    if (config.revision, config.documents, config.revisions) == (known.revision, known.documents, known.revisions):
         return known
     if not known.documents:
         return config.indexed()

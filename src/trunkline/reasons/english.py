@@ -288,6 +288,8 @@ TEMPLATES: Mapping[str, str] = {
     "refused until the primary is back, or until `trunkline promote` makes another node the primary",
     "nodes_unreachable": "node {nodes:, } cannot be reached; this node answers and fails over without it",
     "nodes_differ": "node {nodes:, } gives different answers from the same revision; see its log",
+    "serials_differ": "node {nodes:, } runs an older release that answers with other zone serials than this node, so "
+    "secondary servers may ignore its changes: upgrade it",
     "nodes_lag": "node {nodes:, } does not use the newest revision; see its log",
     "revision_waits": "revision {revision} waits for the nodes that apply it first: {causes:, }",
     "first_node_behind": "{node} does not answer correctly from it[ ({cause})]",

@@ -38,6 +38,7 @@ LAGS_AFTER = 10.0
 
 UNREACHABLE, DIFFERS, LAGS, TWICE = "node_unreachable", "node_differs", "node_lags", "node_runs_twice"
 SECOND = "second_primary"
+SERIALS = "serials_differ"
 
 
 class ClusterWatch:
@@ -61,10 +62,11 @@ class ClusterWatch:
                 await self._compare()
                 self._report(TWICE, self._members.names_used_twice(), "nodes_run_twice")
                 self._report(SECOND, self._members.primaries(), "two_primaries")
+                self._report(SERIALS, self._members.with_other_serials(), "serials_differ")
                 self._report_clocks()
                 await self._remove_unreachable()
             else:
-                for code in (UNREACHABLE, DIFFERS, LAGS, TWICE, SECOND, CLOCKS, ROLLOUT):
+                for code in (UNREACHABLE, DIFFERS, LAGS, TWICE, SECOND, SERIALS, CLOCKS, ROLLOUT):
                     self._node.problems.clear(code)
             await asyncio.sleep(INTERVAL)
 

@@ -13,6 +13,7 @@ from trunkline import __version__
 from trunkline.control.tokens import local_name
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.token import Token
+from trunkline.documents.zones.serial import has_raised_serials
 from trunkline.errors import Conflict, NotFound
 from trunkline.node.node import Node
 from trunkline.replication.digest import AnswersDigest
@@ -58,6 +59,8 @@ class Members:
         """When each node last sent its status. Monotonic time, because the system clock may be adjusted."""
         self._clocks: dict[str, float] = {}
         """Seconds by which the clock of each node is ahead of that of this one."""
+        self._ignores_raised_serials: dict[str, bool] = {}
+        """By the status that each node sent itself: an old node passes on that of others without the newer fields."""
         self._last_look = self._listens_since = time.monotonic()
         self._queues: dict[str, ReportQueue] = {}
         self._fetched: dict[str, float] = {}
@@ -79,6 +82,7 @@ class Members:
 
         All times in the message are from the sender's clock, so only their differences are used.
         """
+        self._ignores_raised_serials[sender.name] = not sender.asks_to_take_over  # both came with the same release
         for one, contact in self.note_running(sender, others):
             if one.name != self._node.place and contact >= self._last_contact.get(one.name, contact):
                 self._known[one.name], self._last_contact[one.name] = one, contact
@@ -168,6 +172,11 @@ class Members:
         """The nodes that make writes without regard to each other, as far as this node gets their messages; none if
         there is only one. After a promotion all nodes know which one is the primary."""
         return () if self.primary else self._primaries.at_once(NodeRole.PRIMARY, time.monotonic())
+
+    def with_other_serials(self) -> tuple[str, ...]:
+        """The reachable nodes whose release answers with other serials of zones than this node."""
+        names = [one.name for one in self.others() if one.reachable and self._ignores_raised_serials.get(one.name)]
+        return tuple(sorted(names)) if names and has_raised_serials(self._node.config) else ()
 
     def lagging(self, revision: int) -> list[Member]:
         """The reachable nodes that do not answer with that revision yet."""

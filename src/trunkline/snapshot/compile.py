@@ -106,7 +106,8 @@ class Compiler:
         failures = dict[Key, Reason]()
         choices, steered, removed = self._steer(before, config, availability, keys, failures)
         same_zones = have_same_zones(before.config, config)
-        copied = before.copied if same_zones else copied_revisions(config, keys, before.copied)
+        copied_before = before.copied if config.is_derived_from(before.config) else {}
+        copied = before.copied if same_zones else copied_revisions(config, keys, copied_before)
         zones = before.snapshot.zones if same_zones else self._compile_zones(config, copied, failures)
         for (kind, key), reason in before.failures.items():
             if same_zones if kind == Zone.kind else key not in keys:

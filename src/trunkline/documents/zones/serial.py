@@ -68,6 +68,15 @@ def _serial_at(zone: Zone, revision: int, kept: KeptSerial | None) -> int:
     return (own + revision) % SERIALS if _has_copies(zone) else own
 
 
+def has_raised_serials(config: Config) -> bool:
+    """Whether a zone would have another serial without the objects that keep serials from decreasing."""
+    return any(
+        published_serial(config, zone) != _serial_at(zone, config.revisions[Zone.kind, name], None)
+        for name, zone in config.zones.items()
+        if not zone.awaits_transfer and (config.serial_skip.skipped or name in config.kept_serials)
+    )
+
+
 def _is_only_a_copy(zone: Zone) -> bool:
     """Whether it has the serial of its primary servers, whatever it had before."""
     return bool(zone.primaries) and not zone.secondaries
