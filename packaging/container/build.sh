@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Builds the container image as an OCI archive, without a container registry: build.sh WHEEL ARCHIVE [VARIANT]
+# Builds the container image as an archive, without a container registry: build.sh WHEEL ARCHIVE [VARIANT]
 #
+# The image has Docker's format, because that of the OCI has no health check.
 # Needs root, and podman and mmdebstrap from Debian. For the same architecture as this machine's.
 set -euo pipefail
 wheel=$1 archive=$2 variant=${3:-}
@@ -28,9 +29,9 @@ trap 'rm -rf "$context"' EXIT
 mkdir "$context/dist"
 cp "$wheel" "$context/dist"
 cp -r packaging "$context"
-"${podman[@]}" build --quiet --layers=false --isolation chroot --volume "$packages:/packages:ro" \
+"${podman[@]}" build --quiet --format docker --layers=false --isolation chroot --volume "$packages:/packages:ro" \
     --build-arg BUILD_BASE="localhost/base-build:$suite" --build-arg BASE="localhost/base-run:$suite" \
     --build-arg PIP_NO_INDEX=1 --build-arg PIP_FIND_LINKS=/packages --build-arg REQUIREMENTS="$requirements" \
     --file "$context/packaging/container/Containerfile" --tag "$tag" "$context"
 rm -f "$archive"
-"${podman[@]}" save --quiet --format oci-archive --output "$archive" "$tag"
+"${podman[@]}" save --quiet --format docker-archive --output "$archive" "$tag"

@@ -30,6 +30,7 @@ container=$("${podman[@]}" run --detach --network none --ulimit nofile=4096:4096
     --volume "$PWD/examples/carrier-failover:/example:ro" --volume "$PWD/packaging/container:/test:ro" "$image")
 "${podman[@]}" exec --env PYTHONPATH=/example --env PYTHONDONTWRITEBYTECODE=1 "$container" /opt/trunkline/bin/python /test/tutorial.py ||
     fail "the tutorial failed in the image"
+"${podman[@]}" healthcheck run "$container" || fail "the image has no health check, or it fails"
 "${podman[@]}" stop --time 10 "$container" >/dev/null
 code=$("${podman[@]}" inspect --format '{{.State.ExitCode}}' "$container")
 [ "$code" = 0 ] || fail "the node ended with exit code $code after SIGTERM"
