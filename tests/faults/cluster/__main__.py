@@ -24,7 +24,7 @@ KEPT = Path("build/faults/cluster")
 RUN = 300.0
 """Seconds after which another run begins, with the next seed."""
 
-SHORT = 80.0
+SHORT = 70.0
 """Seconds of failures in a short run, which takes two minutes altogether."""
 
 AGREE_EVERY = 3
@@ -116,6 +116,7 @@ def _text(report: Report) -> str:
     writes = ", ".join(f"{count} {what}" for what, count in report.writes.items())
     lines = [
         f"seed {report.seed}: {report.seconds:.0f} s, {report.failures} failures, {report.answers} answers, "
+        f"{report.statuses} statuses beside dead answers, "
         f"writes: {writes or 'none'}; all alike after {report.slowest_agreement:.1f} s at most; "
         f"{report.excused:.0%} of the time excused"
     ]

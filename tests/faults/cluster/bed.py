@@ -7,16 +7,19 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
+from math import inf
 from pathlib import Path
 from time import monotonic, sleep
 
 from faults.cluster import counter
 from faults.cluster.agreement import different_documents, disagreement
 from faults.cluster.failures import Failures
+from faults.cluster.lost_data import empty_etcd, wrong_refusals
 from faults.cluster.network import ACCESS, Network
 from faults.cluster.presence import Presence
 from faults.cluster.revisions import RevisionWatch
 from faults.cluster.schedule import Event, rounds, server_failures
+from faults.cluster.silent_failures import DeadAnswer, StatusWatch, dead_answers, silent_failures
 from faults.cluster.site import Site
 from faults.cluster.unheard import outvoted
 from faults.cluster.write_order import broken_order
@@ -50,6 +53,9 @@ REPORTS_LAST = 3 * INTERVAL + TIMEOUT + 0.5
 EXCHANGE = 0.4
 """Seconds that reports need to other nodes at most, if nothing fails."""
 
+DETECTION = EVALUATION_COUNT * INTERVAL + TIMEOUT + ALLOWANCE + EXCHANGE
+"""Seconds after which a dead server is gone from the answers of all nodes, according to the manual."""
+
 
 @dataclass(slots=True)
 class Violation:
@@ -69,6 +75,8 @@ class Report:
     failures: int = 0
     answers: int = 0
     writes: dict[str, int] = field(default_factory=dict)
+    statuses: int = 0
+    """Readings of the status while a node answered with a dead server: each must report a problem."""
     slowest_agreement: float = 0.0
     excused: float = 0.0
     """The part of the time in which a node could not know better, or had to wait for a processor."""
@@ -91,6 +99,8 @@ class Bed:
         self._queries: dict[int, QueryLoad] = {}
         self._writes: list[WriteLoad] = []
         self._watches: list[RevisionWatch] = []
+        self._statuses = {site.number: StatusWatch(site.node) for site in self.sites}
+        self._failing_servers = threading.Thread(target=self._fail_servers, daemon=True)
         self._counter = counter.Counter()
         self._over = threading.Event()
 
@@ -111,7 +121,7 @@ class Bed:
         sleep(2 * INTERVAL + TIMEOUT)  # until all servers were checked
         for site in self.sites:
             self._load(site)
-        threading.Thread(target=self._fail_servers, daemon=True).start()
+        self._failing_servers.start()
 
     def _load(self, site: Site) -> None:
         name, number, api = site.node.name, site.number, site.node.api
@@ -123,7 +133,7 @@ class Bed:
         self._queries[number] = queries
         self._writes.append(writes)
         self._watches.append(watch)
-        for load in (queries, writes, watch):
+        for load in (queries, writes, watch, self._statuses[number]):
             load.start()
         self._counter.start(api, writes.writing)
 
@@ -167,10 +177,18 @@ class Bed:
                 self._report_fault(monotonic(), text)
 
     def finish(self) -> Report:
-        """Ends everything, and judges what the clients recorded."""
+        """Ends the run with the failures that leave nothing to continue with, and judges what the clients recorded."""
         self._over.set()
         self._counter.stop()
-        for load in (*self._watches, *self._writes, *self._queries.values()):
+        for load in (*self._watches, *self._writes):
+            load.stop()
+        self._failing_servers.join()
+        self._fail_all_servers()
+        self.timeline.note("fault", "etcd loses its data")
+        empty_etcd(self.sites)
+        for text in wrong_refusals(self.sites):
+            self._report_fault(monotonic(), text)
+        for load in (*self._statuses.values(), *self._queries.values()):
             load.stop()
         self.report.seconds = monotonic() - self.timeline.begins
         for at, text in broken_order(one for load in self._writes for one in load.sequence):
@@ -195,18 +213,26 @@ class Bed:
             self._over.wait(one.lasts)
             self._servers.recover(one.server)
 
+    def _fail_all_servers(self) -> None:
+        """The nodes then answer with dead servers for as long as it lasts, and must say so."""
+        for server in ENDPOINTS:
+            self._servers.fail(server, "refuses")
+        deadline = monotonic() + START_TIMEOUT
+        while not all(self._dead_answers(site, only_present=True) for site in self.sites):
+            if monotonic() > deadline:
+                self._report_fault(monotonic(), "the status could not be read while all servers were dead")
+                break
+            sleep(1)
+        for server in ENDPOINTS:
+            self._servers.recover(server)
+
     def _judge(self, site: Site) -> None:
         """The answers of one node, as all other failures are judged."""
-        load, down = self._queries[site.number], self._down[site.number]
+        load = self._queries[site.number]
         for one in site.node.pauses:
             load.excuse(one.begins - MARGIN, one.ends + MARGIN)
-        waiting = [replace(one, seconds=MOST_EXCUSED * one.seconds) for one in site.node.interruptions]
-        old = outvoted(self._presence.silences(site.number), REPORTS_LAST, [one.ends for one in down])
-        check = INTERVAL + TIMEOUT
-        limits = Limits(
-            removal=EVALUATION_COUNT * INTERVAL + TIMEOUT + ALLOWANCE + EXCHANGE, outage=check + ALLOWANCE + EXCHANGE
-        )
-        excused = [*self._servers.interruptions, *waiting, *down, *old]
+        limits = Limits(removal=DETECTION, outage=INTERVAL + TIMEOUT + ALLOWANCE + EXCHANGE)
+        excused = self._excused(site)
         found = judge(self._servers.periods, load.answers, limits, excused, site.node.pauses, self.timeline.begins)
         self.report.answers += found.answers
         lost = LostTime(excused).between(load.answers[0].sent, load.answers[-1].sent)
@@ -215,6 +241,24 @@ class Bed:
             self._report_fault(at, f"{site.node.name}: {text}")
         if unanswered := load.lost:
             self._report_fault(unanswered[0], f"{site.node.name} never answered {len(unanswered)} queries")
+        applicable = self._dead_answers(site)
+        self.report.statuses += len(applicable)
+        for dead in silent_failures(applicable):
+            self._report_fault(dead.reading.sent, f"{site.node.name} {dead}")
+
+    def _excused(self, site: Site) -> list[Interruption]:
+        """When a node could not know better, or had to wait for a processor."""
+        down = self._down[site.number]
+        waiting = [replace(one, seconds=MOST_EXCUSED * one.seconds) for one in site.node.interruptions]
+        old = outvoted(self._presence.silences(site.number), REPORTS_LAST, [one.ends for one in down])
+        return [*self._servers.interruptions, *waiting, *down, *old]
+
+    def _dead_answers(self, site: Site, *, only_present: bool = False) -> list[DeadAnswer]:
+        """With `only_present`, of the servers that are dead now."""
+        periods = [period for period in self._servers.periods if period.ends == inf or not only_present]
+        lost = LostTime([*self._excused(site), *site.node.pauses])
+        readings = [*self._statuses[site.number].readings]
+        return dead_answers(periods, self._queries[site.number].answers, readings, DETECTION, lost)
 
     def _find_lost_writes(self) -> None:
         for site in self.sites:

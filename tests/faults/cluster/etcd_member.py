@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 from collections.abc import Mapping, Sequence
@@ -74,6 +75,10 @@ class EtcdMember:
         if self._process and self.runs:
             self._process.kill()
             self._process.wait(STOP_TIMEOUT)
+
+    def lose_data(self) -> None:
+        """Removes all that it has stored. It must not run."""
+        shutil.rmtree(self.folder / "data")
 
     def pause(self) -> None:
         """Stops its process until `resume`."""

@@ -59,10 +59,12 @@ def run(folder: Path, seed: int) -> None:
             ("overrides last although a clock is wrong", lambda: late.append(checks.overrides_last(trio))),
             ("a switch while the connection breaks", lambda: checks.switch_while_the_connection_breaks(trio, random)),
             ("a request that is sent again after a switch", lambda: checks.repeated_request(trio)),
+            ("a primary that was cut off returns", lambda: checks.primary_that_was_cut_off(trio)),
             ("a dead primary, and a replica that lacks writes", lambda: checks.dead_primary(trio)),
             ("the overrides end in time", lambda: late.pop()()),
             ("an old backup at the primary", lambda: checks.restored_backup(trio)),
             ("a first node that dies before a change", lambda: checks.first_node_dies_before_a_change(trio)),
+            ("no node has hidden a dead server in its answers", lambda: checks.no_silent_failure(trio)),
         ):
             began = monotonic()
             trio.timeline.note("check", name)

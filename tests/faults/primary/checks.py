@@ -11,7 +11,8 @@ from functools import partial
 from random import Random
 from time import monotonic, sleep
 
-from faults.primary.trio import SITES, Trio, address, lost
+from faults.cluster.silent_failures import silent_failures
+from faults.primary.trio import NAME, SITES, Trio, address, lost
 
 SILENT = 15.0
 """Seconds after which nodes know that another one is gone."""
@@ -110,6 +111,28 @@ def repeated_request(trio: Trio) -> None:
     trio.request(1, "POST", "/v1/nodes/promote")
 
 
+def primary_that_was_cut_off(trio: Trio) -> None:
+    """It gives up its own writes of a zone, and then has the serial of the others."""
+    trio.until("ns1 is the primary", lambda: trio.primaries() == [1])
+    trio.network.part([[1], [2, 3]])
+    for number in range(BEHIND):
+        trio.request(1, "PATCH", f"/v1/access_domains/{NAME}/A", {"ttl": 100 + number})
+    trio.request(2, "POST", "/v1/nodes/promote")
+    trio.request(2, "PATCH", f"/v1/access_domains/{NAME}/A", {"ttl": 99})
+    trio.repair()
+    trio.until("ns1 follows ns2", lambda: trio.primaries() == [2] and accepts_writes(trio, 1))
+    trio.until("all nodes have one serial", lambda: len({trio.serial(number) for number in SITES}) == 1)
+    for saved in trio.nodes[1].state.glob("unreplicated-*"):
+        saved.unlink()
+    trio.request(1, "POST", "/v1/nodes/promote")
+
+
+def no_silent_failure(trio: Trio) -> None:
+    """No node has reported "no problems" while it answered with a dead server."""
+    faults = [f"ns{number} {dead}" for number in SITES for dead in silent_failures(trio.dead_answers(number))]
+    assert not faults, "; ".join(faults)
+
+
 def dead_primary(trio: Trio) -> None:
     """The replicas send one alert, and the one that is promoted takes the writes of the other."""
     with writing(trio, 1) as acknowledged:
@@ -130,6 +153,7 @@ def dead_primary(trio: Trio) -> None:
     trio.until("an alert about the server", lambda: alerts_since(trio, before))
     sleep(4)
     assert len(found := alerts_since(trio, killed)) == 2, f"{len(found)} alerts for two events: {found}"
+    trio.until("the status is read beside dead answers", lambda: trio.dead_answers(2) and trio.dead_answers(3))
     trio.servers.recover("server")
     assert all(trio.reachable(one) == {"ns2", "ns3"} for one in (2, 3)), "the replicas lose sight of each other"
     promote = partial(trio.nodes[2].api.request, "POST", "/v1/nodes/promote", within=60)

@@ -5,16 +5,26 @@ from __future__ import annotations
 import subprocess
 import threading
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from time import monotonic, sleep
 from typing import Any
 
+import dns.message
+import dns.query
+
+from faults.cluster.bed import DETECTION, MOST_EXCUSED, REPORTS_LAST
 from faults.cluster.network import BED, Network, access_address, cluster_address, inside
+from faults.cluster.silent_failures import DeadAnswer, StatusWatch, dead_answers
 from faults.testbed.clock import Clock, library
+from faults.testbed.documents import INTERVAL
 from faults.testbed.http_api import Reply
+from faults.testbed.judge import LostTime
 from faults.testbed.node import COMMAND, Node
+from faults.testbed.queries import QueryLoad, Question
 from faults.testbed.servers import Servers
+from faults.testbed.testbed import ALLOWANCE
 from faults.testbed.timeline import Timeline
 
 SITES = (1, 2, 3)
@@ -22,6 +32,19 @@ SERVER = "10.77.0.11"
 ALERTS = 9000
 FAST, AHEAD = 3, 600
 """The node whose clock is ahead, and by how many seconds."""
+
+NAME = "www.example.com"
+ZONE: dict[str, Any] = {
+    "name": "example.com",
+    "secondaries": ["127.0.0.9"],
+    "records": [{"type": "NS", "data": ["ns1.example.net."]}],
+}
+
+QUERY_PAUSE = 0.1
+"""Seconds between two queries to a node."""
+
+DOCUMENTED = max(DETECTION, REPORTS_LAST + INTERVAL + ALLOWANCE)
+"""Seconds after which a dead server is gone from the answers, also if another node falls silent at the same time."""
 
 TIMEOUT = 60.0
 """Seconds until something counts as not happening at all, on a busy machine too."""
@@ -36,6 +59,13 @@ class Trio:
         self.servers = Servers({"server": SERVER}, self.timeline)
         self._folder = folder
         self.nodes = {number: self._node(number) for number in SITES}
+        self._statuses = {number: StatusWatch(node) for number, node in self.nodes.items()}
+        self._queries = {number: self._query_load(node) for number, node in self.nodes.items()}
+
+    def _query_load(self, node: Node) -> QueryLoad:
+        question = Question(NAME, ("server",), ordered=False)
+        source = f"answer of {node.name}"
+        return QueryLoad((node.host, node.dns), [question], {SERVER: "server"}, self.timeline, source, QUERY_PAUSE)
 
     def _node(self, number: int) -> Node:
         clock, state = Clock(self._folder / f"clock{number}"), self._folder / f"ns{number}"
@@ -75,9 +105,27 @@ class Trio:
                 address("value"),
                 address("held"),
             ],
+            "zones": [ZONE],
+            "pools": [{"name": "servers", "addresses": ["server"]}],
+            "access_domains": [{"name": NAME, "enabled": True, "pools": ["servers"]}],
         }
         self.request(1, "POST", "/v1/apply", documents)
         self.until("all nodes know each other", lambda: all(len(self.reachable(one)) == 3 for one in SITES))
+        for load in (*self._queries.values(), *self._statuses.values()):
+            load.start()
+
+    def dead_answers(self, number: int) -> list[DeadAnswer]:
+        """The readings of a node's status, since the start, that have to report a problem."""
+        waiting = [replace(one, seconds=MOST_EXCUSED * one.seconds) for one in self.nodes[number].interruptions]
+        lost_time = LostTime([*waiting, *self.servers.interruptions])
+        readings = [*self._statuses[number].readings]
+        return dead_answers(self.servers.periods, self._queries[number].answers, readings, DOCUMENTED, lost_time)
+
+    def serial(self, number: int) -> int:
+        """That of the zone, as a node answers it."""
+        node = self.nodes[number]
+        query = dns.message.make_query(ZONE["name"], "SOA")
+        return int(dns.query.tcp(query, node.host, TIMEOUT, node.dns).answer[0][0].serial)
 
     def request(self, number: int, method: str, path: str, body: object = None, key: str = "") -> Reply:
         """The reply of a node, which must accept the request."""
