@@ -227,7 +227,7 @@ def _json_of(response: httpx.Response) -> Any:
     if "CommonName" in text:
         remedy = f"with a login, the certificate in {CLIENT_CERTIFICATE} must have no common name"
     else:
-        remedy = "is this the address for clients of etcd, which is usually on port 2379?"
+        remedy = "this is probably not the address for clients of etcd, which is usually on port 2379"
     raise httpx.HTTPError(f"HTTP {response.status_code} {text!r}: {remedy}")
 
 

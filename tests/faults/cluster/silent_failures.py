@@ -77,21 +77,21 @@ def dead_answers(
     applicable = []
     for outage in (period for period in periods if not period.up):
         server = outage.server
-        telling = [
+        relevant = [
             answer
             for answer in ordered
             if outage.begins <= answer.sent <= answer.received <= outage.ends
             and server in answer.present | answer.absent
         ]
-        sent = [answer.sent for answer in telling]
+        sent = [answer.sent for answer in relevant]
         for reading in readings:
             before = bisect_left(sent, reading.sent) - 1
             after = bisect_right(sent, reading.received)
-            if before < 0 or after == len(telling):
+            if before < 0 or after == len(relevant):
                 continue
             dead_for = sent[before] - outage.begins
             is_overdue = dead_for - lost.between(outage.begins, sent[before]) > documented
-            if is_overdue and all(server in answer.present for answer in telling[before : after + 1]):
+            if is_overdue and all(server in answer.present for answer in relevant[before : after + 1]):
                 applicable.append(DeadAnswer(server, dead_for, reading))
     return applicable
 

@@ -295,7 +295,7 @@ REASONS = {
     "`trunkline promote` 提升另一节点之前，写操作会被拒绝",
     "nodes_unreachable": "节点 {nodes:、} 无法访问；本节点继续应答和故障切换",
     "nodes_differ": "节点 {nodes:、} 按同一配置版本给出不同应答；请查看其日志",
-    "serials_differ": "节点 {nodes:、} 运行较旧的版本，其应答的区域序列号与本节点不同，辅助服务器可能忽略它的变更：请升级该节点",
+    "serials_differ": "节点 {nodes:、} 运行较旧的版本，其应答的区域序列号与本节点不同，辅助服务器可能忽略该节点的变更：请升级该节点",
     "nodes_lag": "节点 {nodes:、} 未按最新配置应答；请查看其日志",
     "revision_waits": "配置版本 {revision} 正在等待先行应用的节点：{causes:，}",
     "first_node_behind": "{node} 尚未按该配置版本正确应答[（{cause}）]",
