@@ -106,10 +106,9 @@ async def read_written(
     node: ThisNode,
     token: Annotated[str, Query(min_length=1, max_length=64)],
     digest: Annotated[str, Query(max_length=64)],
-    former_digest: Annotated[str, Query(max_length=64, description="of the request before its token was renamed")] = "",
 ) -> Write | None:
     """Null if there is none."""
-    return await node.store.written_with(ClientToken(token, digest, former_digest))
+    return await node.store.written_with(ClientToken(token, digest))
 
 
 @router.add("GET /replication/promotions", REPLICAS, "The writes that made a node the primary")

@@ -11,7 +11,7 @@ from uuid import uuid4
 from pydantic import TypeAdapter, ValidationError
 
 from trunkline.documents.node_documents import Promotion
-from trunkline.errors import NotTrunkline, TrunklineError, Unauthorized
+from trunkline.errors import Conflict, NotTrunkline, TrunklineError, Unauthorized
 from trunkline.probes.agent_protocol import Reports
 from trunkline.reasons.reason import Reason
 from trunkline.replication.same_name import PROCESS
@@ -99,8 +99,13 @@ class PrimaryNode:
 
     async def written_with(self, token: ClientToken) -> Write | None:
         """See Source.written_with."""
-        query = {"token": token.value, "digest": token.digest, "former_digest": token.former_digest}
-        return await self._request(self._http, WRITTEN, "GET", "/written", params=query)
+        query = {"token": token.value, "digest": token.digest}
+        try:
+            return await self._request(self._http, WRITTEN, "GET", "/written", params=query)
+        except Conflict:
+            if not token.former_digest:
+                raise
+        return await self.written_with(ClientToken(token.value, token.former_digest))
 
     async def earlier_writes(self, before: Revision) -> tuple[Write, ...]:
         """See Source.earlier_writes."""
