@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from trunkline.documents.copy_on_write import changed_keys
 from trunkline.lines.ranges import ClientClasses
-from trunkline.steering.choice import Draw as Draw
+from trunkline.policies.policy import Draw as Draw
 
 
 class Group(NamedTuple):
