@@ -10,6 +10,8 @@ from hosting import answer, change, client_table, group, steered, zone
 from processes import eventually
 
 from trunkline.engine import Counters, Engine
+from trunkline.node.overload import LostQueryWatch
+from trunkline.node.problems import Problems
 
 ZONE = zone("example.com", "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300")
 WWW = steered("www.example.com", answer(group("192.0.2.1")), plan=(0,))
@@ -45,3 +47,23 @@ def test_after_an_overflow_existing_names_are_answered_and_invented_ones_are_not
     assert counters.socket_overflowed > 0
     assert counters.responses["NOERROR"] == received - received // 3
     assert counters.socket_shed > counters.responses["NXDOMAIN"]
+
+
+def test_losses_that_continue_are_a_problem_until_they_have_ended(engine: Engine) -> None:
+    problems = Problems()
+    watch = LostQueryWatch(problems, engine)
+    assert watch.lost_queries() == 0
+    counters = answer_backlog(engine, rounds=1000)
+    assert watch.lost_queries() > counters.socket_overflowed > 0
+    looks = [
+        (0, 5, False),
+        (2, 9, False),
+        (4, 9, False),
+        (6, 10, False),
+        (8, 11, True),
+        (37, 11, True),
+        (38, 11, False),
+    ]
+    for now, lost, is_problem in looks:
+        watch.update(lost, now)
+        assert bool(problems.present) == is_problem, now

@@ -42,7 +42,7 @@ from trunkline.node.documents_file import DOCUMENTS, DocumentsFile
 from trunkline.node.event_log import EventLog
 from trunkline.node.health_checks import HealthChecks
 from trunkline.node.node_status import NodeStatus
-from trunkline.node.overload import OverloadWatch
+from trunkline.node.overload import LostQueryWatch, OverloadWatch
 from trunkline.node.own_changes import OwnChanges
 from trunkline.node.problems import NodeProblem, Problems
 from trunkline.node.publish_loop import PublishLoop
@@ -363,6 +363,7 @@ class Node(NodeStatus):
             self._check_problems.watch,
             self.blind_spots.run,
             self.overload.run,
+            LostQueryWatch(self.problems, self.engine).run,
             self._log_queries,
             self._state_file.save_loop,
             self.recorder.run,

@@ -1,12 +1,15 @@
-"""Reports the addresses that get more queries than their `capacity`, as the survivor of a failover may."""
+"""Reports overload: of an address above its `capacity`, as the survivor of a failover may be, and of this node."""
 
 from __future__ import annotations
 
 import asyncio
+import math
+import time
 from collections.abc import Callable, Mapping
 
 from trunkline.documents.pool import Address
-from trunkline.node.problems import OVERLOAD, Problems
+from trunkline.engine import Engine
+from trunkline.node.problems import DNS_OVERLOAD, OVERLOAD, Problems
 from trunkline.node.publisher import EngineState
 from trunkline.node.query_rates import QueryMeter
 from trunkline.reasons.reason import Reason
@@ -25,6 +28,9 @@ ENDS_BELOW = 0.9
 
 MAX_NAMED = 5
 """Addresses that the problem names."""
+
+LOSSES_END = 30.0
+"""Seconds without a lost query after which that problem ends, so that the waves of a flood are a single problem."""
 
 
 class OverloadWatch:
@@ -72,3 +78,38 @@ class OverloadWatch:
             capacities = {name: address.capacity for name, address in addresses.items() if address.capacity}
             self._capacities = addresses, capacities
         return capacities
+
+
+class LostQueryWatch:
+    """Reports that queries are lost because they arrive too fast, if that is so in two looks in a row."""
+
+    def __init__(self, problems: Problems, engine: Engine) -> None:
+        self._problems = problems
+        self._engine = engine
+        self._lost: int | None = None
+        self._was_losing = False
+        self._last_loss = -math.inf
+
+    async def run(self) -> None:
+        """Until cancelled."""
+        while True:
+            self.update(self.lost_queries(), time.monotonic())
+            await asyncio.sleep(INTERVAL)
+
+    def update(self, lost: int, now: float) -> None:
+        """`lost` is the number of lost queries so far, `now` a monotonic time."""
+        is_losing = self._lost is not None and lost > self._lost
+        if is_losing:
+            self._last_loss = now
+        if is_losing and self._was_losing:
+            self._problems.report(DNS_OVERLOAD, Reason(DNS_OVERLOAD))
+        elif now - self._last_loss >= LOSSES_END:
+            self._problems.clear(DNS_OVERLOAD)
+        self._lost = lost
+        self._was_losing = is_losing
+
+    def lost_queries(self) -> int:
+        """At the sockets and through AF_XDP, since the process started."""
+        counters = self._engine.counters()
+        at_interfaces = sum(state.overflowed for state in self._engine.xdp_states())
+        return counters.socket_overflowed + counters.socket_shed + counters.shed + at_interfaces

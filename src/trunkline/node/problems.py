@@ -21,8 +21,8 @@ ROLLOUT, CLOCKS = "rollout", "clocks_differ"
 CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF = "cannot_check", "locations_silent", "locations_cut_off"
 """The codes for checks that no location can run, locations without reports, and locations that reach no server."""
 
-OVERLOAD = "overload"
-"""The code for addresses that get more queries than their capacity."""
+OVERLOAD, DNS_OVERLOAD = "overload", "dns_overload"
+"""The codes for addresses that get more queries than their capacity, and for more than this node can answer."""
 
 SHARED = frozenset({ROLLOUT, CLOCKS, CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF})
 """Several nodes have these problems at the same time, and one of them sends the alert."""
