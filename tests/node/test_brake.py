@@ -31,7 +31,9 @@ async def test_changes_above_the_limit_are_frozen(tmp_path: Path) -> None:
         await wait_until_frozen(harness)
         assert harness.query("one.example.com") == {"192.0.2.1"}
         assert not harness.node.publisher.current.addresses["left"].available
-        assert "1 of 2 lines" in str(harness.node.publisher.held.reason)
+        assert "would change 1 time within 60 s, and the brake allows 20 % of 2 lines" in str(
+            harness.node.publisher.held.reason
+        )
 
 
 async def test_frozen_changes_are_published_when_an_operator_releases_them(tmp_path: Path) -> None:
