@@ -211,7 +211,8 @@ def test_an_old_report_that_another_node_passes_on_does_not_replace_a_later_one(
     health_state.add_reports([report(LEFT, TaskState.ALERT, location="there", checked=4.0)], 4.0)
     assert health_state.add_reports([old], 5.0) == set()
     assert health_state.verdicts[LEFT].state is TaskState.ALERT
-    assert health_state.add_reports([old], 9.5) == {"left"}  # the later one has expired
+    assert health_state.add_reports([old], 9.5) == set()  # both have expired
+    assert health_state.add_reports([replace(old, expires=20.0)], 9.5) == {"left"}
 
 
 def test_reports_are_still_accepted_when_the_clock_is_set_back() -> None:

@@ -120,6 +120,27 @@ def test_a_location_that_cannot_check_is_like_a_silent_one():
     assert reports.status().available
 
 
+def test_the_time_also_runs_out_if_the_last_check_of_a_location_that_cannot_check_is_unknown():
+    """So it is after a restart of a node that is itself the location."""
+    reports = Reports()
+    reports.health.add_reports([Report(TASK, "m1", DOWN, text("seen"), 0.0, expires=reports.now)], reports.now)
+    reports.send(3599, m1=DOWN, unable=True)
+    assert not reports.status().available
+    reports.send(1, m1=DOWN, unable=True)
+    assert reports.status().available
+
+
+def test_an_earlier_success_that_another_node_passes_on_does_not_end_it():
+    """The agent lost that node before it lost the server."""
+    reports = Reports()
+    earlier = reports.now
+    reports.send(10, m1=DOWN)
+    reports.send(100)
+    passed_on = Report(TASK, "m1", UP, text("seen"), 0.0, expires=reports.now, checked=earlier)
+    reports.health.add_reports([passed_on], reports.now)
+    assert not reports.status().available
+
+
 CARRIERS = ["cn_telecom_guizhou", "cn_telecom_beijing", "mobile", "default"]
 REGIONS = ["cn_region_guizhou", "cn_region_yunnan", "cn_region_beijing", "oversea", "default"]
 CLIENTS = [chain(carrier, region) for carrier in CARRIERS for region in REGIONS]

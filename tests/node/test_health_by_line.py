@@ -298,3 +298,27 @@ async def test_fastest_does_not_leave_a_server_that_the_brake_holds(tmp_path):
         for now in (0, LASTING):
             await node.rankings.update(now)
         assert {order.active for one in node.config.rankings.values() for order in one.orders} == {"Left"}
+
+
+@pytest.mark.parametrize(
+    ("on_mobile", "elsewhere", "silent_for", "answer"),
+    [
+        pytest.param(TaskState.ALERT, TaskState.OK, 1000, RIGHT, id="a failure stands"),
+        pytest.param(TaskState.ALERT, TaskState.OK, 4000, LEFT, id="a failure that has ended does not return"),
+        pytest.param(TaskState.OK, TaskState.ALERT, 1000, RIGHT, id="an old success does not bring back a dead server"),
+    ],
+)
+async def test_a_location_that_was_silent_before_a_restart_is_silent_after_it(
+    tmp_path, on_mobile, elsewhere, silent_for, answer
+):
+    harness = await started(tmp_path, given.monitor("web", port=80, interval=60, places=[*PLACES]))
+    async with harness.running():
+        await harness.first_checks()
+        report(harness, "left", "m", on_mobile, lasts=185, later=-silent_for)
+        report(harness, "left", "tu", elsewhere)
+        await harness.put(given.address("other", "192.0.2.9"))  # so that the reports are saved
+    harness = harness.restarted()
+    async with harness.running():
+        await harness.first_checks()
+        assert harness.query(ONE, MOBILE) == answer
+        assert harness.node.health.reporting_locations(time.time()) == {"t", "u"}

@@ -195,8 +195,9 @@ class HealthState:
         former = places.get(report.place)
         if not report.unable:
             self.recent.note(report)
-        elif former:
-            report = replace(report, checked=former.checked)  # its state is that of the last check
+        elif former and former.state is not TaskState.NO_DATA:
+            # Its state is that of the last check. If that time is unknown, it must not advance with each report.
+            report = replace(report, checked=former.checked or min(former.expires, now))
         if former and _is_undecided(report) and former.state is not TaskState.NO_DATA:
             return False
         places[report.place] = report
@@ -232,5 +233,7 @@ def _is_undecided(report: Report) -> bool:
 
 
 def _is_outdated(report: Report, known: Report | None, now: float) -> bool:
-    """Whether the known report of the location counts, and is on a later check."""
-    return known is not None and known.expires > now and 0 < report.checked < known.checked - CHECK_TIME_TOLERANCE
+    """Whether the known report of the location is on a later check, unless only the new one counts."""
+    if known is None or known.expires <= now < report.expires:
+        return False
+    return 0 < report.checked < known.checked - CHECK_TIME_TOLERANCE

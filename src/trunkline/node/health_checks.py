@@ -86,17 +86,19 @@ class HealthChecks:
     def take(self, reports: Iterable[Report], *, pass_on: bool = True) -> None:
         """Adds reports of any location."""
         reports = tuple(reports)
-        self._follow_clock()
-        self.changed |= self.health.add_reports(reports, time.time())
+        self.changed |= self.health.add_reports(reports, self.now())
         for listener in self.listeners if pass_on else ():
             listener(reports)
         self._reported()
 
-    def _follow_clock(self) -> None:
-        clock = time.time() - time.monotonic()
+    def now(self) -> float:
+        """The time in seconds since the epoch. If the clock was set, the times in the reports are adjusted first."""
+        now = time.time()
+        clock = now - time.monotonic()
         if abs(step := clock - self._clock) > CLOCK_STEP:
             self.health.follow_clock(step)
             self._clock = clock
+        return now
 
     def take_changed(self) -> set[str]:
         """Returns and clears `changed`."""
@@ -128,9 +130,19 @@ class HealthChecks:
     def _earlier_reports(self, config: Config) -> list[Report]:
         """The loaded reports of other locations, with new expiry times.
 
-        Without them the location that reports first after a start would decide alone.
+        Without them the location that reports first after a start would decide alone. A report that had expired before
+        the last check of its task stays expired: its location was silent.
         """
-        known, self._earlier = self._earlier, ()
-        monitors, now = config.monitors, time.time()
-        kept = [(report, monitors.get(report.task.monitor)) for report in known]
-        return [replace(report, expires=now + lasts(monitor)) for report, monitor in kept if monitor]
+        loaded, self._earlier = self._earlier, ()
+        own_checks = ((task, tally.checked) for (task, _), tally in self.scheduler.tallies.items())
+        last_check: dict[Task, float] = {}
+        for task, checked in (*own_checks, *((report.task, report.checked) for report in loaded)):
+            last_check[task] = max(checked, last_check.get(task, 0.0))
+        now = time.time()
+        reports = []
+        for report in loaded:
+            if monitor := config.monitors.get(report.task.monitor):
+                was_silent = report.expires < last_check[report.task]
+                expires = min(report.expires, now) if was_silent else now + lasts(monitor)
+                reports.append(replace(report, expires=expires))
+        return reports

@@ -49,8 +49,10 @@ class ReportQueue:
 
 
 def _may_stand(report: Report, config: Config, now: float) -> bool:
-    """Whether an expired report may still decide for its line. A node that has just joined needs it too."""
-    return config.settings.by_line and now - report.checked < config.settings.stale_seconds
+    """Whether an expired report may still decide for its line, by the settings or for the policy `fastest`. A node that
+    has just joined needs it too."""
+    do_lines_decide = config.settings.by_line or bool(config.rankings)
+    return do_lines_decide and now - report.checked < config.settings.stale_seconds
 
 
 def _ends(report: Report, config: Config) -> float:
