@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 from in_process_node import MOBILE, UP, NodeHarness, two_names
-from test_health_by_line import ONE, RIGHT, alerts, all_up, cut_mobile, started
+from test_health_by_line import ONE, RIGHT, alerts, all_up, cut_mobile, report, started
 
 import given
 from trunkline.control import object_status
@@ -50,13 +50,14 @@ class Watched:
             self.now += 1
             for place, signs in results.items():
                 for address, sign in zip(("left", "right"), signs, strict=False):
-                    report = replace(RESULTS[sign], task=Task(address, "web", 80), place=place, expires=self.now + 4)
-                    self.health.add_reports([report], self.now)
+                    result = replace(RESULTS[sign], task=Task(address, "web", 80), place=place, expires=self.now + 4)
+                    self.health.add_reports([result], self.now)
             await self.watch.update(self.now, self.now)
         return {problem.code: problem.message for problem in self.problems.present}
 
 
 BY_LINE = Settings(by_line=True)
+SLOW = given.monitor(port=80, interval=60, places=[*PLACES])
 LEFT_LOST = {"m": "?+", "t": "?+"}
 
 CASES = {
@@ -75,7 +76,9 @@ CASES = {
     "an agent is starting": ((BY_LINE,), 50, {"t": "++"}, []),
     "the agent of a line has never reported": ((BY_LINE,), 62, {"t": "++"}, ["locations_silent"]),
     "no agent reports on one address": ((), 62, {"m": "+", "t": "+"}, ["locations_silent"]),
-    "a location reaches nothing": ((), 6, {"m": "--", "t": "++"}, ["locations_cut_off"]),
+    "a location reaches nothing": ((), 9, {"m": "--", "t": "++"}, ["locations_cut_off"]),
+    "the others have not checked again yet": ((SLOW,), 70, {"m": "--", "t": "++"}, []),
+    "now they have": ((SLOW,), 80, {"m": "--", "t": "++"}, ["locations_cut_off"]),
     "it reaches something": ((), 100, {"m": "-+", "t": "++"}, []),
 }
 
@@ -114,6 +117,24 @@ async def test_an_agent_that_stops_is_a_problem_soon_after_its_reports_expire(se
 async def test_a_fault_that_is_reported_already_is_not_reported_twice(has_local_fault):
     watched = Watched(given.monitor(port=80), has_local_fault=has_local_fault)
     assert bool(await watched.run(5, here="??")) != has_local_fault
+
+
+async def test_a_restarted_node_that_is_confirming_a_failure_is_not_late():
+    watched = Watched(given.monitor(port=80, interval=60, places=["here"]))
+    unconfirmed = replace(REPORT, place="here", checked=1.0)
+    watched.health.add_reports([replace(unconfirmed, task=task) for task in watched.health.expected], 1.0)
+    assert await watched.run(120) == {}
+
+
+async def test_a_clock_that_is_set_back_does_not_hide_that_all_agents_are_silent(tmp_path, monkeypatch):
+    harness = await started(tmp_path)
+    node = harness.node
+    async with harness.running():
+        await harness.first_checks()
+        report(harness, "left", PLACES, lasts=1)
+        real_time = time.time
+        monkeypatch.setattr(time, "time", lambda: real_time() - 86_400)
+        await harness.wait_until(lambda: not node.health.reporting_locations(time.time()))
 
 
 async def test_a_node_that_cannot_check_shows_it_until_it_can(tmp_path):

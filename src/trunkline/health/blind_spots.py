@@ -38,12 +38,12 @@ class BlindSpots:
 
     unchecked  the tasks of addresses in use that no location runs, for all clients or for a line
     silent     the locations whose reports have all expired
-    cut_off    the locations that reach no address, although others reach some of them
+    cut_off    the locations that reach no address, although others reach some of them; with these tasks
     """
 
     unchecked: list[Unchecked] = field(default_factory=list)
     silent: set[str] = field(default_factory=set)
-    cut_off: set[str] = field(default_factory=set)
+    cut_off: dict[str, set[Task]] = field(default_factory=dict)
 
 
 def find_blind_spots(
@@ -53,7 +53,7 @@ def find_blind_spots(
     spots = BlindSpots()
     reporting = set[str]()
     reaching = set[str]()
-    unreached: dict[str, set[str]] = {}
+    unreached: dict[str, set[Task]] = {}
     for task, rules in expected.items():
         by_place = reports.get(task, {})
         last = [report for report in tuple(by_place.values()) if report.place in rules.places]
@@ -67,19 +67,21 @@ def find_blind_spots(
                 spots.unchecked += (Unchecked(task, line, place, by_place.get(place)) for place in sorted(places))
     spots.unchecked = [spot for spot in spots.unchecked if _depends_on_checks(spot.task.address, config)]
     spots.silent -= reporting
-    spots.cut_off = {place for place, addresses in unreached.items() if len(addresses) >= MIN_UNREACHED} - reaching
+    for place, tasks in unreached.items():
+        if place not in reaching and len({task.address for task in tasks}) >= MIN_UNREACHED:
+            spots.cut_off[place] = tasks
     return spots
 
 
 def _note_results(
-    task: Task, results: Mapping[str, TaskState], reaching: set[str], unreached: dict[str, set[str]]
+    task: Task, results: Mapping[str, TaskState], reaching: set[str], unreached: dict[str, set[Task]]
 ) -> None:
     """For a task that succeeds somewhere."""
     for place, state in results.items():
         if state is TaskState.OK:
             reaching.add(place)
         elif state is TaskState.ALERT:
-            unreached.setdefault(place, set()).add(task.address)
+            unreached.setdefault(place, set()).add(task)
 
 
 def _lines_without_checks(

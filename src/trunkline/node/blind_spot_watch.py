@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Collection, Hashable, Sequence
 
 from trunkline.documents.config import Config
+from trunkline.documents.failover_time import detection_time
 from trunkline.health.blind_spots import BlindSpots, Unchecked, find_blind_spots
 from trunkline.health.health_state import HealthState
+from trunkline.health.observation import Task
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.node.check_problems import ENDS
 from trunkline.node.problems import CANNOT_CHECK, LOCATIONS_CUT_OFF, LOCATIONS_SILENT, Problems
@@ -32,7 +34,8 @@ MAX_NAMED = 5
 
 
 class BlindSpotWatch:
-    """`here` is this location. `has_local_fault` says whether another problem explains why it cannot check."""
+    """`here` is this location. `has_local_fault` says whether another problem explains why it cannot check.
+    `clock` returns the time to compare reports with."""
 
     def __init__(
         self,
@@ -41,19 +44,21 @@ class BlindSpotWatch:
         config: Callable[[], Config],
         here: str,
         has_local_fault: Callable[[], bool],
+        clock: Callable[[], float] = time.time,
     ) -> None:
         self._problems = problems
         self._health = health
         self._config = config
         self._here = here
         self._has_local_fault = has_local_fault
+        self._clock = clock
         self._first_seen: dict[Hashable, float] = {}
         self._seen: dict[Hashable, float] = {}
         self._last_unable = -math.inf
 
     async def run(self) -> None:
         """Until cancelled."""
-        await repeat(lambda: self.update(time.time(), time.monotonic()), INTERVAL)
+        await repeat(lambda: self.update(self._clock(), time.monotonic()), INTERVAL)
 
     async def update(self, now: float, monotonic: float) -> None:
         """One look, at that time in seconds since the epoch and of a monotonic clock."""
@@ -72,7 +77,11 @@ class BlindSpotWatch:
         silent = {place for place in spots.silent & agents if has_lasted((LOCATIONS_SILENT, place), SILENT_AFTER)}
         without_reports = [spot for spot in unchecked if spot.place != self._here and not _says_why(spot, now)]
         silent.update(spot.place for spot in without_reports)
-        cut_off = {place for place in spots.cut_off if has_lasted((LOCATIONS_CUT_OFF, place), SILENT_AFTER)}
+        cut_off = {
+            place
+            for place, tasks in spots.cut_off.items()
+            if has_lasted((LOCATIONS_CUT_OFF, place), SILENT_AFTER + _one_round(tasks, config))
+        }
         if unable:
             self._last_unable = monotonic
             self._report_unable(unable, now)
@@ -82,10 +91,16 @@ class BlindSpotWatch:
         self._problems.note_about(LOCATIONS_CUT_OFF, cut_off, Reason(LOCATIONS_CUT_OFF, places=tuple(sorted(cut_off))))
 
     def _unexplained(self, spots: BlindSpots) -> Sequence[Unchecked]:
-        """Without the tasks of this location that wait for their first check, or that another problem covers."""
+        """Without the tasks of this location that wait for a result, or that another problem covers."""
         if spots.unchecked and self._has_local_fault():
             return [spot for spot in spots.unchecked if spot.place != self._here]
-        return [spot for spot in spots.unchecked if spot.place != self._here or spot.task not in self._health.pending]
+        return [spot for spot in spots.unchecked if spot.place != self._here or not self._awaits_result(spot)]
+
+    def _awaits_result(self, spot: Unchecked) -> bool:
+        """Before the first check, or while checks fail that do not yet disprove the state from before a restart: their
+        reports have expired from the start."""
+        is_unconfirmed = spot.report is not None and spot.report.expires < spot.report.checked
+        return is_unconfirmed or spot.task in self._health.pending
 
     def _key_and_delay(self, spot: Unchecked, now: float) -> tuple[Hashable, float]:
         """What must last, and for how many seconds, until the spot is a problem."""
@@ -106,6 +121,12 @@ class BlindSpotWatch:
         effect = _no_failover(spots) if spots else None
         reason = Reason(LOCATIONS_SILENT, places=tuple(sorted(places)), effect=effect)
         self._problems.note_about(LOCATIONS_SILENT, places, reason)
+
+
+def _one_round(tasks: Collection[Task], config: Config) -> float:
+    """Seconds by which other locations may notice later that the servers of these tasks have failed or recovered."""
+    monitors = filter(None, map(config.monitors.get, {task.monitor for task in tasks}))
+    return max((detection_time(monitor.interval, monitor.timeout, 1) for monitor in monitors), default=0.0)
 
 
 def _says_why(spot: Unchecked, now: float) -> bool:

@@ -128,7 +128,12 @@ class Node(NodeStatus):
         self.token_uses = TokenUses()
         self._check_problems = CheckProblems(self.problems, self.scheduler)
         self.blind_spots = BlindSpotWatch(
-            self.problems, self.health, lambda: self.publisher.compiled.config, place, self._check_problems.has_fault
+            self.problems,
+            self.health,
+            lambda: self.publisher.compiled.config,
+            place,
+            self._check_problems.has_fault,
+            self._checks.now,
         )
         self.overload = OverloadWatch(self.problems, self.recorder.meter, lambda: self.publisher.published)
         self._changes = ChangeFeed()
