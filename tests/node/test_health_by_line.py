@@ -17,7 +17,7 @@ from trunkline.control.documents.scenario import draft
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import BrakeRelease, FoundLines
-from trunkline.documents.settings import Brake, Settings
+from trunkline.documents.settings import AlertSettings, Brake, Settings
 from trunkline.errors import DocumentError
 from trunkline.health.observation import Report, Task
 from trunkline.node import by_line
@@ -322,3 +322,27 @@ async def test_a_location_that_was_silent_before_a_restart_is_silent_after_it(
         await harness.first_checks()
         assert harness.query(ONE, MOBILE) == answer
         assert harness.node.health.reporting_locations(time.time()) == {"t", "u"}
+
+
+async def test_a_location_that_falls_silent_or_returns_causes_no_alert_by_its_vote_in_a_region(tmp_path):
+    in_beijing = (Location(name=name, lines=(PLACES[name], "cn_region_beijing")) for name in "mu")
+    harness = await started(tmp_path, Settings(by_line=True, alerts=AlertSettings(flapping_seconds=0)), *in_beijing)
+    async with harness.running():
+        await all_up(harness)
+        await cut_mobile(harness)
+        await alerts(harness, 1)
+        for lasts, lines_down in ((0, 1), (600, 2)):
+            report(harness, "left", "m", TaskState.ALERT, lasts=lasts)
+            report(harness, "left", "u", later=10)
+            await harness.wait_until(
+                lambda count=lines_down: len(harness.node.publisher.current.addresses["left"].down_lines) == count
+            )
+            report(harness, "right", "t", TaskState.OK if lasts else TaskState.ALERT)  # its alert would come later
+            await alerts(harness, 1 + lines_down)
+        assert await alerts(harness, 3) == [
+            "left is down for China Mobile",
+            "right is down for China Telecom",
+            "right is up again",
+        ]
+        report(harness, "left", "m")
+        assert (await alerts(harness, 4))[3] == "left is up again"

@@ -133,6 +133,8 @@ def alert_event(kind: Subject, before: StatusRecord | None, after: StatusRecord 
     if was == now == _SOME_LINES:
         was, now = _newly_down(after, before), _newly_down(before, after)
         was = was and not now
+        if _only_wider_lines_differ(before, after) and (not now or _is_stale(before) != _is_stale(after)):
+            return None
     if was == now:
         return None
     if kind == "address":
@@ -144,6 +146,16 @@ def _newly_down(before: StatusRecord, after: StatusRecord) -> bool:
     """Whether it is down for a line for which it was up."""
     lines = (chain(*lines_in(line)) for line, _ in (*before.lines, *after.lines))
     return any(after.status.on(one).health is Health.EXCEPTIONAL is not before.status.on(one).health for one in lines)
+
+
+def _only_wider_lines_differ(before: StatusRecord, after: StatusRecord) -> bool:
+    """Whether alerts would name the same lines. A carrier's location also has a vote in its regions and on `default`,
+    so these can change just because it falls silent or returns. That is neither a recovery nor a new failure."""
+    return main_lines(before.down_lines) == main_lines(after.down_lines)
+
+
+def _is_stale(status: StatusRecord) -> bool:
+    return "stale_verdict" in status.reason.codes
 
 
 def is_degraded(kind: Subject, status: StatusRecord) -> bool:
