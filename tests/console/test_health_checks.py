@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
 from trunkline.console.health import (
@@ -12,7 +14,7 @@ from trunkline.console.health import (
     periods,
 )
 from trunkline.console.i18n import Translator
-from trunkline.reasons.reason import text
+from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import Check, CheckedTask, LocationStatus, TaskState
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import AddressStatus, LocationReport, TaskStatus
@@ -35,6 +37,8 @@ def row(name: str, *reports: LocationReport) -> AddressStatus:
         ([report("a", "ok", 5.0)], ("ok", 5.0)),
         ([report("a", "ok", 9.0), report("a", "alert", 5.0)], ("down", 5.0)),
         ([report("a", "no_data", None), report("a", "ok", 5.0)], ("unknown", None)),
+        ([replace(report("a", "ok", 5.0), counts=False)], ("unknown", 5.0)),
+        ([replace(report("a", "alert", 5.0), counts=False)], ("down", 5.0)),
         ([report("b", "alert")], None),
     ],
 )
@@ -77,3 +81,9 @@ def test_each_status_lasts_until_the_next_one_and_the_latest_until_now() -> None
 @pytest.mark.parametrize(("seconds", "shown"), [(None, ""), (0.0034, "3.4 ms"), (0.12, "120 ms"), (1.5, "1,500 ms")])
 def test_latency_is_shown_in_milliseconds(seconds: float | None, shown: str) -> None:
     assert milliseconds(seconds) == shown
+
+
+def test_a_period_in_which_an_address_could_not_be_checked_is_not_shown_as_up() -> None:
+    reason = Reason("cannot_check", cause=Reason("may_not_ping"))
+    entry = LoggedStatus(1, 10.0, "address", "a", "ok", available=True, enabled=True, because="", reason=reason)
+    assert [period.state.label for period in periods(Translator(), [entry], 40.0)] == ["Not checked"]

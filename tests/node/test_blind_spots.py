@@ -1,10 +1,11 @@
 """Where failover has stopped working, the node says so: checks that nobody runs, and locations without results."""
 
+import asyncio
 import time
 from dataclasses import replace
 
 import pytest
-from in_process_node import MOBILE, UP, NodeHarness, two_names
+from in_process_node import MOBILE, TIMEOUT, UP, NodeHarness, healthy, two_names
 from test_health_by_line import ONE, RIGHT, alerts, all_up, cut_mobile, report, started
 
 import given
@@ -19,6 +20,7 @@ from trunkline.node.problems import Problems
 from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
+from trunkline.store.contract import STATUS
 
 pytestmark = pytest.mark.anyio
 
@@ -109,7 +111,7 @@ async def test_an_agent_that_stops_is_a_problem_soon_after_its_reports_expire(se
     await watched.run(1, m="++", t="++")
     assert await watched.run(8, t="++") == {}
     assert await watched.run(1, t="++") == {
-        "locations_silent": f"no reports from the location m{effect}: start its agent, or delete the location"
+        "locations_silent": f"no reports from the location m{effect}: start its agent or node, or delete the location"
     }
 
 
@@ -151,6 +153,35 @@ async def test_a_node_that_cannot_check_shows_it_until_it_can(tmp_path):
         harness.prober.set_result("192.0.2.1", UP)
         await harness.wait_until(lambda: object_status.address(node, "left").because == "connected")
         assert not object_status.address(node, "left").unchecked
+
+
+async def test_the_cause_is_shown_again_after_a_restart_and_the_log_has_its_beginning_and_end(tmp_path):
+    harness = NodeHarness(tmp_path)
+    unable = CannotProbe(Reason("may_not_ping"))
+
+    async def last_logged_is(expected):
+        rows = []
+        while rows[:1] != [expected]:
+            await harness.node.wait_for_change(harness.node.changes, 0.05)
+            entries = await harness.store.read_log(STATUS, kind="address", key="left", limit=1)
+            rows = [entry.body["because"] for entry in entries]
+
+    async with healthy(harness), asyncio.timeout(TIMEOUT):
+        harness.prober.set_result("192.0.2.1", unable)
+        await last_logged_is(str(NO_PING))
+        harness.prober.set_result("192.0.2.1", UP)
+        await last_logged_is("connected")
+        harness.prober.set_result("192.0.2.9", unable)
+        await harness.put(given.address("left", "192.0.2.9", monitors=["web"]))
+        await last_logged_is(str(NO_PING))
+        await harness.put(given.address("other", "192.0.2.8"))  # so that the state is saved
+    harness = harness.restarted()
+    harness.prober.set_result("192.0.2.2", UP)
+    async with harness.running():
+        await harness.wait_until(lambda: harness.prober.checks)
+        harness.prober.set_result("192.0.2.9", unable)
+        await harness.first_checks()
+        await harness.wait_until(lambda: object_status.address(harness.node, "left").reason == NO_PING)
 
 
 async def test_a_failure_that_ends_without_a_check_from_its_line_is_no_recovery(tmp_path):

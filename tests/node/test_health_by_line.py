@@ -216,8 +216,11 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
     harness = await started(tmp_path, given.domain(ONE, ["Left", "Right"], policy="fastest"), by_line=False)
     async with harness.running():
         await harness.first_checks()
+        assert explain(harness.node, ONE, MOBILE).because == "no time measured, first available: Left → left"
         for address, places, latency in (("left", "m", 0.2), ("left", "tu", 0.01), ("right", PLACES, 0.05)):
             report(harness, address, places, latency=latency)
+        unranked = "not ordered by time yet, first available: Left (10 ms from telecom) → left"
+        assert explain(harness.node, ONE, TELECOM).because == unranked
         await harness.wait_until(lambda: harness.node.published.availability.addresses["right"].because == "seen")
         await harness.node.rankings.update(0)
         await harness.wait_until(lambda: harness.node.compiled_config.rankings)

@@ -180,8 +180,8 @@ async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_
         clients.harness.prober.set_result("192.0.2.2", DOWN)
         await alerts(clients.harness, 1)
         assert all(warning in alert.body["body"] for alert in await clients.harness.store.read_log(ALERT, limit=9))
-        assert await problems({TELECOM: 4, ABROAD: 1}) == [warning]
-        assert await problems({TELECOM: 4}) == ["c gets 2 queries/s, 100 % of its capacity of 2"]
+        assert await problems({TELECOM: 4, ABROAD: 1}) == [f"overload: {warning}"]
+        assert await problems({TELECOM: 4}) == ["overload: c gets 2 queries/s, 100 % of its capacity of 2"]
         assert await problems({TELECOM: 3}) == []
 
 

@@ -201,7 +201,7 @@ class HealthState:
         if former and _is_undecided(report) and former.state is not TaskState.NO_DATA:
             return False
         places[report.place] = report
-        newly_unable = report.unable and (former is None or former.detail != report.detail)
+        newly_unable = report.unable and not (former and former.unable and former.detail == report.detail)
         able_again = former is not None and former.unable and not report.unable
         return self._judge(task, now) or newly_unable or able_again
 

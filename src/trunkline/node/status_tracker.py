@@ -13,7 +13,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability, Status
 from trunkline.health.events import StatusChange, StatusRecord, Subject, SubjectKey, alert_event, in_maintenance
-from trunkline.health.tally import UNKNOWN
+from trunkline.health.tally import CANNOT_CHECK, UNKNOWN
 from trunkline.node.publisher import EngineUpdate
 from trunkline.results.answers import AnswerChange
 from trunkline.runtime.logs import log
@@ -108,8 +108,10 @@ def _differs(before: Status | None, now: Status) -> bool:
 
 def worth_logging(before: StatusRecord | None, now: StatusRecord) -> bool:
     """Whether to log a status. Reasons alone change too often, except that "not checked yet" must not stay the last
-    entry."""
+    entry, and that the log shows when an address could not be checked."""
     if before is None or replace(before, reason=now.reason) != now or before.down_lines != now.down_lines:
+        return True
+    if before.reason.codes.isdisjoint(CANNOT_CHECK) != now.reason.codes.isdisjoint(CANNOT_CHECK):
         return True
     return before.because == UNKNOWN.detail != now.because
 

@@ -35,6 +35,7 @@ TEMPLATES: Mapping[str, str] = {
     "stays_active": "{name} stays active, though {other} comes first",
     "fastest": "fastest[ from {line}]: {name}",
     "not_measured": "no time measured[ from {line}], first available: {name}",
+    "not_ranked": "not ordered by time yet, first available: {name} ({time})",
     "with_time": "{cause} ({time})",
     "kept_until_gain_lasts": "{name} ({time}) stays until the gain of {other} has lasted: {cause}",
     "faster_for": "{time}, faster for {seconds} of {needed} s",
@@ -269,8 +270,8 @@ TEMPLATES: Mapping[str, str] = {
     "network_down": "this machine's network is down: see its interface and gateway",
     "resolver_down": "the DNS resolver of this machine does not answer: see /etc/resolv.conf; addresses "
     "affected: {count}; they are checked at the IP addresses known last, and answers continue",
-    "locations_silent": "no reports from the location {places:, }[, so {effect}]: start its agent, or delete the "
-    "location",
+    "locations_silent": "no reports from the location {places:, }[, so {effect}]: start its agent or node, or "
+    "delete the location",
     "locations_cut_off": "the location {places:, } reaches no server, although others do: it may be cut off itself. "
     "With by_line, its line gets the servers that other locations reach",
     "checks_impossible": "{effect}; at the location {location}: {cause}",

@@ -7,7 +7,8 @@ from collections.abc import Mapping
 TRAFFIC: Mapping[str, str] = {
     "capacity_used": "{name} gets {rate} queries/s, {percent} % of its capacity of {capacity}",
     "capacity_needed": "{name} would get {rate} queries/s, {percent} % of its capacity of {capacity}",
-    "overload": "{causes:; }[; and {more} more] | add a server, bring a failed one back, or correct the capacity",
+    "overload": "overload: {causes:; }[; and {more} more] | add a server, bring a failed one back, or correct the "
+    "capacity",
     "dns_overload": "queries are lost, because more arrive than this node can answer | look for a flood in the query "
     "log and limit its rate, or start the node with more --threads",
     "traffic_counted": "DNS queries of the last {seconds} s, at this node only",

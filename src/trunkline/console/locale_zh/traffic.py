@@ -3,7 +3,7 @@
 TRAFFIC_REASONS = {
     "capacity_used": "{name} 每秒承担 {rate} 次查询，为其容量（{capacity}）的 {percent}%",
     "capacity_needed": "{name} 每秒将承担 {rate} 次查询，为其容量（{capacity}）的 {percent}%",
-    "overload": "{causes:；}[；另有 {more} 个] | 请增加服务器、恢复故障的服务器，或更正容量",
+    "overload": "过载：{causes:；}[；另有 {more} 个] | 请增加服务器、恢复故障的服务器，或更正容量",
     "dns_overload": "到达的查询超过本节点的应答能力，部分查询丢失 | 请在查询日志中查找洪泛攻击并限制其速率，或用更多的 --threads 启动节点",
     "traffic_counted": "最近 {seconds} 秒的 DNS 查询，仅统计本节点",
     "traffic_estimated": "每秒 {rate} 次查询所属的线路未单独计数，按网段大小估算",

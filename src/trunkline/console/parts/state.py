@@ -90,6 +90,8 @@ def state_of(row: ObjectStatus | LoggedStatus) -> State:
         return DOWN_FOR_SOME
     if isinstance(row, AddressStatus) and row.unchecked and row.health == "ok":
         return UNCHECKED
+    if isinstance(row, LoggedStatus) and row.health == "ok" and "cannot_check" in row.reason.codes:
+        return UNCHECKED
     if isinstance(row, LoggedStatus) and next(_steps(row.reason), "") == "up_for":  # entries have no `lines`
         return DOWN_FOR_SOME
     return _BY_HEALTH.get(row.health, UNKNOWN)
@@ -101,8 +103,9 @@ def line_health_state(row: LineHealth) -> State:
 
 
 def task_state(task: TaskStatus | LocationReport) -> State:
-    """The state of a check, or of its result at one location."""
-    return _BY_RESULT.get(task.state, UNKNOWN)
+    """The state of a check, or of its result at one location. An old success says nothing about the present."""
+    state = _BY_RESULT.get(task.state, UNKNOWN)
+    return UNKNOWN if state is UP and isinstance(task, LocationReport) and not task.counts else state
 
 
 def line_state(row: LineStatus) -> State:

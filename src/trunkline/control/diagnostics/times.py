@@ -54,6 +54,8 @@ def _why_chosen(stored: Reason, chosen: str, measured: Mapping[str, Measurement]
     """`stored` is what the order alone says."""
     time = _time(measured[chosen])
     gains = {name: member.faster_for for name, member in measured.items() if member.faster_for is not None}
+    if stored.code == "not_measured":
+        return stored if measured[chosen].seconds is None else Reason("not_ranked", name=chosen, time=time)
     if not gains:
         return Reason("with_time", cause=stored, time=time)
     challenger = max(gains, key=gains.__getitem__)
