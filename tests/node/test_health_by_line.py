@@ -265,6 +265,14 @@ async def test_fastest_leaves_at_once_a_server_that_a_line_does_not_reach_also_i
         assert harness.query(ONE, MOBILE) == RIGHT
 
 
+async def test_a_simulated_cut_shows_that_fastest_would_leave_the_server(tmp_path):
+    async with fastest_for_all(tmp_path) as harness:
+        simulated = await simulate(harness.node, Failing(cuts=["left:mobile"]))
+        assert [(change.line, {*change.after}) for change in simulated.answers] == [("mobile", RIGHT)]
+        assert simulated.ignored_cuts == ()
+        assert harness.query(ONE, MOBILE) == LEFT
+
+
 async def test_explain_says_for_how_long_another_server_has_been_faster(tmp_path):
     async with fastest_for_all(tmp_path) as harness:
         for later in range(1, 4):

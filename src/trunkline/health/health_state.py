@@ -20,6 +20,9 @@ from trunkline.results.checks import TaskState
 CHECK_TIME_TOLERANCE = 0.5
 """Seconds. Reports contain the age of a check, not its time, so the time of the same check may differ this much."""
 
+ReportsByTask = Mapping[Task, Mapping[str, Report]]
+"""For each task, the reports by location."""
+
 
 @dataclass(frozen=True, slots=True)
 class ExpectedTask:
@@ -159,10 +162,11 @@ class HealthState:
             return UNKNOWN
         return expected.verdict(tuple(reports.values()), self.verdicts.get(task, UNKNOWN), now)
 
-    def verdict_by_line(self, task: Task, rules: LineRules, now: float) -> Verdict:
-        """The verdict if the task were judged by line; may be called from another thread."""
+    def verdict_by_line(self, task: Task, rules: LineRules, now: float, assumed: ReportsByTask) -> Verdict:
+        """The verdict if the task were judged by line, by its `assumed` reports if it has any. May be called from
+        another thread."""
         expected = self._expected.get(task)
-        reports = tuple(self.reports.get(task, {}).values())
+        reports = tuple((assumed.get(task) or self.reports.get(task, {})).values())
         before = self.verdicts.get(task, UNKNOWN)
         return replace(expected, by_line=rules).verdict(reports, before, now) if expected else UNKNOWN
 

@@ -13,7 +13,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.node_documents import FoundLines
 from trunkline.health.availability import Status, address_status, tasks_of
 from trunkline.health.by_line import ByLine, locations_by_line
-from trunkline.health.health_state import HealthState
+from trunkline.health.health_state import HealthState, ReportsByTask
 from trunkline.lines.catalogue import DEFAULT, chain
 from trunkline.lines.table import LineTable
 from trunkline.node.node_status import NodeStatus
@@ -125,8 +125,9 @@ class Rankings:
         self._gains = ranker.gains
         await self._write(config, put, deleted, "the fastest members")
 
-    def ranker(self, now: float) -> Ranker:
-        """The present times and health, for a look at that time of a monotonic clock.
+    def ranker(self, now: float, assumed: ReportsByTask | None = None) -> Ranker:
+        """The present times and health, for a look at that time of a monotonic clock. The `assumed` reports replace the
+        real ones in deciding what a line reaches.
 
         While the brake holds changes, the order must not change either: what it holds has no time.
         """
@@ -136,7 +137,7 @@ class Rankings:
         if published.held:
             return Ranker(config, published.availability, times, now)
         lines = locations_by_line({*config.locations, *config.found_lines}, config)
-        status_of = cache(partial(self._status_by_line, config, lines))
+        status_of = cache(partial(self._status_by_line, config, lines, assumed or {}))
 
         def reaches(address: str, line: str) -> bool:
             """With health by line, the availability says so already. A failure for all lines is left to it too."""
@@ -146,11 +147,13 @@ class Rankings:
 
         return Ranker(config, published.availability, times, now, self._gains, reaches)
 
-    def _status_by_line(self, config: Config, lines: ByLine[frozenset[str]], name: str) -> Status:
+    def _status_by_line(
+        self, config: Config, lines: ByLine[frozenset[str]], assumed: ReportsByTask, name: str
+    ) -> Status:
         address = config.addresses[name]
         verdicts = {
             task: self._health.verdict_by_line(
-                task, line_rules(config.monitors[task.monitor], lines, config), time.time()
+                task, line_rules(config.monitors[task.monitor], lines, config), time.time(), assumed
             )
             for task in tasks_of(address, config)
         }

@@ -5,17 +5,20 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from difflib import get_close_matches
+from itertools import chain
 from math import inf
 
 from trunkline.control.lookup import find_key, find_line_code
 from trunkline.control.traffic import changed_loads
 from trunkline.documents.config import Config
+from trunkline.documents.node_documents import Ranking
 from trunkline.documents.reference import Share
 from trunkline.errors import DocumentError, Problem
 from trunkline.health.availability import Health, Status, Verdicts, tasks_of
 from trunkline.health.by_line import lines_of_location
+from trunkline.health.health_state import ReportsByTask
 from trunkline.health.observation import Report, Task
 from trunkline.health.tally import UNKNOWN, Verdict
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical, find_line
@@ -29,6 +32,7 @@ from trunkline.results.diagnostics import Fallback, LostLine, Simulation
 from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled
 from trunkline.steering.choice import FALLBACK_RULES, FALLBACK_TO_OTHER_LINES
+from trunkline.steering.ranking import Ranker, ranked_lists
 
 ASSUMED_FAILURE = Verdict(TaskState.ALERT, Reason("assumed"))
 
@@ -58,11 +62,12 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     """
     published = node.published
     names = failing_addresses(failing, published.compiled.config)
-    cut = _cut_verdicts(node, [_read_cut(one, published.compiled.config) for one in failing.cuts])
+    cut, reports = _cut_verdicts(node, [_read_cut(one, published.compiled.config) for one in failing.cuts])
+    ranker = node.rankings.ranker(time.monotonic(), reports) if cut else None
     held = node.publisher.held.statuses if node.publisher.held else ()
     counted = await asyncio.to_thread(node.recorder.meter.read)
     verdicts, brake = node.health.verdicts, node.publisher.brake_refusal
-    return await asyncio.to_thread(_simulate, published, verdicts, names, held, counted, cut, brake)
+    return await asyncio.to_thread(_simulate, published, verdicts, names, held, counted, cut, brake, ranker)
 
 
 def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
@@ -99,9 +104,9 @@ def _read_cut(text: str, config: Config) -> tuple[str, str]:
     return name, canonical(code)
 
 
-def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> Mapping[str, Verdicts]:
-    """By address, its verdicts if the locations on these lines found it down. Raises DocumentError if none of them
-    checks it."""
+def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> tuple[Mapping[str, Verdicts], ReportsByTask]:
+    """By address, its verdicts if the locations on these lines found it down; and the reports that they follow from.
+    Raises DocumentError if none of these locations checks it."""
     config, now, found = node.compiled_config, time.time(), dict[str, dict[Task, Verdict]]()
     reports: dict[Task, dict[str, Report]] = {}
     for name, line in cuts:
@@ -114,7 +119,7 @@ def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> Mapping[str, V
             found[name][task] = one.verdict([*known.values()], node.health.verdicts.get(task, UNKNOWN), now)
         if expected and not is_checked:
             raise DocumentError([Problem("query", "cut", Reason("no_location_on_line", line=line, address=name))])
-    return found
+    return found, reports
 
 
 def _simulate(
@@ -125,6 +130,7 @@ def _simulate(
     counted: Counted = NO_QUERIES,
     cut: Mapping[str, Verdicts] | None = None,
     brake: Callable[[int, Compiled], Reason | None] = lambda changing, after: None,
+    ranker: Ranker | None = None,
 ) -> Simulation:
     config, before = published.compiled.config, published.availability
     monitored = [name for name in names if config.addresses[name].monitors]
@@ -139,6 +145,12 @@ def _simulate(
     split = {name: after.addresses[name].down_lines for name in cut if after.addresses[name].is_split}
     failed = [name for name in (*monitored, *cut) if name not in split and _fails(after.addresses[name])]
     refusal = brake(len(answers), then)
+    rankings = _new_rankings(replace(ranker, availability=after), cut) if ranker else {}
+    if any(rankings.values()):
+        reordered = config.changed(chain.from_iterable(rankings.values()), (), config.revision)
+        then = published.compiler.recompile(published.compiled, reordered, after, keys)
+        answers = answer_changes((published.compiler, published.compiled), (published.compiler, then), keys)
+    noticed = {*split, *failed, *(name for name, changed_orders in rankings.items() if changed_orders)}
     return Simulation(
         revision=config.revision,
         addresses_out=tuple(name for name in failed if not after.addresses[name].available),
@@ -156,8 +168,22 @@ def _simulate(
         brake_reason=refusal,
         traffic=changed_loads(counted, published, published.compiler, then),
         down_for=split,
-        ignored_cuts=tuple(name for name, found in cut.items() if found and name not in split and name not in failed),
+        ignored_cuts=tuple(name for name, found in cut.items() if found and name not in noticed),
     )
+
+
+def _new_rankings(ranker: Ranker, addresses: Iterable[str]) -> dict[str, list[Ranking]]:
+    """By address, the orders that change in its lists with the policy `fastest`. Without health by line, that is how a
+    line leaves what it does not reach."""
+    config = ranker.config
+    if config.settings.by_line or not config.rankings:
+        return {}
+    ranked = ranked_lists(config)
+    rankings = {}
+    for name in addresses:
+        users = set(config.dependents([("address", name)]))
+        rankings[name], _ = ranker.documents_to_store(owner for owner in ranked if (owner.kind, owner.key) in users)
+    return rankings
 
 
 def _fails(status: Status) -> bool:
