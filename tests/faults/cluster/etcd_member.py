@@ -127,4 +127,4 @@ class EtcdMember:
             found: Mapping[str, Any] = json.loads(done.stdout)
         except ValueError:
             return {}
-        return found if "header" in found else {}
+        return {} if "code" in found else found  # an error; a list of alarms may have no header

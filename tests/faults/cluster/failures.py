@@ -176,6 +176,8 @@ class Failures:
             site.etcd.compact()
         for site in self._of(event):
             site.etcd.end_alarms()
+            if site.etcd.status().get("errors"):
+                self._report(monotonic(), "etcd is still full, so the rest of the run tests no writes")
 
     def _write_often(self, event: Event) -> None:
         """A script that writes one after the other. Clients of all nodes write too, and none may be refused for it."""

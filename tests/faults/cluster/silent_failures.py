@@ -11,6 +11,7 @@ from time import monotonic
 
 from faults.testbed.judge import Answer, LostTime, Period
 from faults.testbed.node import Node
+from faults.testbed.status_watch import reports_no_problems
 
 PAUSE = 0.25
 """Seconds between two readings of a node's status."""
@@ -57,11 +58,8 @@ class StatusWatch:
     def _run(self) -> None:
         while not self._over.wait(PAUSE):
             sent = monotonic()
-            status = self._api.request("GET", "/v1/status", within=5)
-            incidents = self._api.request("GET", "/v1/incidents?limit=1", within=5)
-            if status.status == incidents.status == 200:  # otherwise the command fails, which is not "no problems"
-                reports_problem = bool(status.body["problems"] or status.body["held"] or incidents.body["count"])
-                self.readings.append(StatusReading(sent, monotonic(), reports_problem))
+            reports_problem = not reports_no_problems(self._api)
+            self.readings.append(StatusReading(sent, monotonic(), reports_problem))
 
 
 def dead_answers(
