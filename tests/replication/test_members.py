@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import time
 from dataclasses import replace
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
+from in_process_node import NodeHarness, healthy
 
 from given import records, zone
 from trunkline.documents.config import Config
@@ -120,3 +122,15 @@ def test_node_of_an_older_release_is_named_if_it_has_other_serials(
     members.note(new)
     members.note(old, [replace(new, asks_to_take_over=False)])  # it drops the fields that it does not know
     assert members.with_other_serials() == (("ns2",) if differ else ())
+
+
+@pytest.mark.anyio
+async def test_status_is_sent_again_once_when_new_answers_have_their_digest(tmp_path: Path) -> None:
+    """Otherwise the other nodes could not compare answers while these change more often than the heartbeat."""
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        members = Members(harness.node)
+        sent_digests: list[str] = []
+        harness.node.send_status = lambda: sent_digests.append(members._digest)  # type: ignore[method-assign]
+        for _ in range(2):
+            await members.update_digest()
+        assert sent_digests == [members.this().digest] != [""]

@@ -209,6 +209,8 @@ class Members:
         snapshot = self._node.publisher.compiled.snapshot
         digest = await asyncio.to_thread(self._digests.of, snapshot)
         self._digest = "" if self._node.documents.has_unwritten_changes or self._node.staged.reason else digest
+        if snapshot is not self._digested:
+            self._node.send_status()  # the one that was sent when the answers changed had no digest yet
         self._digested = snapshot
 
     def alerting(self) -> Member:
