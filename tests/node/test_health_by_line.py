@@ -265,6 +265,17 @@ async def test_fastest_leaves_at_once_a_server_that_a_line_does_not_reach_also_i
         assert harness.query(ONE, MOBILE) == RIGHT
 
 
+async def test_a_node_without_the_reports_of_a_silent_line_does_not_rewrite_its_order(tmp_path):
+    async with fastest_for_all(tmp_path) as harness:
+        report(harness, "left", "m", TaskState.ALERT)
+        await ranked(harness, time.monotonic())
+        stored = harness.node.config.rankings
+        for reports in harness.node.health.reports.values():
+            del reports["m"]
+        await ranked(harness, time.monotonic())
+        assert harness.node.config.rankings == stored
+
+
 async def test_a_simulated_cut_shows_that_fastest_would_leave_the_server(tmp_path):
     async with fastest_for_all(tmp_path) as harness:
         simulated = await simulate(harness.node, Failing(cuts=["left:mobile"]))

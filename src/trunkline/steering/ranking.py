@@ -2,7 +2,7 @@
 
 Answers depend only on the stored order, not on times, so they are the same on all nodes and after a restart. A member
 passes another one only for a clear and lasting gain, so a quiet network causes no writes. A member that the locations
-of a line do not reach leaves its order at once.
+of a line do not reach goes to the end of its order at once.
 """
 
 from __future__ import annotations
@@ -126,7 +126,9 @@ class Ranker:
             members = self._members(owner, line)
             unreached = self._unreached(members, line)
             if order := self._next_order([member for member in members if member.name not in unreached], line, own):
-                found[line] = order
+                # They stay listed: a node that lacks the line's last reports would add them again at every look.
+                last = [name for name in (own.members if own else ()) if name in unreached - {*order.members}]
+                found[line] = order.model_copy(update={"members": (*order.members, *last)})
         return tuple(order for _, order in without_repeats(found, lambda one: (one.members, one.active)))
 
     def _next_order(self, members: Sequence[Member], line: str, stored: LineOrder | None) -> LineOrder | None:
