@@ -222,3 +222,10 @@ def test_reports_are_still_accepted_when_the_clock_is_set_back() -> None:
     health_state.add_reports([before], 1000.0)
     health_state.follow_clock(-999.0)
     assert health_state.add_reports([report(LEFT, TaskState.ALERT, location="there", checked=2.0)], 2.0) == {"left"}
+
+
+def test_an_expired_report_that_another_node_passes_on_is_no_sign_of_life() -> None:
+    health_state = HealthState()
+    health_state.expect({LEFT: run_at("there")}, 1.0)
+    health_state.add_reports([report(LEFT, TaskState.ALERT, location="there", checked=4.0)], 500.0)
+    assert health_state.last_contact == {"there": 4.0}

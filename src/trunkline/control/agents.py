@@ -42,7 +42,8 @@ def accept_reports(node: Node, sent: Reports, *, pass_on: bool = True) -> Accept
     _require_agent(node, sent.place)
     reports = list(_reports(node, sent, time.time()))
     node.take_reports(reports, pass_on=pass_on)
-    note_contact(node, sent.place)
+    if pass_on:  # the others come from a node, which may have had them for long
+        note_contact(node, sent.place)
     return AcceptedReports(len(reports), len(sent.reports) - len(reports))
 
 

@@ -188,7 +188,9 @@ class HealthState:
         return {one.place for places, one in found if one.place in places and one.expires > now}
 
     def _add(self, report: Report, now: float) -> bool:
-        task, self.last_contact[report.place] = report.task, now
+        task = report.task
+        if sent := now if report.expires > now else report.checked:  # an expired one is from the disk or another node
+            self.last_contact[report.place] = max(sent, min(self.last_contact.get(report.place, sent), now))
         if task not in self._expected or report.place not in self._expected[task].places:
             return False
         places = self.reports.setdefault(task, {})
