@@ -22,6 +22,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 from trunkline.store.contract import ClientToken, Edit
 from trunkline.store.document_codec import config_after, edit_of
@@ -36,7 +37,8 @@ class Follower:
     def __init__(self) -> None:
         self.store, self.config, self.writing, self.ready = MemoryStore(), Config(), asyncio.Lock(), False
         self.written: tuple[Any, ...] = ()
-        self.documents, self.table = SimpleNamespace(write=self._write), given.carriers()
+        self.documents = SimpleNamespace(write=self._write, cause_of_delay=lambda: Reason("store_busy"))
+        self.table = given.carriers()
 
     async def _write(self, edits: list[Edit], candidate: Config, **account: Any) -> int:
         self.written = {(one.kind, one.key): (one.body, one) for one in edits}, candidate
