@@ -7,6 +7,7 @@ import gc
 import threading
 import time
 from collections.abc import AsyncIterator, Callable
+from functools import partial
 
 import httpx
 import pytest
@@ -60,7 +61,7 @@ async def node(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Node]:
     monkeypatch.setattr(feed, "RETRY_DELAY", 0.01)
     monkeypatch.setattr(feed, "MAX_PAUSE", 0.01)  # however busy the machine is
     transport = httpx.MockTransport(found)
-    monkeypatch.setattr(app, "Client", lambda url, token: Client(url, token, transport=transport))
+    monkeypatch.setattr(app, "Client", partial(Client, transport=transport))
     yield found
     await end_of_feeds()
 
