@@ -51,7 +51,8 @@ class Clients:
     """Sends queries over UDP. The node's meter gets its times from here: they are ahead of the real clock."""
 
     def __init__(self, harness: NodeHarness, server: tuple[str, int]) -> None:
-        self.harness, self.node, self._server, self._now = harness, harness.node, server, time.monotonic() + 1000
+        self.harness, self.node, self._server = harness, harness.node, server
+        self._now = round(time.monotonic()) + 1000  # with a fraction, a minute could be rounded to less than 60 s
         self.wait(0)
         self.wait(60)
 
