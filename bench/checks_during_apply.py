@@ -27,7 +27,8 @@ from documents import CLIENTS, name_of
 from node import Node, print_row, wait_for, web_server
 from trunkline.results.status import AddressStatus
 
-ADDRESSES, INTERVAL = 2000, 2.0
+ADDRESSES = 2000
+INTERVAL = 2.0
 IDLE = 15.0
 """Seconds that are measured without any operation, for comparison."""
 

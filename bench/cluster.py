@@ -72,7 +72,8 @@ def _add_domains(cluster: Cluster, count: int) -> None:
 
 
 def _apply(cluster: Cluster, documents: object) -> int:
-    url, token = f"http://127.0.0.1:{cluster.http['ns1']}", (cluster.state / "ns1" / "token").read_text().strip()
+    url = f"http://127.0.0.1:{cluster.http['ns1']}"
+    token = (cluster.state / "ns1" / "token").read_text().strip()
     sent = {"json": documents, "headers": {"Authorization": f"Bearer {token}"}, "timeout": 600}
     found = httpx.post(f"{url}/v1/apply", **sent)
     found.raise_for_status()
@@ -96,7 +97,8 @@ def _writes(cluster: Cluster, count: int) -> list[float]:
 
 def _failovers(cluster: Cluster) -> list[float]:
     """Seconds between the first and the last node that moves users away from a dead server."""
-    found, mobile = [], CARRIERS["mobile"]
+    found = []
+    mobile = CARRIERS["mobile"]
     for _ in range(FAILOVERS):
         cluster.servers.signal_server("mobile", signal.SIGKILL)
         moments = _wait_at_all(cluster, lambda response: mobile not in str(response))

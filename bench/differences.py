@@ -14,7 +14,12 @@ from shared_zones import is_within, nearest
 
 EXTENDED_ERROR = 15
 NOERROR, FORMERR, SERVFAIL, NXDOMAIN, NOTIMP, REFUSED, YXDOMAIN = range(7)
-NS, CNAME, KEY, DNAME, DS, ANY = 2, 5, 25, 39, 43, 255
+NS = 2
+CNAME = 5
+KEY = 25
+DNAME = 39
+DS = 43
+ANY = 255
 LONGEST_CHAIN = 16
 """The engine follows at most this many aliases."""
 ENDED = Response(NOERROR, 0, b"", (), frozenset(), frozenset(), None)
@@ -68,7 +73,8 @@ def whole_chain(pair: Pair) -> Pair:
     response = first = pair.theirs
     if first is None or response is None or pair.query.type in (CNAME, ANY):
         return pair
-    name, answer = pair.query.name.lower(), tuple[Records, ...]()
+    name = pair.query.name.lower()
+    answer = tuple[Records, ...]()
     while (led := leads_away(response, name, pair.query.type)) is not None:
         passed, name = led
         passed_before = {one[0] for one in answer if one[1] == CNAME}
@@ -111,7 +117,8 @@ def zone_for(name: bytes, type_: int) -> bytes:
 
 def some_for_any(pair: Pair) -> Pair:
     """For ANY the engine may return one record set of the name, or the beginning of Knot's answer."""
-    ours, theirs = pair.ours, pair.theirs
+    ours = pair.ours
+    theirs = pair.theirs
     if pair.query.type != ANY or not ours or not theirs or not ours.answer or not theirs.answer:
         return pair
     is_set = (
@@ -126,7 +133,8 @@ def some_for_any(pair: Pair) -> Pair:
 
 def is_known(one: Records, known_records: frozenset[Records]) -> bool:
     """Whether a zone has this record set at the name, or at a wildcard that matches it."""
-    above, at = [one[0]], 0
+    above = [one[0]]
+    at = 0
     while one[0][at]:
         at += 1 + one[0][at]
         above.append(b"\x01*" + one[0][at:])
@@ -154,7 +162,8 @@ def without_errors(opt: Opt | None) -> Opt | None:
 
 def useful_addresses(pair: Pair) -> Pair:
     """Removes optional additional records, if all of the engine's exist in a zone."""
-    ours, theirs = pair.ours, pair.theirs
+    ours = pair.ours
+    theirs = pair.theirs
     if not ours or not theirs or ours.additional == theirs.additional or not ours.additional <= pair.known_records:
         return pair
     ours, theirs = (replace(response, additional=below_cuts(response)) for response in (ours, theirs))
@@ -182,7 +191,8 @@ def refused_by_us(odd: str, code: int) -> Callable[[Pair], Pair]:
     """Accepts any response of Knot to this kind of unusual query, if the engine returns only this code."""
 
     def remove(pair: Pair) -> Pair:
-        ours, theirs = pair.ours, pair.theirs
+        ours = pair.ours
+        theirs = pair.theirs
         if not pair.query.odd.startswith(odd) or not ours or not is_bare(ours) or ours.code != code:
             return pair
         return replace(pair, theirs=ours if theirs is None else replace(ours, opt=theirs.opt and ours.opt))
@@ -205,11 +215,13 @@ def no_types_of_data(pair: Pair) -> Pair:
 
 def beside_aliases(pair: Pair) -> Pair:
     """The engine returns no KEY at the name, or at the end of its DNAMEs, where Knot follows the CNAME there."""
-    ours, theirs = pair.ours, pair.theirs
+    ours = pair.ours
+    theirs = pair.theirs
     if pair.query.type != KEY or not ours or not theirs or ours.code:
         return pair
     here = min(ours.answer[-1][4]) if ours.answer else pair.query.name.lower()
-    passed, rest = theirs.answer[: len(ours.answer)], theirs.answer[len(ours.answer) :]
+    passed = theirs.answer[: len(ours.answer)]
+    rest = theirs.answer[len(ours.answer) :]
     if passed != ours.answer or not rest or rest[0][:2] != (here, CNAME):
         return pair
     return replace(pair, theirs=replace(ours, flags=theirs.flags, opt=theirs.opt))

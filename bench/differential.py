@@ -151,7 +151,8 @@ def kind_of(left: Pair) -> str:
 
 def compare(questions: int, seed: int, names: int, each: int) -> Tally:
     """Sends that many queries; after `each` queries new zones are generated."""
-    rng, tally = random.Random(seed), Tally()
+    rng = random.Random(seed)
+    tally = Tally()
     engine = Engine()
     (ours,) = engine.bind([("127.0.0.1", 0)])
     engine.start()

@@ -87,7 +87,8 @@ class DnsClient:
         sent = [0.0] * WINDOW
         for slot in range(WINDOW):
             self._send(random.choice(messages), slot, sent)
-        count, longest = 0, 0.0
+        count = 0
+        longest = 0.0
         while not until.is_set():
             slot = int.from_bytes(self._socket.recv(4096)[:2], "big")
             now = time.perf_counter()

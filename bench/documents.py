@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-DOMAINS, GROUPS = 10_000, 100
+DOMAINS = 10_000
+GROUPS = 100
 CARRIERS = ("mobile", "telecom", "unicom")
 CLIENTS = {"mobile": "221.130.33.52", "telecom": "202.96.128.86", "unicom": "123.123.123.123", "default": "8.8.8.8"}
 """A resolver in each carrier's network, and one in none of them."""

@@ -30,7 +30,8 @@ from trunkline.store.sqlite import SqliteStore
 
 HOURS = 24
 HOUR = 30
-etcd_log.TOKENS_LAST, etcd_log.LEASE_LASTS = etcd_log.TOKENS_LAST * HOUR // 3600, HOUR
+etcd_log.TOKENS_LAST = etcd_log.TOKENS_LAST * HOUR // 3600
+etcd_log.LEASE_LASTS = HOUR
 LIMIT = 100.0
 """Megabytes; etcd takes no more writes when it has 2,000."""
 
@@ -52,7 +53,9 @@ async def _write(folder: Path, url: str, changes: int) -> float:
     node = ReplicatedStore(SqliteStore.open(folder / "store.sqlite"))
     source = EtcdSource(EtcdLog(EtcdClient([url]), "/bench"), node)
     await source.start()
-    head, largest, began = await client.head(), 0.0, time.monotonic()
+    head = await client.head()
+    largest = 0.0
+    began = time.monotonic()
     for hour in range(1, HOURS + 1):
         for revision in range(changes // HOURS * (hour - 1) + 1, changes // HOURS * hour + 1):
             written = Write(revision, time.time(), "bench", "a change", (_change(revision),))
@@ -72,7 +75,8 @@ async def _write(folder: Path, url: str, changes: int) -> float:
 
 
 def _change(number: int) -> StoredChange:
-    name, endpoint = f"server-{number % DOCUMENTS}", f"127.{number // 65536 % 256}.{number // 256 % 256}.{number % 256}"
+    name = f"server-{number % DOCUMENTS}"
+    endpoint = f"127.{number // 65536 % 256}.{number // 256 % 256}.{number % 256}"
     before = {"name": name, "endpoint": "127.0.0.1"} if number >= DOCUMENTS else None
     return StoredChange("address", name, before, {"name": name, "endpoint": endpoint})
 
@@ -90,7 +94,8 @@ def _running_etcd(folder: Path) -> Iterator[str]:
     if not shutil.which("etcd"):
         raise SystemExit("etcd is not installed: on Debian, apt-get install etcd-server (`make tools` does it)")
     client, peer, _ = free_ports()
-    url, between = f"http://127.0.0.1:{client}", f"http://127.0.0.1:{peer}"
+    url = f"http://127.0.0.1:{client}"
+    between = f"http://127.0.0.1:{peer}"
     options = {
         "data-dir": str(folder / "etcd"),
         "listen-client-urls": url,

@@ -18,7 +18,8 @@ from well_behaved_clients import TIMEOUT, Clients
 
 from node import Node, print_row, wait_for
 
-NAME, ANSWER = "www.bench.example", "192.0.2.1"
+NAME = "www.bench.example"
+ANSWER = "192.0.2.1"
 
 DOCUMENTS = f"""\
 zones:
@@ -115,7 +116,8 @@ class _Watch:
     """The node's peak memory in MiB, sampled ten times a second."""
 
     def __init__(self, node: Node) -> None:
-        self._node, self.peak = node, 0.0
+        self._node = node
+        self.peak = 0.0
         self._over = threading.Event()
         self._thread = threading.Thread(target=self._poll)
 

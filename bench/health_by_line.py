@@ -27,7 +27,8 @@ from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import Reason
 from trunkline.results.checks import TaskState
 
-DOMAINS, ROUNDS = 10_000, 15
+DOMAINS = 10_000
+ROUNDS = 15
 PROVINCES = ("guangdong", "jiangsu", "zhejiang", "shandong", "henan", "sichuan", "hubei")
 LINES = [f"cn_{carrier}_{province}" for province in PROVINCES for carrier in ("telecom", "unicom", "mobile")][:20]
 FAILING = 3
@@ -57,7 +58,8 @@ class Setup:
     """The parts of a node between reports and answers."""
 
     def __init__(self, settings: int, *, by_line: bool) -> None:
-        self.config, self.health = Config.of(documents(settings, by_line=by_line)), HealthState()
+        self.config = Config.of(documents(settings, by_line=by_line))
+        self.health = HealthState()
         self.publisher = Publisher(Engine(), TABLE)
         self.places = [LINES[FAILING]] if by_line else LINES
         self.health.expect(expected_of(self.config, "here"), 0)

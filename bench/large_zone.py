@@ -45,7 +45,8 @@ def main() -> None:
 
 def _measure(records: int) -> Mapping[str, float]:
     with tempfile.TemporaryDirectory() as folder:
-        node, replica = Node(Path(folder) / "state"), Node(Path(folder) / "replica")
+        node = Node(Path(folder) / "state")
+        replica = Node(Path(folder) / "replica")
         documents = Path(folder) / "zones.yaml"
         documents.write_text(_documents(records))
         found = dict[str, float]()
@@ -147,7 +148,8 @@ def _at_once(node: Node, label: str) -> float:
 def _beside(node: Node, work: Callable[[], object]) -> float:
     """Seconds for the slowest update of a small zone while the large one is changed."""
     with ThreadPoolExecutor(1) as thread:
-        busy, took = thread.submit(work), list[float]()
+        busy = thread.submit(work)
+        took: list[float] = []
         while not (took and busy.done()):
             took.append(_update(node, f"n{time.monotonic_ns()}.small.example"))
             time.sleep(PAUSE)
@@ -157,7 +159,8 @@ def _beside(node: Node, work: Callable[[], object]) -> float:
 
 def _edit(node: Node, documents: Path, number: int) -> float:
     """Seconds to apply the file with one other record."""
-    text, edited = documents.read_text(), documents.with_name("edited.yaml")
+    text = documents.read_text()
+    edited = documents.with_name("edited.yaml")
     edited.write_text(text.replace("192.0.0.1}", f"192.0.2.{number}}}"))
     took = node.run("apply", str(edited))
     _answered(node, "h1.large.example", f"192.0.2.{number}")

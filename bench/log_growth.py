@@ -39,7 +39,8 @@ from trunkline.store.sqlite import SqliteStore
 from trunkline.store.sqlite_groups import search_text
 from trunkline.store.sqlite_tables import TABLES
 
-DOMAINS, POOLS = 100, 10
+DOMAINS = 100
+POOLS = 10
 CHANGES = 400
 EVERY = 20.0
 """Seconds between two changes of the server's health."""
@@ -124,7 +125,8 @@ def as_released(file: Path, entries: Sequence[LogEntry]) -> None:
 async def main() -> None:
     """Prints a line for each format."""
     with tempfile.TemporaryDirectory() as folder:
-        store, released = Recorded.open(Path(folder) / "store.sqlite"), Path(folder) / "released.sqlite"
+        store = Recorded.open(Path(folder) / "store.sqlite")
+        released = Path(folder) / "released.sqlite"
         store.entries = []
         await fail_and_recover(store)
         await store.close()

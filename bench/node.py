@@ -68,8 +68,11 @@ class Node:
     def __init__(
         self, state: Path, command: Sequence[str] = TRUNKLINE, environment: Mapping[str, str] | None = None
     ) -> None:
-        self.state, self.dns, self.http = state, 0, 0
-        self.command, self.environment = command, environment
+        self.state = state
+        self.dns = 0
+        self.http = 0
+        self.command = command
+        self.environment = environment
         self.options: tuple[str, ...] = ()
         self.process: subprocess.Popen[str] | None = None
 
@@ -152,7 +155,8 @@ def _flip(node: Node, web: subprocess.Popen[str]) -> None:
     took = []
     with DnsClient(node.dns) as client:
         for number in range(FLIPS):
-            group, carrier = 7 * (number // 2) % GROUPS, CARRIERS[number // 2 % len(CARRIERS)]
+            group = 7 * (number // 2) % GROUPS
+            carrier = CARRIERS[number // 2 % len(CARRIERS)]
             down = frozenset() if number % 2 else frozenset({endpoint(carrier, group)})
             _set_down(web, down)
             changed_at = _await_answer(client, (name_of(group), CLIENTS[carrier]), expected(group, carrier, down))
@@ -176,7 +180,8 @@ def _disable(node: Node) -> None:
 
 def _load(node: Node, documents: Path) -> None:
     """Measures answers while every access domain is changed. The client in Python limits the rate."""
-    ended, ticks = threading.Event(), list[tuple[float, float]]()
+    ended = threading.Event()
+    ticks: list[tuple[float, float]] = []
 
     def load() -> None:
         messages = [encode(0, *question) for question in questions()]
@@ -193,7 +198,8 @@ def _load(node: Node, documents: Path) -> None:
     thread.join()
     for when, first, last in (("before", applying - 4, applying), ("during", applying, applied)):
         within = [longest for at, longest in ticks if first <= at < last]
-        rate, longest = len(within) * 500 / (last - first), max(within) * 1000
+        rate = len(within) * 500 / (last - first)
+        longest = max(within) * 1000
         print_row(f"answers a second {when} an apply", f"{rate:,.0f}, latency at most {longest:.0f} ms")
     print_row("apply that changes every access domain", f"{took:.2f} s under that load")
 

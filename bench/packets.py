@@ -80,13 +80,17 @@ def _read(message: bytes) -> Response:
     question = message[12:at]
     sections: list[list[Records]] = []
     opt: Opt | None = None
-    high, duplicates = 0, False
+    high = 0
+    duplicates = False
     for count in counts:
         sets: dict[tuple[bytes, int, int, int], list[bytes]] = {}
         for _ in range(count):
             owner, at = _name(message, at, known)
-            type_, class_, length = _number(message, at), _number(message, at + 2), _number(message, at + 8)
-            start, end = at + 10, at + 10 + length
+            type_ = _number(message, at)
+            class_ = _number(message, at + 2)
+            length = _number(message, at + 8)
+            start = at + 10
+            end = at + 10 + length
             if type_ == OPT:
                 if opt or owner != b"\0" or len(sections) < 2:
                     raise MalformedMessage("unexpected OPT record")
@@ -135,7 +139,8 @@ def _data(message: bytes, type_: int, start: int, end: int, known: dict[int, byt
     if type_ not in NAMES_IN_DATA:
         return message[start:end]
     before, names = NAMES_IN_DATA[type_]
-    data, at = message[start : start + before], start + before
+    data = message[start : start + before]
+    at = start + before
     for _ in range(names):
         name, at = _name(message, at, known)
         data += name
@@ -145,7 +150,8 @@ def _data(message: bytes, type_: int, start: int, end: int, known: dict[int, byt
 
 
 def _options(data: bytes) -> tuple[tuple[int, bytes], ...]:
-    options, at = [], 0
+    options = []
+    at = 0
     while at < len(data):
         end = at + 4 + _number(data, at + 2)
         if end > len(data):

@@ -52,7 +52,8 @@ async def _listen(node: Node) -> tuple[list[float], float, float]:
     """The delay of each check, the CPU time and the elapsed time, in seconds."""
     lags: list[float] = []
     node.scheduler.late = lambda task, seconds: lags.append(seconds)
-    began, worked = time.perf_counter(), time.process_time()
+    began = time.perf_counter()
+    worked = time.process_time()
     await asyncio.sleep(MEASURED)
     node.scheduler.late = lambda task, seconds: None
     return lags, time.process_time() - worked, time.perf_counter() - began

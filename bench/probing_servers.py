@@ -15,7 +15,8 @@ class Server(asyncio.Protocol):
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         """Stores the transport for the response."""
         assert isinstance(transport, asyncio.Transport)
-        self._transport, self._request = transport, b""
+        self._transport = transport
+        self._request = b""
 
     def data_received(self, data: bytes) -> None:
         """Responds after the empty line that ends the headers."""

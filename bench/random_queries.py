@@ -36,7 +36,8 @@ def random_query(rng: random.Random) -> Query:
     """Nine of ten are what resolvers send; the others have unusual flags, classes or opcodes, or are malformed."""
     text = random_name(rng.choice((*ORIGINS, "test.")), rng, QUERY_LABELS)
     name = recased(text, rng)
-    type_, opt = rng.choice(TYPE_NUMBERS), edns(rng)
+    type_ = rng.choice(TYPE_NUMBERS)
+    opt = edns(rng)
     message = header(1, additional=bool(opt)) + name + type_.to_bytes(2) + b"\0\1" + opt
     limit = min(max(512, int.from_bytes(opt[3:5])), 1232)
     query = Query(message, name, type_, tcp=rng.random() < 0.05, limit=limit)
@@ -103,7 +104,8 @@ def other_class(query: Query, rng: random.Random) -> Query:
 
 
 def other_type(query: Query, rng: random.Random) -> Query:
-    end, number = 10 + len(query.name), rng.choice(ODD_TYPES)
+    end = 10 + len(query.name)
+    number = rng.choice(ODD_TYPES)
     message = query.message[:end] + number.to_bytes(2) + query.message[end + 2 :]
     return replace(query, message=message, type=number, odd=f"type {number}")
 

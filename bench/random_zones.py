@@ -19,7 +19,8 @@ TYPES = (
 def data_of(type_: str, rng: random.Random, target: str) -> str:
     """Record data of that type; `target` is used where it contains a name."""
     texts = (f'"{rng.randrange(10**6)}{"x" * rng.choice((0, 0, 200))}"' for _ in range(rng.randrange(1, 6)))
-    number, octets = rng.randrange(9), rng.randbytes(32).hex()
+    number = rng.randrange(9)
+    octets = rng.randbytes(32).hex()
     data = {
         "A": f"192.0.2.{rng.randrange(256)}",
         "AAAA": f"2001:db8::{rng.randrange(1, 65536):x}",
@@ -62,7 +63,8 @@ def near(origin: str, rng: random.Random) -> str:
 
 def zone_text(origin: str, rng: random.Random, names: int) -> str:
     """A valid zone file: no other records at a CNAME, and none below a DNAME."""
-    ttl, minimum = rng.choice((60, 600, 7200)), rng.choice((0, 300, 3600))
+    ttl = rng.choice((60, 600, 7200))
+    minimum = rng.choice((0, 300, 3600))
     lines = {f"{origin} {ttl} SOA ns.{origin} h.{origin} 1 3600 600 86400 {minimum}", f"{origin} 600 NS a.{origin}"}
     lines.update(f"{below} 60 NS ns.{below}" for below in ORIGINS if below.endswith("." + origin))
     for name in sorted({random_name(origin, rng) for _ in range(names)} - set(ORIGINS)):

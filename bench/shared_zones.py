@@ -73,7 +73,8 @@ def steer(zone: ZoneRecords, rng: random.Random) -> tuple[ZoneRecords, list[Stee
     are glue.
     """
     cuts = [name for name, sets in zone.names.items() if name != zone.origin and has(sets, dns.rdatatype.NS)]
-    names, steered = dict(zone.names), []
+    names = dict(zone.names)
+    steered = []
     for name, sets in zone.names.items():
         if nearest(name) != zone.origin or any(is_within(name, cut) for cut in cuts):
             continue

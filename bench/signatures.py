@@ -35,10 +35,13 @@ from node import print_row
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Answer, Change, Draw, Group, Plan, Steered, ZoneKey
 
-NAMES, INVENTED, SIGNATURES = 1000, 200_000, 5000
+NAMES = 1000
+INVENTED = 200_000
+SIGNATURES = 5000
 SLOW = 2000
 """Queries a second at which the engine signs every response; above its limit it truncates them."""
-PLAIN, SIGNED = "plain.example", "signed.example"
+PLAIN = "plain.example"
+SIGNED = "signed.example"
 RECORDS = "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\n@ 600 NS ns1\nns1 600 A 127.0.0.1\n"
 
 
@@ -73,7 +76,8 @@ def main() -> None:
 
 def _print_costs(load: Path, servers: Mapping[str, tuple[Address, int]], rounds: int, seconds: float) -> None:
     """`servers` has the address and process id of each. They take turns in each round."""
-    known, invented = [f"n{number}" for number in range(NAMES)], [f"x{number}" for number in range(INVENTED)]
+    known = [f"n{number}" for number in range(NAMES)]
+    invented = [f"x{number}" for number in range(INVENTED)]
     for title, labels, flags, rate in [
         ("known names with DO", known, dns.flags.DO, None),
         ("known names without DO", known, 0, None),

@@ -76,7 +76,9 @@ class Reports:
     def __init__(self, node: subprocess.Popen[str]) -> None:
         assert node.stdout
         self._lines = node.stdout
-        self.checks, self.latest, self.down = 0, 0.0, frozenset[str]()
+        self.checks = 0
+        self.latest = 0.0
+        self.down = frozenset[str]()
 
     def wait_for_ready(self) -> None:
         """Returns after the first round."""
@@ -86,13 +88,17 @@ class Reports:
     def read(self) -> None:
         """Waits for the next line."""
         checks, latest, *down = self._lines.readline().split()
-        self.checks, self.latest, self.down = int(checks), max(self.latest, float(latest)), frozenset(down)
+        self.checks = int(checks)
+        self.latest = max(self.latest, float(latest))
+        self.down = frozenset(down)
 
 
 def watch(reports: Reports, seconds: float) -> bool:
     """Whether all servers stay up for that many seconds."""
     reports.read()
-    began, first, wrong = time.monotonic(), reports.checks, set[str]()
+    began = time.monotonic()
+    first = reports.checks
+    wrong: set[str] = set()
     while time.monotonic() < began + seconds:
         reports.read()
         wrong |= reports.down
@@ -104,7 +110,9 @@ def watch(reports: Reports, seconds: float) -> bool:
 
 def let_hang(reports: Reports, servers: Sequence[subprocess.Popen[str]]) -> bool:
     """Whether each hanging server is reported as down in time, and no other server."""
-    took, hanging, wrong = list[float](), set[str](), set[str]()
+    took: list[float] = []
+    hanging: set[str] = set()
+    wrong: set[str] = set()
     for number, server in enumerate(servers):
         time.sleep(random.uniform(0, PAUSE))
         server.send_signal(signal.SIGSTOP)  # connections are still accepted, and nothing is answered
@@ -151,7 +159,8 @@ def starved(process: int) -> Iterator[str]:
 
 
 def _limit(group: Path) -> None:
-    period, quota = int(CYCLE * 1e6), int(CYCLE * SHARE * 1e6)
+    period = int(CYCLE * 1e6)
+    quota = int(CYCLE * SHARE * 1e6)
     if (group / "cpu.max").exists():
         (group / "cpu.max").write_text(f"{quota} {period}")
     else:
@@ -183,11 +192,13 @@ async def run_node(folder: Path, port: int, hanging: Sequence[int]) -> None:
     async with running_node(folder, documents(port, hanging)) as node:
         tune_gc()  # as `trunkline serve` does
         begun: list[float] = []
-        checks, node.scheduler.late = 0, lambda task, seconds: begun.append(seconds)
+        checks = 0
+        node.scheduler.late = lambda task, seconds: begun.append(seconds)
         print("ready", flush=True)
         while True:
             await asyncio.sleep(0.5)
-            verdicts, checks = node.health.verdicts.items(), checks + len(begun)
+            verdicts = node.health.verdicts.items()
+            checks = checks + len(begun)
             print(
                 checks,
                 max(begun, default=0.0),

@@ -10,7 +10,8 @@ from dataclasses import dataclass, field
 
 from dns_client import decode, encode
 
-UDP_CLIENTS, UDP_PAUSE = 50, 0.1
+UDP_CLIENTS = 50
+UDP_PAUSE = 0.1
 TCP_CLIENTS, TCP_PAUSE = 20, 0.2
 """The number of clients, each in its own /24, and the seconds between the queries of each."""
 

@@ -49,13 +49,16 @@ class Nodes:
     """Nodes as processes, in a folder."""
 
     def __init__(self, folder: Path) -> None:
-        self._folder, self._stack = folder, ExitStack()
+        self._folder = folder
+        self._stack = ExitStack()
         self.urls: dict[str, str] = {}
 
     def start(self, name: str, *options: str) -> str:
         """Returns the URL when the node is ready."""
-        dns, url = free_port(), f"http://127.0.0.1:{free_port()}"
-        state, listen = self._folder / name, ["--dns", f"127.0.0.1:{dns}", "--http", url.removeprefix("http://")]
+        dns = free_port()
+        url = f"http://127.0.0.1:{free_port()}"
+        state = self._folder / name
+        listen = ["--dns", f"127.0.0.1:{dns}", "--http", url.removeprefix("http://")]
         command = [sys.executable, "-m", "trunkline", "serve", "--state", str(state), "--place", name, *listen]
         with (self._folder / f"{name}.log").open("wb") as log:
             process = subprocess.Popen([*command, *options], stderr=log)
@@ -121,7 +124,9 @@ MODES = {"primary": _primary, "etcd": _etcd}
 @contextmanager
 def _far_from(target: str) -> Iterator[str]:
     """A URL that leads there, slowly."""
-    loop, started, ended = asyncio.new_event_loop(), threading.Event(), asyncio.Event()
+    loop = asyncio.new_event_loop()
+    started = threading.Event()
+    ended = asyncio.Event()
     connection = SlowConnection(target, FAR)
 
     async def run() -> None:
@@ -146,10 +151,13 @@ def _measure(mode: str, nodes: Nodes, seconds: float) -> bool:
 
     def write(name: str) -> None:
         is_script = name.startswith("script")
-        client, pause = nodes.client("ns1" if is_script else name), WRITERS / RATE if is_script else PAUSE
-        number, due = 0, time.monotonic()
+        client = nodes.client("ns1" if is_script else name)
+        pause = WRITERS / RATE if is_script else PAUSE
+        number = 0
+        due = time.monotonic()
         while time.monotonic() < until:
-            number, due = number + 1, due + pause
+            number = number + 1
+            due = due + pause
             found[name].append(_seconds(client, _address(name, number)))
             time.sleep(max(due - time.monotonic(), 0.0))
 

@@ -72,7 +72,9 @@ def commit(version: str, heading: tuple[str, str], message: str) -> None:
 def release(version: str) -> None:
     """If a step fails, the clone is as before, without dist/."""
     check(version)
-    start, tag, (major, minor, patch) = git("rev-parse", "HEAD"), f"v{version}", _numbers(version)
+    start = git("rev-parse", "HEAD")
+    tag = f"v{version}"
+    (major, minor, patch) = _numbers(version)
     following = f"{major}.{minor}.{patch + 1}{UNRELEASED}"
     shutil.rmtree(ROOT / "dist", ignore_errors=True)
     try:

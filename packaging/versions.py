@@ -49,7 +49,8 @@ def _commit(root: Path) -> tuple[float, str]:
     gets the time of its newest module."""
     # The folder may belong to another user, as when root installs from a user's clone; its code runs here anyway.
     git = ["git", "-c", f"safe.directory={root}", "--no-optional-locks", "-C", str(root)]
-    found, changes = (root / "packaging" / "commit.txt").read_text(), ""
+    found = (root / "packaging" / "commit.txt").read_text()
+    changes = ""
     if (root / ".git").exists():
         try:
             found = subprocess.check_output([*git, "log", "-1", "--no-show-signature", "--format=%ct %H"], text=True)
@@ -63,7 +64,8 @@ def _commit(root: Path) -> tuple[float, str]:
 
 def spelled(version: str, form: str) -> str:
     """A version of Python in one of the three formats."""
-    native, helm = version.replace(".dev", "~dev"), version.replace(".dev", "-dev.").replace("+", ".")
+    native = version.replace(".dev", "~dev")
+    helm = version.replace(".dev", "-dev.").replace("+", ".")
     return {"python": version, "native": native, "helm": helm}[form]
 
 
@@ -84,7 +86,8 @@ def stamp(file: Path, version: str) -> Path:
 
 
 def _stamp_wheel(file: Path, target: Path, old: str, version: str) -> None:
-    info, record = f"trunkline-{version}.dist-info", ""
+    info = f"trunkline-{version}.dist-info"
+    record = ""
     with zipfile.ZipFile(file) as source, zipfile.ZipFile(target, "w") as wheel:
         for entry in sorted(source.infolist(), key=lambda entry: entry.filename.endswith("/RECORD")):
             data = source.read(entry)
@@ -105,7 +108,9 @@ def _stamp_source(file: Path, target: Path, old: str, version: str) -> None:
             data = content.read() if content else b""
             if entry.name.partition("/")[2] in ("PKG-INFO", "pyproject.toml", "src/trunkline/__init__.py"):
                 data = with_version(data.decode(), version).encode()
-            entry.name, entry.size, entry.pax_headers = entry.name.replace(old, version, 1), len(data), {}
+            entry.name = entry.name.replace(old, version, 1)
+            entry.size = len(data)
+            entry.pax_headers = {}
             archive.addfile(entry, io.BytesIO(data))
 
 

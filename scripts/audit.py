@@ -35,7 +35,8 @@ def vulnerabilities(url: str, names: Sequence[str]) -> dict[str, list[str]]:
     found: dict[str, list[str]] = {}
     queries = [(name, {"package": {"purl": name}}) for name in names]
     while queries:
-        part, queries = queries[:MAX_QUERIES], queries[MAX_QUERIES:]
+        part = queries[:MAX_QUERIES]
+        queries = queries[MAX_QUERIES:]
         sent = {"queries": [query for _, query in part]}
         response = httpx.post(f"{url}/v1/querybatch", json=sent, timeout=60).raise_for_status()
         for (name, query), result in zip(part, response.json()["results"], strict=True):

@@ -137,7 +137,8 @@ def provinces_of(path: Path) -> Layer:
     """The layer of provinces from DB-IP's database of cities."""
     rows = FORMAT.read(path, ImportOptions(cities=True), lambda done, total: None)
     date = f"{datetime.fromtimestamp(FORMAT.built_at(path), UTC):%Y-%m-%d}"
-    digest, by = _sha256(path.read_bytes()), ("IP Geolocation by DB-IP, https://db-ip.com",)
+    digest = _sha256(path.read_bytes())
+    by = ("IP Geolocation by DB-IP, https://db-ip.com",)
     source = Source(FORMAT.name, "DB-IP City Lite", digest, date, "CC BY 4.0", by)
     return build_layer(PROVINCE, rows_of_provinces(rows, embedded()), source)
 

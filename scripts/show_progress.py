@@ -19,7 +19,8 @@ LINES_OF_FAILURE = 80
 
 def main(command: list[str]) -> int:
     """Returns the exit code of the command."""
-    began, is_terminal = time.monotonic(), sys.stdout.isatty()
+    began = time.monotonic()
+    is_terminal = sys.stdout.isatty()
     with tempfile.NamedTemporaryFile() as log, subprocess.Popen(command, stdout=log, stderr=log) as process:
         while process.returncode is None:
             with suppress(subprocess.TimeoutExpired):

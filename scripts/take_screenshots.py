@@ -38,12 +38,14 @@ from trunkline.console.page import all_pages  # noqa: E402
 from trunkline.demo.processes import ExampleSetup, free_ports, running, taken_ports  # noqa: E402
 from trunkline.documents.reading.read import read_data  # noqa: E402
 
-ALL, DOCS = HERE / "build" / "screenshots", HERE / "docs" / "pictures"
+ALL = HERE / "build" / "screenshots"
+DOCS = HERE / "docs" / "pictures"
 SIZES: dict[str, ViewportSize] = {
     "laptop": {"width": 1280, "height": 800},
     "phone": {"width": 390, "height": 844},
 }
-THEMES, LANGUAGES = ("light", "dark"), {"en": "en-US", "zh": "zh-CN"}
+THEMES = ("light", "dark")
+LANGUAGES = {"en": "en-US", "zh": "zh-CN"}
 CANVAS = "/domains/gtm.example.com/A"
 PARAMETERS = {
     "/domains/{name:path}/{type}": CANVAS,
@@ -106,7 +108,8 @@ def _take_all_pages(browser: Browser) -> None:
 
 def _take_pictures_of_docs(browser: Browser, language: str) -> None:
     """The preview of a drain; then Home and the canvas while a server is down."""
-    t, is_chinese = Translator(language), language == "zh"
+    t = Translator(language)
+    is_chinese = language == "zh"
     suffix = "-zh" * is_chinese
     drained = CHINESE_NAMES["address"]["server-telecom"] if is_chinese else "server-telecom"
     with _tutorial() as (url, token, setup), Client(f"http://127.0.0.1:{setup.http_port}", token) as client:

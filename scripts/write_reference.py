@@ -122,7 +122,8 @@ def _capitalized(text: str) -> str:
 
 def _type(annotation: Any, metadata: Sequence[Any] = ()) -> str:
     """In words, with the limits that the annotations set."""
-    origin, inner = get_origin(annotation), [one for one in get_args(annotation) if one is not Ellipsis]
+    origin = get_origin(annotation)
+    inner = [one for one in get_args(annotation) if one is not Ellipsis]
     limit = bounds(metadata)
     length = span(limit.get("min_length"), limit.get("max_length"))
     if origin is Literal:
@@ -165,10 +166,8 @@ def api() -> Iterator[str]:
     yield "| method | path | what | who |\n|---|---|---|---|"
     for path, methods in create_app(None).openapi()["paths"].items():  # type: ignore[arg-type]
         for method, route in methods.items():
-            what, who = (
-                _cell(". ".join(filter(None, (route["summary"], route.get("description"))))),
-                ", ".join(route.get("x-roles", ["all"])),
-            )
+            what = _cell(". ".join(filter(None, (route["summary"], route.get("description")))))
+            who = ", ".join(route.get("x-roles", ["all"]))
             yield f"| {method.upper()} | `{path}` | {what} | {who} |"
 
 
@@ -225,7 +224,8 @@ def _options(title: str, parameters: Iterable[Any]) -> Iterator[str]:
 
 def _row(parameter: Any) -> str:
     """With the values that it takes, and a default that its help does not mention."""
-    meaning, default = _cell(getattr(parameter, "help", "")), parameter.default
+    meaning = _cell(getattr(parameter, "help", ""))
+    default = parameter.default
     choices = ", ".join(f"`{one}`" for one in _choices(parameter.type_descriptor.annotation))
     if values := choices or span(parameter.min, parameter.max):
         meaning += f" Values: {values}."

@@ -25,7 +25,8 @@ def running_etcd(folder: Path, port: int = 0, **more: str) -> Iterator[str]:
     other options, with _ instead of -."""
     if not shutil.which("etcd"):
         pytest.skip("needs etcd: `make tools` installs it")
-    url, peers = f"http://127.0.0.1:{port or free_port()}", f"http://127.0.0.1:{free_port()}"
+    url = f"http://127.0.0.1:{port or free_port()}"
+    peers = f"http://127.0.0.1:{free_port()}"
     options = {
         "name": "one",
         "data-dir": str(folder),
@@ -60,7 +61,8 @@ class Operator:
     """Changes users and roles of etcd."""
 
     def __init__(self, url: str) -> None:
-        self._http, self._token = httpx.Client(base_url=url), ""
+        self._http = httpx.Client(base_url=url)
+        self._token = ""
 
     def post(self, path: str, **body: Any) -> Any:
         response = self._http.post(path, json=body, headers={"Authorization": self._token} if self._token else {})

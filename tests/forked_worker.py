@@ -29,8 +29,11 @@ class _ForkedWorker:
     """What a node uses of `asyncio.subprocess.Process`."""
 
     def __init__(self, pid: int, stdin: int, stdout: asyncio.StreamReader, close: Callable[[], None]) -> None:
-        self.stdout, self.returncode = stdout, None
-        self._pid, self._stdin, self._close = pid, stdin, close
+        self.stdout = stdout
+        self.returncode = None
+        self._pid = pid
+        self._stdin = stdin
+        self._close = close
 
     async def wait(self) -> int:
         _, status = await asyncio.to_thread(os.waitpid, self._pid, 0)
@@ -45,7 +48,8 @@ class _ForkedWorker:
 
 async def _start_worker(*command: str, stderr: IO[bytes], **_: Any) -> _ForkedWorker:
     embedded.embedded_base()  # all workers inherit it
-    (stdin, our_stdin), (our_stdout, stdout) = os.pipe(), os.pipe()
+    (stdin, our_stdin) = os.pipe()
+    (our_stdout, stdout) = os.pipe()
     pid = os.fork()
     if pid == 0:
         _work(command, stdin, stdout, stderr.fileno())

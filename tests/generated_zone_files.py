@@ -43,7 +43,8 @@ def record(chance: Random) -> tuple[str, str, str]:
 
 class _Writer:
     def __init__(self, chance: Random, serial: int = 1) -> None:
-        self._chance, self._serial = chance, serial
+        self._chance = chance
+        self._serial = serial
         self._data: dict[str, Callable[[], str]] = {
             "A": lambda: f"192.0.2.{chance.randrange(256)}",
             "AAAA": lambda: chance.choice(("::1", "2001:DB8::a", "::ffff:192.0.2.1")),
@@ -104,7 +105,8 @@ class _Writer:
     def record(self, owners: Sequence[str] = NAMES) -> tuple[str, str, str]:
         """Its name, type and data."""
         chance = self._chance
-        type_, owner = chance.choice((*self._data, "A", "A", "TXT")), chance.choice(owners)
+        type_ = chance.choice((*self._data, "A", "A", "TXT"))
+        owner = chance.choice(owners)
         if type_ in ("CNAME", "DNAME", "NS") and chance.random() < 0.95:  # elsewhere they mostly clash with others
             owner = f"{type_.lower()}{chance.randrange(99)}"
         return owner, type_, self._data[type_]()
@@ -112,7 +114,8 @@ class _Writer:
     def _record(self) -> str:
         chance = self._chance
         owner, type_, data = self.record((*NAMES, *ABSOLUTE, "", "", "", "@", chance.choice(OUTSIDE)))
-        ttl, class_ = chance.choice(("", "", "", *TTLS)), chance.choice(("", "", "IN", "in", "CLASS1"))
+        ttl = chance.choice(("", "", "", *TTLS))
+        class_ = chance.choice(("", "", "IN", "in", "CLASS1"))
         head = [owner, *((ttl, class_) if chance.random() < 0.5 else (class_, ttl))]
         type_ = type_.lower() if chance.random() < 0.1 else type_
         if chance.random() < 0.1:

@@ -61,7 +61,9 @@ class Knot:
     def __init__(self, folder: Path, notifies: int = 0) -> None:
         if not shutil.which("knotd"):
             pytest.skip("needs Knot DNS: `make tools` installs it")
-        self.port, self._folder, self._serial = free_port(), folder, 0
+        self.port = free_port()
+        self._folder = folder
+        self._serial = 0
         self._process: subprocess.Popen[bytes] | None = None
         folder.mkdir()
         remotes = f"remote:\n  - id: other\n    address: 127.0.0.1@{notifies}\n    key: transfer\n" if notifies else ""

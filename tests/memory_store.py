@@ -311,7 +311,8 @@ class MemoryLog:
 
     def limit(self, most: int) -> None:
         """See Store.limit_logs."""
-        size, old = 0, {log: list[int]() for log in LIMITED}
+        size = 0
+        old = {log: list[int]() for log in LIMITED}
         for number, one in reversed(self._kept.items()):
             size += len(one.text) + len(one.words)
             if size > most and one.log in old:

@@ -9,7 +9,9 @@ import socket
 from collections.abc import Iterator
 from contextlib import suppress
 
-FIRST, END, BLOCK = 20_000, 32_000, 100
+FIRST = 20_000
+END = 32_000
+BLOCK = 100
 
 _reserved: list[socket.socket] = []
 """The first port of each block that this process keeps reserved until it ends."""

@@ -64,7 +64,9 @@ class Program:
 
 
 def _knot(setup: Setup) -> Sequence[str]:
-    folder, (address, port), (primary, primary_port) = setup.folder, setup.server, setup.primary
+    folder = setup.folder
+    (address, port) = setup.server
+    (primary, primary_port) = setup.primary
     text = f"""
 server:
   listen: {address}@{port}
@@ -76,7 +78,8 @@ database:
   storage: {folder}
 """
     keys = [("key", {"id": one["name"], "algorithm": one["algorithm"], "secret": one["secret"]}) for one in setup.keys]
-    remotes, zones = [], []
+    remotes = []
+    zones = []
     rules = [("acl", {"id": "copy", "address": LOOPBACK, "action": "transfer"})]
     for number, zone in enumerate(setup.zones):
         key = {"key": zone.key["name"]} if zone.key else {}
@@ -90,7 +93,9 @@ database:
 
 
 def _bind(setup: Setup) -> Sequence[str]:
-    folder, (address, port), (primary, primary_port) = setup.folder, setup.server, setup.primary
+    folder = setup.folder
+    (address, port) = setup.server
+    (primary, primary_port) = setup.primary
     text = f"""
 options {{
   directory "{folder}"; pid-file "{folder}/pid"; session-keyfile "{folder}/session"; lock-file none;
@@ -112,7 +117,9 @@ controls {{ }};
 
 
 def _nsd(setup: Setup) -> Sequence[str]:
-    folder, (address, port), (primary, primary_port) = setup.folder, setup.server, setup.primary
+    folder = setup.folder
+    (address, port) = setup.server
+    (primary, primary_port) = setup.primary
     text = f"""
 server:
   ip-address: {address}@{port}
@@ -132,7 +139,8 @@ remote-control:
     for one in setup.keys:
         text += f'key:\n  name: {one["name"]}\n  algorithm: {one["algorithm"]}\n  secret: "{one["secret"]}"\n'
     for number, zone in enumerate(setup.zones):
-        key, by = zone.key["name"] if zone.key else "NOKEY", {"ixfr": "", "udp": "UDP ", "axfr": "AXFR "}[zone.by]
+        key = zone.key["name"] if zone.key else "NOKEY"
+        by = {"ixfr": "", "udp": "UDP ", "axfr": "AXFR "}[zone.by]
         text += (
             f"zone:\n  name: {zone.name}\n  zonefile: zone{number}\n  allow-notify: {primary} {key}\n"
             f"  request-xfr: {by}{primary}@{primary_port} {key}\n  outgoing-interface: {address}\n"
@@ -142,7 +150,9 @@ remote-control:
 
 
 def _powerdns(setup: Setup) -> Sequence[str]:
-    folder, (address, port), (primary, primary_port) = setup.folder, setup.server, setup.primary
+    folder = setup.folder
+    (address, port) = setup.server
+    (primary, primary_port) = setup.primary
     text = f"""
 launch=gsqlite3
 gsqlite3-database={folder}/database

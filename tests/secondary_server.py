@@ -36,7 +36,10 @@ class SecondaryServer:
     ) -> None:
         if not (path := PROGRAMS[program].path):
             pytest.skip(f"needs {program}: `make tools` installs it")
-        self.program, self.where, self._path, self._log = program, server, path, log
+        self.program = program
+        self.where = server
+        self._path = path
+        self._log = log
         self._setup = Setup(folder, server, primary, zones)
         self._process: subprocess.Popen[bytes] | None = None
 

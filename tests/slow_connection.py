@@ -17,8 +17,10 @@ class SlowConnection:
     def __init__(self, target: str, delay: float = 0.0) -> None:
         self.delay = delay
         self._target = urlsplit(target)
-        self._held, self._released = b"", asyncio.Event()
-        self._open, self._running = set[asyncio.StreamWriter](), set[asyncio.Future[object]]()
+        self._held = b""
+        self._released = asyncio.Event()
+        self._open: set[asyncio.StreamWriter] = set()
+        self._running: set[asyncio.Future[object]] = set()
         self.url = ""
 
     @asynccontextmanager

@@ -25,7 +25,8 @@ _unpack_complete = embedded.unpack_layer
 def use_small_table() -> None:
     """For this process, before the table is loaded."""
     assert embedded.embedded_layers.cache_info().currsize == embedded.embedded.cache_info().currsize == 0
-    embedded.unpack_layer, embedded.unpack_table = _unpack_small, _compose_small
+    embedded.unpack_layer = _unpack_small
+    embedded.unpack_table = _compose_small
 
 
 def _unpack_small(packed: bytes) -> Layer:

@@ -27,7 +27,8 @@ class StorePrimary:
 
     def __init__(self, store: Any) -> None:
         self.store = store
-        self.written_with, self.revision = store.written_with, store.revision
+        self.written_with = store.written_with
+        self.revision = store.revision
 
     async def refusal(self) -> None:
         """It can be followed, or it cannot."""

@@ -109,7 +109,8 @@ def make_networks(count: int, rng: random.Random) -> Networks:
     that cover it completely; a twentieth are loopback networks."""
     carriers: dict[Block, int] = {}
     taken: list[Block] = []
-    nested, on_loopback = count // NESTED, count // ON_LOOPBACK
+    nested = count // NESTED
+    on_loopback = count // ON_LOOPBACK
     outer = count - nested - on_loopback
     for between, lengths, share in (
         (PUBLIC[0], LENGTHS, outer // 2),
@@ -138,7 +139,8 @@ def _apart(
 
 def _overlaps(block: Block, taken: Sequence[Block]) -> bool:
     index = bisect_left(taken, block)
-    before, after = taken[max(index - 1, 0) : index], taken[index : index + 1]
+    before = taken[max(index - 1, 0) : index]
+    after = taken[index : index + 1]
     return any(ends(one)[1] >= block[0] for one in before) or any(one[0] <= ends(block)[1] for one in after)
 
 

@@ -9,8 +9,13 @@ from compare.report import Speed, speeds
 from compare.results import Results
 
 SORT = "ecs"
-WIDTH, LEFT, RIGHT = 860, 190, 170
-BAR, ROW, HEAD, TITLE = 18, 26, 34, 56
+WIDTH = 860
+LEFT = 190
+RIGHT = 170
+BAR = 18
+ROW = 26
+HEAD = 34
+TITLE = 56
 KERNEL, USER = "#9aa5b1", "#2f6f9f"
 FONT = "font-family='system-ui, sans-serif'"
 
@@ -60,7 +65,8 @@ def _groups(groups: Mapping[int, list[Speed]], ruler: Ruler) -> Iterator[str]:
 
 
 def _bar(speed: Speed, y: int, ruler: Ruler) -> Iterator[str]:
-    kernel, user = ruler.length(speed.kernel), ruler.length(speed.user)
+    kernel = ruler.length(speed.kernel)
+    user = ruler.length(speed.user)
     middle = y + BAR - 4
     yield f"<text x='{LEFT - 8}' y='{middle}' text-anchor='end'>{speed.server}</text>"
     yield f"<rect x='{LEFT}' y='{y}' width='{kernel:.1f}' height='{BAR}' fill='{KERNEL}'/>"

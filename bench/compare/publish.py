@@ -25,7 +25,8 @@ from trunkline.snapshot.snapshot import Change, Snapshot
 def publish_alone(workload: Workload, snapshot: Path, flips: int) -> dict[str, list[float]]:
     """Seconds from `Engine.publish` to the first changed answer, with the saved snapshot of a node in the engine."""
     before, after = (change_of_first(workload, address) for address in (FIRST, SPARE))
-    engine, port = Engine(), free_port()
+    engine = Engine()
+    port = free_port()
     engine.publish_bytes(snapshot.read_bytes())
     engine.bind([(HERE, port)], threads=1)
     engine.start()

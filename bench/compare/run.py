@@ -88,7 +88,8 @@ class Comparison:
         return self._results(figures)
 
     def _results(self, figures: Sequence[Figures]) -> Results:
-        scale, known = self.scale, (today(), machine(), versions())
+        scale = self.scale
+        known = (today(), machine(), versions())
         return Results(scale.names, scale.networks, scale.rounds, scale.seconds, *known, [*figures], self.left_out)
 
     def _installed(self, kinds: Iterable[type[Server]]) -> list[type[Server]]:

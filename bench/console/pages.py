@@ -46,7 +46,10 @@ def measure_pages(setup: Setup) -> None:
     """The home page with a thousand names, and the canvas with a pool of fifty addresses."""
     context = setup.logged_in()
     for title, path in ((f"home, {NAMES:,} access domains", "/"), (f"the canvas, a pool of {FIFTY}", CANVAS)):
-        paints, uses, served, spent = [], [], [], []
+        paints = []
+        uses = []
+        served = []
+        spent = []
         for _ in range(TIMES):
             before = setup.spent()
             page = opened(context, path)

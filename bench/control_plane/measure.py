@@ -170,7 +170,8 @@ PARTS: Mapping[str, Callable[[Subject], Figures]] = {
 
 def _await_answer(client: DnsClient, group: int, line: str, wanted: str) -> None:
     """Waits until the last name of a group is answered so."""
-    deadline, answer = time.monotonic() + TIMEOUT, ""
+    deadline = time.monotonic() + TIMEOUT
+    answer = ""
     while answer != wanted:
         with suppress(ConnectionRefusedError):  # a node that starts
             answer = client.query((names_of(group)[-1], CLIENTS[line]), timeout=0.05)

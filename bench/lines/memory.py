@@ -24,7 +24,8 @@ MOST_ADDED = 5.0
 def main() -> None:
     """Starts both nodes twice, and prints a row for each start."""
     with tempfile.TemporaryDirectory() as folder:
-        new, upgraded = Path(folder) / "new", Path(folder) / "upgraded"
+        new = Path(folder) / "new"
+        upgraded = Path(folder) / "upgraded"
         (upgraded / "lines").mkdir(mode=0o700, parents=True)  # only a new installation begins with the provinces
         added = [_compare(start, upgraded, new) for start in STARTS]
         assert any(new.glob("lines/*/province.layer"))
@@ -34,7 +35,8 @@ def main() -> None:
 
 def _compare(start: str, upgraded: Path, new: Path) -> float:
     """Prints the memory of both nodes, and returns the difference in MB."""
-    without, with_provinces = _resident(upgraded), _resident(new)
+    without = _resident(upgraded)
+    with_provinces = _resident(new)
     added = with_provinces - without
     print_row(f"memory after the {start}", f"{with_provinces:.1f} MB, without provinces {without:.1f} ({added:+.1f})")
     return added

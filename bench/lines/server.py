@@ -46,7 +46,8 @@ async def serve() -> None:
     )
     for _ in sys.stdin:
         before, after = after, before
-        began, spent = time.monotonic(), others.spent()
+        began = time.monotonic()
+        spent = others.spent()
         await publisher.publish_table(before)
         _print_json({"seconds": time.monotonic() - began, "spent": others.spent() - spent})
     _print_json({"resident": resident()})

@@ -72,11 +72,13 @@ def _print_lines(lines: Iterable[Line]) -> Iterator[str]:
 
 def cost_lines(cost: Cost, *, wanted: bool) -> Iterator[Line]:
     """The results of one size; `wanted`: the targets apply to it."""
-    start, changes = cost.start, cost.changes
+    start = cost.start
+    changes = cost.changes
     windows = [*cost.calm, *cost.changing]
     calm, changing = (median(window.p99 for window in some) for some in (cost.calm, cost.changing))
     after_queries = (cost.after_queries - start.before) / cost.names
-    lost, wrong = sum(window.lost for window in windows), sum(window.wrong for window in cost.calm)
+    lost = sum(window.lost for window in windows)
+    wrong = sum(window.wrong for window in cost.calm)
     yield f"\n{cost.names:,} names, {cost.file / 2**20:,.0f} MiB", True
     yield (
         f"  ready     {start.from_reading:.2f} s after it began to read, {start.spent:.2f} s of CPU time "

@@ -45,11 +45,13 @@ class Cost:
 
 def cost_of(names: int, folder: Path) -> Cost:
     """Measures a new process; only its snapshot file remains."""
-    workload, file = Workload.of(names), folder / f"{names}.snapshot"
+    workload = Workload.of(names)
+    file = folder / f"{names}.snapshot"
     write_snapshot(workload, file)
     files = write_questions(workload, "ecs", folder)
     server_core, load_core = cores()
-    calm, changing = list[Blast](), list[Blast]()
+    calm: list[Blast] = []
+    changing: list[Blast] = []
     with Serving(workload, file, core=server_core) as serving:
         blast(serving.port, files, Load(SECONDS, core=load_core))
         serving.send("memory")

@@ -25,7 +25,8 @@ from trunkline.snapshot.snapshot import Change
 def main(file: Path, port: int, threads: int) -> None:
     """Serves the file and executes commands."""
     before = resident()
-    began, spent = time.monotonic(), time.process_time()
+    began = time.monotonic()
+    spent = time.process_time()
     engine = Engine()
     engine.publish_bytes(file.read_bytes())
     engine.bind([("127.0.0.1", port)], threads=threads)

@@ -43,7 +43,8 @@ def write_snapshot(workload: Workload, path: Path) -> None:
 
 def made_after(pattern: Steered, name: int) -> Steered:
     """The name with that number: like the first one, with addresses that are higher by the number, see `address_of`."""
-    label, above = label_of(name).encode(), pattern.name[pattern.name[0] + 1 :]
+    label = label_of(name).encode()
+    above = pattern.name[pattern.name[0] + 1 :]
     answers = tuple(_higher(answer, name) for answer in pattern.answers)
     return Steered(bytes([len(label)]) + label + above, pattern.type, pattern.ttl, pattern.plan, answers)
 

@@ -71,7 +71,8 @@ def _times(some: list[float], others: list[float]) -> float:
 
 def compare_threads(names: int, folder: Path) -> Threads:
     """Measures one thread and two."""
-    workload, file = Workload.of(names), folder / f"{names}.snapshot"
+    workload = Workload.of(names)
+    file = folder / f"{names}.snapshot"
     write_snapshot(workload, file)
     files = write_questions(workload, "ecs", folder)
     found = json.loads(subprocess.check_output([THREADS, file, files.queries, str(ROUNDS)]))

@@ -35,7 +35,8 @@ from xdp.servers import SocketEcho, SocketKnot, SocketTrunkline, XdpEcho, XdpKno
 KINDS = (XdpEcho, XdpTrunkline, XdpKnot, SocketEcho, SocketTrunkline, SocketKnot)
 ADDRESSES = ("--hardware", CLIENT.hardware, "--server-hardware", SERVER.hardware)
 THROUGH_XDP = ("--any-address", "--xdp", CLIENT.interface, *ADDRESSES)
-MOST_OF_ECHO, LEAST_ANSWERED = 1.15, 0.95
+MOST_OF_ECHO = 1.15
+LEAST_ANSWERED = 0.95
 OLDER_KNOT = "This kernel lacks a function that Knot DNS needs since 3.2.2: put the knotd of 3.2.1 first in PATH.\n"
 
 Rounds = Mapping[str, Sequence[Blast]]

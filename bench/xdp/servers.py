@@ -12,7 +12,8 @@ from veth import SERVER
 class SocketEcho(Echo):
     """The cost of the kernel's network stack."""
 
-    name, host = "echo, sockets", SERVER.ipv4
+    name = "echo, sockets"
+    host = SERVER.ipv4
 
     def command(self) -> list[str]:
         """Its address is not on loopback."""
@@ -36,7 +37,8 @@ class XdpEcho(SocketEcho):
 class SocketTrunkline(Trunkline):
     """A node without --dns-xdp."""
 
-    name, host = "trunkline, sockets", SERVER.ipv4
+    name = "trunkline, sockets"
+    host = SERVER.ipv4
 
 
 class XdpTrunkline(SocketTrunkline):
@@ -59,7 +61,8 @@ class XdpTrunkline(SocketTrunkline):
 class SocketKnot(Knot):
     """With the module geoip."""
 
-    name, host = "knot, sockets", SERVER.ipv4
+    name = "knot, sockets"
+    host = SERVER.ipv4
 
 
 class XdpKnot(SocketKnot):

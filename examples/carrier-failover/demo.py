@@ -34,7 +34,8 @@ class Demo:
     """Runs the steps of the tutorial, and counts wrong answers."""
 
     def __init__(self, setup: ExampleSetup) -> None:
-        self.setup, self.wrong = setup, 0
+        self.setup = setup
+        self.wrong = 0
 
     def show(self, title: str, expected: Answers) -> None:
         """Prints the probe table, and checks the answer for a client of each carrier."""

@@ -38,12 +38,14 @@ USERS = {"mobile": "221.130.33.52", "telecom": "202.96.128.86", "unicom": "123.1
 
 SERVERS = {"mobile": "203.0.113.1", "telecom": "203.0.113.2", "unicom": "203.0.113.3"}
 NODES = ("192.0.2.53", "192.0.2.54")
-NAME, PORT = "www.example.com", 8080
+NAME = "www.example.com"
+PORT = 8080
 
 NetworkPath = tuple[str, str]
 """From the users of a carrier to the server of a carrier."""
 
-NEW_USER, NEW_NETWORK = 0x10000000, 0x40000000
+NEW_USER = 0x10000000
+NEW_NETWORK = 0x40000000
 IP = shutil.which("ip", path=f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin")
 
 
@@ -64,7 +66,8 @@ def leave_network() -> None:
     """Moves this process, which must have no other threads, to a new network: the backbone."""
     if IP is None:
         raise NoNamespacesError("the program `ip` is missing: install iproute2")
-    user, group = os.getuid(), os.getgid()
+    user = os.getuid()
+    group = os.getgid()
     try:
         _unshare(NEW_NETWORK | (NEW_USER if user else 0))
         for name, text in (("setgroups", "deny"), ("uid_map", f"0 {user} 1"), ("gid_map", f"0 {group} 1")) * bool(user):
@@ -98,7 +101,9 @@ class Network:
 
     def __init__(self, folder: Path, stack: ExitStack, nodes: Sequence[str]) -> None:
         self.broken: frozenset[NetworkPath] = frozenset()
-        self.nodes, self._folder, self._stack = nodes, folder, stack
+        self.nodes = nodes
+        self._folder = folder
+        self._stack = stack
         self._users = {carrier: Host(carrier, address) for carrier, address in USERS.items()}
         for carrier, address in SERVERS.items():
             self._start(Host(f"server-{carrier}", address), str(HERE / "server.py"), address, str(PORT), carrier)

@@ -43,7 +43,8 @@ class Cluster:
     def __init__(self, state: Path) -> None:
         self.state = state
         self.servers = ExampleSetup(state, server_port=free_ports()[2])
-        self.dns, self.http = {}, {}
+        self.dns = {}
+        self.http = {}
         for name in NODES:
             self.dns[name], self.http[name], _ = free_ports()
         self.etcd: list[subprocess.Popen[bytes]] = []
@@ -116,7 +117,8 @@ class Cluster:
             f"{name}=http://127.0.0.1:{peer}" for name, (_, peer) in zip(NODES, self._etcd_ports, strict=True)
         )
         for name, (port, peer) in zip(NODES, self._etcd_ports, strict=True):
-            client, between = f"http://127.0.0.1:{port}", f"http://127.0.0.1:{peer}"
+            client = f"http://127.0.0.1:{port}"
+            between = f"http://127.0.0.1:{peer}"
             options = {
                 "name": name,
                 "data-dir": str(self.state / f"etcd-{name}"),

@@ -93,7 +93,8 @@ class TrunklineProvider(BaseProvider):
 
     def _apply(self, plan: Plan) -> None:
         """Makes all changes of the zone in one write, and then deletes what is no longer used."""
-        name, stored = plan.desired.name.rstrip("."), self._all()
+        name = plan.desired.name.rstrip(".")
+        stored = self._all()
         zone = next((one for one in stored["zones"] if one["name"] == name), {"name": name})
         records = {(one.get("name", "@"), one["type"]): one for one in zone.get("records", ())}
         documents: Documents = {section: [] for section in SECTIONS}

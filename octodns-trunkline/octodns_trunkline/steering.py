@@ -43,14 +43,16 @@ def dynamic_data(record: Any) -> Body:
 
 def documents_of(record: Any) -> Documents:
     """The access domain of a dynamic record with its pools, addresses, monitor and lines."""
-    name, type = record.fqdn.rstrip("."), record._type
+    name = record.fqdn.rstrip(".")
+    type = record._type
     own = f"{name} {type}"
     remark = MARK + json.dumps(dynamic_data(record), sort_keys=True, separators=(",", ":"))
     if len(remark) > MAX_REMARK:
         raise SupportsException(f"{record.fqdn} {type}: its pools and rules are longer than {MAX_REMARK:,} characters")
     lines: dict[str, Body] = {}
     chains = _chains(record, lines)
-    pools, addresses = [], []
+    pools = []
+    addresses = []
     for id, pool in record.dynamic.pools.items():
         members = []
         for one in pool.data["values"]:

@@ -94,7 +94,8 @@ def nodes_for_another_user() -> str:
 
 def upgrade(setup: ExampleSetup, command: tuple[str, ...]) -> int:
     """Installs the package and reloads the service during queries; returns how many answers were wrong."""
-    done, results = threading.Event(), []
+    done = threading.Event()
+    results = []
 
     def query() -> None:
         demo = Demo(setup)

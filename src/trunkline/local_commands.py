@@ -139,7 +139,8 @@ def console(
 
     For example: trunkline console --listen 127.0.0.1:8301 --url http://127.0.0.1:8300
     """
-    place, tls = read_listen(listen), read_tls(tls_cert, tls_key, tls_client_ca)
+    place = read_listen(listen)
+    tls = read_tls(tls_cert, tls_key, tls_client_ca)
     with _logged_errors(log_format):
         require_console()
         from trunkline.console.process import Settings, run_console  # slow to import

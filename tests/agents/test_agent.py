@@ -107,7 +107,8 @@ def without_delays(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 async def test_runs_assigned_checks_and_reports_results() -> None:
-    node, prober = SimulatedNode(), RecordingProber()
+    node = SimulatedNode()
+    prober = RecordingProber()
     node.assign("127.0.0.1")
     async with running_agent(node, prober):
         await node.wait_for_report("127.0.0.1")
@@ -116,7 +117,8 @@ async def test_runs_assigned_checks_and_reports_results() -> None:
 
 
 async def test_continues_without_the_node_and_reports_everything_afterwards() -> None:
-    node, prober = SimulatedNode(), RecordingProber()
+    node = SimulatedNode()
+    prober = RecordingProber()
     node.error = Unreachable("no node answers")
     node.assign("127.0.0.1", "127.0.0.2")
     async with running_agent(node, prober):
@@ -137,7 +139,8 @@ async def test_stops_if_the_node_refuses_the_first_request(refusal: TrunklineErr
 
 
 async def test_waits_for_a_node_that_cannot_be_reached() -> None:
-    node, prober = SimulatedNode(), RecordingProber()
+    node = SimulatedNode()
+    prober = RecordingProber()
     node.answers.put(Unreachable("no node answers"))
     node.assign("127.0.0.1")
     async with running_agent(node, prober):
@@ -145,7 +148,8 @@ async def test_waits_for_a_node_that_cannot_be_reached() -> None:
 
 
 async def test_checks_nothing_while_its_location_is_removed() -> None:
-    node, prober = SimulatedNode(), RecordingProber()
+    node = SimulatedNode()
+    prober = RecordingProber()
     node.assign("127.0.0.1")
     async with running_agent(node, prober):
         await prober.wait_for_check("127.0.0.1")
@@ -159,7 +163,8 @@ async def test_checks_nothing_while_its_location_is_removed() -> None:
 
 
 async def test_a_restarted_agent_continues_from_the_last_reports() -> None:
-    node, prober = SimulatedNode(), RecordingProber()
+    node = SimulatedNode()
+    prober = RecordingProber()
     about = {"address": "server-127.0.0.1", "endpoint": "127.0.0.1", "monitor": "web", "port": 80}
     node.former_reports = [{**about, "state": "alert", "detail": "refused", "ago": 60.0, "lasts": 3.0}]
     node.assign("127.0.0.1", recovery_count=2)
@@ -170,7 +175,9 @@ async def test_a_restarted_agent_continues_from_the_last_reports() -> None:
 
 
 async def test_reports_to_all_nodes_and_is_assigned_checks_by_the_next_one_if_the_first_fails() -> None:
-    first, second, prober = SimulatedNode(), SimulatedNode(), RecordingProber()
+    first = SimulatedNode()
+    second = SimulatedNode()
+    prober = RecordingProber()
     first.assign("127.0.0.1")
     async with running_agent(first, prober, second):
         for node in (first, second):

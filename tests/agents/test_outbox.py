@@ -16,7 +16,8 @@ from trunkline.probes.assignment import Assignment
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 
-LEFT, RIGHT = Task("left", "web", 80), Task("right", "web", 80)
+LEFT = Task("left", "web", 80)
+RIGHT = Task("right", "web", 80)
 NOW = 1000.0
 
 

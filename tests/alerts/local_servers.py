@@ -26,7 +26,10 @@ class Webhook:
     """Answers with a status and a body, or with None never; `got` is what was posted to it."""
 
     def __init__(self, status: int | None = 200, body: bytes = b"") -> None:
-        self.status, self.body, self.port, self.headers = status, body, 0, ("Server: test",)
+        self.status = status
+        self.body = body
+        self.port = 0
+        self.headers = ("Server: test",)
         self.got: asyncio.Queue[dict[str, Any]] = asyncio.Queue()
 
     @property
@@ -60,7 +63,8 @@ class MailServer:
     """Takes messages into `got`, and returns `response`; any but 250 refuses them."""
 
     def __init__(self, response: str = "250 taken") -> None:
-        self.response, self.port = response, 0
+        self.response = response
+        self.port = 0
         self.got: asyncio.Queue[Message] = asyncio.Queue()
 
     @property

@@ -44,7 +44,8 @@ async def test_a_mail_contains_the_alert() -> None:
 
 
 async def test_a_webhook_that_recovers_gets_one_message_with_all_alerts() -> None:
-    results, clock = Results(), Clock()
+    results = Results()
+    clock = Clock()
     async with Webhook(500).serving() as hook, running(delivery := Delivery(results, sleep=clock.sleep)):
         delivery.take(alert(1), [group(hook.url)])
         await clock.sleeping()
@@ -89,7 +90,9 @@ async def test_errors_of_mail_servers_are_explained() -> None:
 
 
 async def test_logs_and_results_contain_no_more_of_a_url_than_its_scheme(monkeypatch: pytest.MonkeyPatch) -> None:
-    results, refusing, logged = Results(), Webhook(500), io.StringIO()
+    results = Results()
+    refusing = Webhook(500)
+    logged = io.StringIO()
     monkeypatch.setattr(logging.getLogger(), "handlers", [logging.StreamHandler(logged)])
     async with refusing.serving():
         urls = [refusing.url, "json://u:a-secret@127.0.0.1:1/a-secret", "nope://a-secret", "mailto://a-secret"]
@@ -122,7 +125,8 @@ async def test_a_test_message_reports_every_channel_in_order() -> None:
 
 async def test_failing_channels_do_not_block_the_event_loop() -> None:
     """Another task keeps running while messages are being sent."""
-    results, ticks = Results(), 0
+    results = Results()
+    ticks = 0
     with socket.create_server(("127.0.0.1", 0), backlog=0) as full:
         away = [f"json://127.0.0.1:{full.getsockname()[1]}/{n}" for n in range(5)]
         async with Webhook(None).serving() as slow, Webhook(500).serving() as failing:

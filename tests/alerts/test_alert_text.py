@@ -80,7 +80,8 @@ def test_problems_come_before_recoveries_and_outdated_alerts() -> None:
 
 
 def test_an_sms_has_the_event_its_reason_and_the_number_of_omitted_lines() -> None:
-    title, why = "web-1 is down", "It is not available: 2 of 2 locations see it down"
+    title = "web-1 is down"
+    why = "It is not available: 2 of 2 locations see it down"
     message = message_of_all([alert(1, title=title, body=f"{why}\nPools that hold it: {'Mobile, ' * 30}")], SMS)
     assert message.title == f"trunkline: {title}"
     assert message.body == f"{why}\nWarning, 2026-01-02 03:04:06 UTC\n(1 more line)"

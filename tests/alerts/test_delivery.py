@@ -29,7 +29,8 @@ class Post:
     """Takes messages, and fails the first `failures` times."""
 
     def __init__(self, failures: int = 0) -> None:
-        self.failures, self.sent = failures, list[tuple[str, Message, bool | None]]()
+        self.failures = failures
+        self.sent: list[tuple[str, Message, bool | None]] = []
 
     def __call__(self, url: str, write: Write, good: bool | None) -> str | None:
         self.sent.append((url, write(ROOMY), good))
@@ -42,7 +43,8 @@ class Post:
 
 
 async def test_an_alert_goes_to_each_channel_of_each_group() -> None:
-    results, post = Results(), Post()
+    results = Results()
+    post = Post()
     async with running(delivery := Delivery(results, send=post)):
         delivery.take(alert(7), [group("json://a", "json://b"), group("json://c", name="boss")])
         outcomes = await results.next(3)
@@ -57,7 +59,8 @@ async def test_an_alert_goes_to_each_channel_of_each_group() -> None:
 async def test_a_url_in_several_groups_gets_an_alert_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("TRUNKLINE_TEST_HOOK", HOOK)
     hidden = ContactGroup(name="night", channels=(Channel(url_env="TRUNKLINE_TEST_HOOK"),))
-    results, post = Results(), Post()
+    results = Results()
+    post = Post()
     async with running(delivery := Delivery(results, send=post)):
         delivery.take(alert(7), [OPS, group(HOOK, HOOK, name="boss"), hidden])
         outcomes = await results.next(3)
@@ -66,14 +69,17 @@ async def test_a_url_in_several_groups_gets_an_alert_once(monkeypatch: pytest.Mo
 
 
 async def test_alerts_from_before_the_start_are_delivered() -> None:
-    results, post = Results(), Post()
+    results = Results()
+    post = Post()
     (delivery := Delivery(results, send=post)).take(alert(), [OPS])
     async with running(delivery):
         assert await results.next() == [DeliveryResult(1, "ops", "0", True, 1, "sent")]
 
 
 async def test_alerts_left_after_cancelling_are_delivered_by_the_next_run() -> None:
-    results, post, clock = Results(), Post(1), Clock()
+    results = Results()
+    post = Post(1)
+    clock = Clock()
     delivery = Delivery(results, send=post, sleep=clock.sleep)
     async with running(delivery):
         delivery.take(alert(), [OPS])
@@ -83,7 +89,9 @@ async def test_alerts_left_after_cancelling_are_delivered_by_the_next_run() -> N
 
 
 async def test_a_failing_channel_is_retried_at_growing_intervals_and_then_given_up() -> None:
-    results, post, clock = Results(), Post(99), Clock()
+    results = Results()
+    post = Post(99)
+    clock = Clock()
     async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, monotonic=clock.monotonic)):
         delivery.take(alert(), [OPS])
         for gap in GAPS:
@@ -94,7 +102,9 @@ async def test_a_failing_channel_is_retried_at_growing_intervals_and_then_given_
 
 
 async def test_intervals_start_again_after_an_alert_was_given_up() -> None:
-    results, post, clock = Results(), Post(2), Clock()
+    results = Results()
+    post = Post(2)
+    clock = Clock()
     async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, gaps=[5])):
         delivery.take(alert(1), [OPS])
         await clock.sleeping()
@@ -106,7 +116,9 @@ async def test_intervals_start_again_after_an_alert_was_given_up() -> None:
 
 
 async def test_alerts_that_waited_for_a_channel_are_sent_as_one_message() -> None:
-    results, post, clock = Results(), Post(1), Clock()
+    results = Results()
+    post = Post(1)
+    clock = Clock()
     async with running(delivery := Delivery(results, send=post, sleep=clock.sleep)):
         delivery.take(alert(1), [OPS])
         await clock.sleeping()
@@ -119,7 +131,9 @@ async def test_alerts_that_waited_for_a_channel_are_sent_as_one_message() -> Non
 
 
 async def test_later_alerts_get_as_many_attempts_as_earlier_ones() -> None:
-    results, post, clock = Results(), Post(3), Clock()
+    results = Results()
+    post = Post(3)
+    clock = Clock()
     async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, gaps=[5, 30])):
         delivery.take(alert(1), [OPS])
         assert await clock.sleeping() == 5
@@ -134,7 +148,9 @@ async def test_later_alerts_get_as_many_attempts_as_earlier_ones() -> None:
 
 
 async def test_only_recoveries_are_sent_as_good_news() -> None:
-    results, post, clock = Results(), Post(), Clock()
+    results = Results()
+    post = Post()
+    clock = Clock()
     async with running(delivery := Delivery(results, send=post, monotonic=clock.monotonic)):
         for event in Event:
             clock.now += INTERVAL
@@ -152,7 +168,8 @@ class Late:
     """Takes a message and answers when it is let."""
 
     def __init__(self) -> None:
-        self.calls, self.let = 0, threading.Event()
+        self.calls = 0
+        self.let = threading.Event()
 
     def __call__(self, url: str, write: Write, good: bool | None) -> str | None:
         self.calls += 1
@@ -161,7 +178,9 @@ class Late:
 
 
 async def test_a_slow_attempt_is_not_repeated() -> None:
-    results, late, clock = Results(), Late(), Clock()
+    results = Results()
+    late = Late()
+    clock = Clock()
     async with running(delivery := Delivery(results, send=late, sleep=clock.sleep, limit=0.01)):
         delivery.take(alert(1), [OPS])
         await clock.sleeping()
@@ -175,7 +194,9 @@ async def test_a_slow_attempt_is_not_repeated() -> None:
 
 
 async def test_an_attempt_that_never_ends_is_given_up_and_delays_no_others() -> None:
-    results, late, clock = Results(), Late(), Clock()
+    results = Results()
+    late = Late()
+    clock = Clock()
     both = [group("json://late"), group("json://quick", name="boss")]
 
     def send(url: str, write: Write, good: bool | None) -> str | None:
@@ -203,7 +224,9 @@ async def test_a_missing_environment_variable_is_reported_at_once() -> None:
 
 
 async def test_above_the_limit_the_oldest_alerts_are_given_up() -> None:
-    results, post, clock = Results(), Post(1), Clock()
+    results = Results()
+    post = Post(1)
+    clock = Clock()
     async with running(delivery := Delivery(results, send=post, sleep=clock.sleep)):
         delivery.take(alert(0), [OPS])
         await clock.sleeping()
@@ -216,7 +239,8 @@ async def test_above_the_limit_the_oldest_alerts_are_given_up() -> None:
 
 
 async def test_errors_in_sending_or_reporting_do_not_stop_delivery() -> None:
-    reported, results = [], Results()
+    reported = []
+    results = Results()
 
     def send(url: str, write: Write, good: bool | None) -> str | None:
         raise ValueError("json://a-secret")
@@ -254,7 +278,9 @@ def test_no_minute_has_more_messages_than_robots_accept(arrivals: list[tuple[flo
 async def test_after_a_burst_warnings_wait_for_one_message_but_a_critical_alert_does_not(
     is_last_critical: bool,
 ) -> None:
-    results, post, clock = Results(), Post(), Clock()
+    results = Results()
+    post = Post()
+    clock = Clock()
     async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, monotonic=clock.monotonic)):
         for number in range(BURST):
             delivery.take(alert(number), [OPS])

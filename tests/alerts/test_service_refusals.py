@@ -15,7 +15,9 @@ from trunkline.health.events import Message
 pytestmark = pytest.mark.anyio
 
 HEX = "0123456789abcdef" * 4
-FEISHU, WECOM, DINGTALK = f"feishu://{HEX}", f"wecombot://{HEX}", f"dingtalk://{HEX}"
+FEISHU = f"feishu://{HEX}"
+WECOM = f"wecombot://{HEX}"
+DINGTALK = f"dingtalk://{HEX}"
 VONAGE = "vonage://AAAAAAAA:aaaaaaaaaaaaaaaa@15551233456/15551233457"
 SLACK = "slack://T1JJ3T3L2/A1BRTD4JD/TIiajkdnlazkcOXrIdevi7FQ"
 

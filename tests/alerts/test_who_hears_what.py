@@ -46,7 +46,9 @@ class Site:
             ContactGroup(name="ops", channels=(MAIL, SMS, POOLS)),
             Settings(alert_groups=("ops",), alerts=AlertSettings(flapping_seconds=flapping_seconds)),
         )
-        self.tracker, self.gate, self.now = StatusTracker(), Gate(), 0.0
+        self.tracker = StatusTracker()
+        self.gate = Gate()
+        self.now = 0.0
         self.logged: list[Alert] = []
         self.tracker.log_was_read({})
         self.step("")
@@ -190,7 +192,8 @@ def test_a_channel_gets_only_its_severity_or_events() -> None:
 
 
 def test_the_access_domains_of_a_pool_are_read_once_for_all_its_addresses() -> None:
-    site, read = Site(), list[str]()
+    site = Site()
+    read: list[str] = []
     more = [given.address(name, f"192.0.2.{ord(name)}", monitors=["http"]) for name in "cdefgh"]
     site.config = site.config.changed([*more, given.pool("A", [*"acdefgh"])], (), 2)
     site.step("")

@@ -38,7 +38,8 @@ class ContentProber:
 @contextmanager
 def fuzzed_node(folder: Path) -> Iterator[str]:
     """Its URL, while it runs."""
-    started, port = threading.Event(), list[int]()
+    started = threading.Event()
+    port: list[int] = []
     loop = asyncio.new_event_loop()
     ending = asyncio.Event()
 
@@ -69,7 +70,8 @@ async def _live(folder: Path, port: list[int], started: threading.Event, ending:
     server = uvicorn.Server(uvicorn.Config(create_app(node), log_level="error", lifespan="off"))
     server.capture_signals = suppress  # type: ignore[method-assign,assignment]  # signals are the main thread's
     with socket.create_server(("127.0.0.1", 0)) as http:
-        running, serving = asyncio.create_task(node.run()), asyncio.create_task(server.serve([http]))
+        running = asyncio.create_task(node.run())
+        serving = asyncio.create_task(server.serve([http]))
         assert await node.wait_for_revision(1)
         port.append(http.getsockname()[1])
         started.set()

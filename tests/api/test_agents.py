@@ -65,7 +65,8 @@ def test_known_assignments_are_not_sent_again(gtm: Client) -> None:
 
 @pytest.mark.usefixtures("shop")
 def test_a_waiting_request_returns_only_when_assignments_change(node: NodeProcess, gtm: Client) -> None:
-    found, waited = [], list[float]()
+    found = []
+    waited: list[float] = []
     _, tag = gtm.assignments(BEIJING) or (None, "")
 
     def wait() -> None:

@@ -12,7 +12,8 @@ from given import address, domain, pool, records, zone
 from trunkline.client import Client
 from trunkline.reasons.reason import read_reason
 
-A, P = {"name": "a", "endpoint": "192.0.2.1"}, {"name": "P", "addresses": ["a"]}
+A = {"name": "a", "endpoint": "192.0.2.1"}
+P = {"name": "P", "addresses": ["a"]}
 Z = zone().model_dump(mode="json")
 
 
@@ -62,7 +63,8 @@ def test_documents_are_refused_by_field_with_a_remedy(
 ) -> None:
     before = gtm.documents()
     refused = http.post(f"/v1/{action}", json=body)
-    problem, reason = refused.json()["problems"][0], refused.json()["reasons"][0]
+    problem = refused.json()["problems"][0]
+    reason = refused.json()["reasons"][0]
     assert (refused.status_code, refused.json()["error"]) == (422, "DocumentError")
     assert problem.keys() == {"place", "field", "message", "remedy"}, "released clients accept no other fields"
     assert reason["code"] != "text"

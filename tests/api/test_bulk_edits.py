@@ -55,7 +55,8 @@ def test_the_selected_ones_are_planned_and_changed(
 
 
 def test_a_used_pool_is_replaced_and_deleted_in_one_write(client: Client) -> None:
-    edit, before = {"keys": None, "pool": {"old": "Old", "new": "New", "delete": True}}, client.documents().revision
+    edit = {"keys": None, "pool": {"old": "Old", "new": "New", "delete": True}}
+    before = client.documents().revision
     assert {(one.before, one.after) for one in client.plan_edit(edit).answers} == {(("192.0.2.1",), ("192.0.2.2",))}
     done = client.edit_many(edit)
     assert (done.revision, {one.key for one in done.documents}) == (before + 1, {"Old", A, B})

@@ -16,7 +16,8 @@ from trunkline.errors import DocumentError, NotFound
 def test_results_have_latency_or_null_without_an_answer(gtm: Client) -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
-        up, down = _checked_at("up", port), _checked_at("down", 1)
+        up = _checked_at("up", port)
+        down = _checked_at("down", 1)
         gtm.apply([monitor("web", protocol="tcp", interval=1, timeout=0.5), up, down])
         found = _checked(gtm)
     (good,), (bad,) = (one.checks[-1:] for one in found)

@@ -68,7 +68,8 @@ def test_labels_come_from_documents_only(node: NodeProcess, gtm: Client) -> None
 
 def test_probe_queries_are_not_counted_as_traffic(node: NodeProcess, gtm: Client) -> None:
     gtm.apply([zone(), address("a"), pool("P", ["a"]), domain(pools=["P"])])
-    before, traffic = query_metrics(node), gtm.traffic()
+    before = query_metrics(node)
+    traffic = gtm.traffic()
     assert {row.rcode for row in gtm.probe("gtm.example.com")} == {"NOERROR"}
     gtm.probe("www.example.net")
     assert query_metrics(node) == before

@@ -39,7 +39,8 @@ def old(gtm: Client) -> None:
 def test_a_repeated_request_gets_the_first_response(
     gtm: Client, http: httpx.Client, method: str, path: str, body: Any
 ) -> None:
-    url, named = path.format(before=gtm.documents().revision - 1), {ONCE: str(uuid4())}
+    url = path.format(before=gtm.documents().revision - 1)
+    named = {ONCE: str(uuid4())}
     first = http.request(method, url, json=body, headers=named)
     after = gtm.documents()
     again = http.request(method, url, json=body, headers=named)
@@ -71,7 +72,8 @@ def test_an_invalid_key_is_refused(http: httpx.Client, name: str) -> None:
 
 
 def test_a_refused_request_does_not_use_up_its_key(gtm: Client, http: httpx.Client) -> None:
-    named, body = {ONCE: "refused first"}, {"addresses": ["late"]}
+    named = {ONCE: "refused first"}
+    body = {"addresses": ["late"]}
     assert http.put("/v1/pools/P", json=body, headers=named).status_code == 422
     gtm.put(address("late", "127.9.0.1"))
     assert http.put("/v1/pools/P", json=body, headers=named).status_code == 201
@@ -107,7 +109,9 @@ class Breaking(httpx.BaseTransport):
 
     def __init__(self, losing: int, error: Callable[[str], httpx.TransportError]) -> None:
         self.seen: list[httpx.Request] = []
-        self._losing, self._error, self._network = losing, error, httpx.HTTPTransport()
+        self._losing = losing
+        self._error = error
+        self._network = httpx.HTTPTransport()
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         self.seen.append(request)

@@ -40,7 +40,8 @@ def keys(found: httpx.Response) -> list[str]:
 @pytest.mark.parametrize("path", ["/v1/addresses", "/v1/status/addresses"])
 def test_all_pages_together_are_the_whole_list(gtm: Client, http: httpx.Client, path: str) -> None:
     gtm.apply(addresses(*(f"n{number}" for number in range(7))))
-    found, seen = http.get(path, params={"limit": 3}), []
+    found = http.get(path, params={"limit": 3})
+    seen = []
     while True:
         seen.append(keys(found))
         assert found.headers["x-total-count"] == "7"
@@ -57,15 +58,15 @@ def test_a_page_has_a_hundred_entries_by_default(gtm: Client, http: httpx.Client
 
 
 def test_what_is_down_comes_first_if_asked_for(gtm: Client, http: httpx.Client) -> None:
-    down, disabled = (
-        address("d", "127.9.0.2", manual_status="unavailable", mode="manual"),
-        domain("b.example.com", enabled=False),
-    )
-    half, names = pool("Half", ["c", "d"]), ["a.example.com", "c.example.com", "d.example.com", "e.example.com"]
+    down = address("d", "127.9.0.2", manual_status="unavailable", mode="manual")
+    disabled = domain("b.example.com", enabled=False)
+    half = pool("Half", ["c", "d"])
+    names = ["a.example.com", "c.example.com", "d.example.com", "e.example.com"]
     pools = [[], ["Half", "Down"], ["Down"], ["Half"]]
     domains = [domain(name, used) for name, used in zip(names, pools, strict=True)]
     gtm.apply([zone("example.com"), *addresses("c"), down, half, pool("Down", ["d"]), disabled, *domains])
-    path, query = "/v1/status/access_domains", {"order": "severity"}
+    path = "/v1/status/access_domains"
+    query = {"order": "severity"}
     whole = ["a.example.com/A", "d.example.com/A", "c.example.com/A", "b.example.com/A", "e.example.com/A"]
     assert [key.partition("/")[0] + "/A" for key in keys(http.get(path, params=query))] == whole
     second = http.get(path, params={**query, "skip": 1, "limit": 2})

@@ -9,7 +9,8 @@ import pytest
 from given import address, domain, pool, records, zone
 from trunkline.client import Client
 
-WWW, MAIL = records("www", "A", "192.0.2.1"), records("mail", "A", "192.0.2.2", ttl=60)
+WWW = records("www", "A", "192.0.2.1")
+MAIL = records("mail", "A", "192.0.2.2", ttl=60)
 
 
 @pytest.mark.parametrize(

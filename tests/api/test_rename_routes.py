@@ -59,7 +59,8 @@ def test_invalid_renamings_are_refused(gtm: Client) -> None:
 
 
 def test_a_conditional_renaming_checks_its_condition(gtm: Client) -> None:
-    read, planned = gtm.get("address", "a").revision, gtm.plan_rename("address", "a", "b")
+    read = gtm.get("address", "a").revision
+    planned = gtm.plan_rename("address", "a", "b")
     gtm.patch("address", "a", {"remark": "by another"})
     with pytest.raises(Conflict):
         gtm.rename("address", "a", "b", expected=read)

@@ -60,7 +60,8 @@ def test_later_changes_of_other_records_stay(gtm: Client) -> None:
         return gtm.put(zone("example.com", *(records(name, "A", f"192.0.2.{n}") for name, n in hosts.items()))).revision
 
     write(www=1, old=5)
-    first, second = write(www=2, new=6), write(www=2, new=6, mail=3)
+    first = write(www=2, new=6)
+    second = write(www=2, new=6, mail=3)
     write(www=2, new=6, mail=4)
     assert "records: it was changed again later" in refusal(gtm, second)
     gtm.undo(first)

@@ -47,7 +47,9 @@ def run(load: Path, *arguments: str) -> Any:
 
 def blast(load: Path, to: str, folder: Path, queries: Iterable[Query], *arguments: str, sources: bool = False) -> Any:
     """Runs `load blast` with these queries and checks every answer; each query must be counted exactly once."""
-    framed, expected, senders = b"", b"", b""
+    framed = b""
+    expected = b""
+    senders = b""
     for one in queries:
         options = [dns.edns.ECSOption.from_text(one.subnet)] if one.subnet else None
         message = dns.message.make_query("www.example.com", "A", options=options).to_wire()

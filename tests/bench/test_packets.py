@@ -30,7 +30,8 @@ def test_compression_case_and_order_do_not_matter() -> None:
 
 
 def test_an_alias_before_its_target_differs_from_one_after_it() -> None:
-    alias, target = "www.example.com. CNAME x.example.com.", "x.example.com. A 192.0.2.1"
+    alias = "www.example.com. CNAME x.example.com."
+    target = "x.example.com. A 192.0.2.1"
     assert read(response(alias, target)).answer != read(response(target, alias)).answer
 
 

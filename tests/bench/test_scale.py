@@ -22,7 +22,8 @@ def test_a_snapshot_written_in_parts_answers_every_name_by_line(
     engine: Engine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(scale.snapshot_file, "PART", 7)
-    workload, file = Workload.of(names=30, networks=200), tmp_path / "snapshot"
+    workload = Workload.of(names=30, networks=200)
+    file = tmp_path / "snapshot"
     scale.snapshot_file.write_snapshot(workload, file)
     engine.publish_bytes(file.read_bytes())
     for question in workload.questions("ecs", 300):

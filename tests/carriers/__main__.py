@@ -30,7 +30,9 @@ def change(network, broken):
     unmoved = [one for one in CARRIERS if reached(one, before) and reached(one, broken)]
     unmoved = [one for one in unmoved if expected(one, before) == wanted[one]]
     network.set_broken(broken)
-    began, right_since, problems = time.monotonic(), None, set()
+    began = time.monotonic()
+    right_since = None
+    problems = set()
     while (elapsed := time.monotonic() - began) < WATCHED:
         wrong = {key: got for key, got in answers(network).items() if got != wanted[key[0]]}
         problems |= {f"{one} moved to {sorted(got)} at {node}" for (one, node), got in wrong.items() if one in unmoved}
@@ -59,12 +61,14 @@ def main():
     parser.add_argument("--seed", type=int, default=0)
     options = parser.parse_args()
     seed = options.seed or random.randrange(1, 1_000_000)
-    slowest, failed = 0.0, 0
+    slowest = 0.0
+    failed = 0
     with running(nodes=2) as network:
         cut_off = 0b111  # the location on Mobile reaches no server
         for number in (cut_off, *random.Random(seed).sample(range(512), options.samples)):
             seconds, problems = change(network, broken_paths(number))
-            slowest, failed = max(slowest, seconds), failed + bool(problems)
+            slowest = max(slowest, seconds)
+            failed = failed + bool(problems)
             print(f"{number:09b}  {seconds:.2f} s  {'; '.join(problems) or 'ok'}", flush=True)
         problems = silent_location(network)
         print(f"a silent location: {'; '.join(problems) or 'ok'}")

@@ -78,7 +78,8 @@ def test_a_drill_ends_if_another_server_fails(before: str, now: str, failed: lis
 
 
 def test_only_different_answers_are_changed() -> None:
-    before, now = situation("abc"), situation("bc", answer="b", second="a")
+    before = situation("abc")
+    now = situation("bc", answer="b", second="a")
     assert changed_answers(before.answers, now.answers) == (
         Moved("api/A", "default", (), ("ip-b",)),
         Moved("www/A", "default", ("ip-a",), ("ip-b",)),

@@ -59,7 +59,8 @@ class Log:
     """2,500 changes: those of one server at 1,200 access domains, twice, and a hundred others before."""
 
     def __init__(self) -> None:
-        self.requests, self.json_of = 0, json_of
+        self.requests = 0
+        self.json_of = json_of
 
     def log(
         self, shape: type[LoggedSwitch], *, limit: int, before: int | None = None, **filters: Any

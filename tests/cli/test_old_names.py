@@ -56,7 +56,8 @@ def test_an_old_flag_works_beside_the_new_one(tree: Any, old: str, today: str, c
 
 @pytest.mark.parametrize(("old", "today"), COMMANDS.items())
 def test_an_old_command_is_todays_and_is_not_listed(tree: Any, old: str, today: str) -> None:
-    old_command, command = find(tree, old), find(tree, today)
+    old_command = find(tree, old)
+    command = find(tree, today)
     assert inspect.unwrap(old_command.callback) is inspect.unwrap(command.callback)
     assert (old_command.hidden, command.hidden) == (True, False)
 

@@ -32,7 +32,8 @@ def printed(
     incidents: list[Incident], problems: int = 0, held: str = "", *, width: int = 80, show_all: bool = False
 ) -> list[str]:
     texts = (ProblemStatus("part", f"part {number} does not work", WHY, 1e3) for number in range(problems))
-    node, found = replace(NODE, problems=tuple(texts), held=held), Incidents(len(incidents), tuple(incidents))
+    node = replace(NODE, problems=tuple(texts), held=held)
+    found = Incidents(len(incidents), tuple(incidents))
     terminal = Console(width=width, highlight=False, markup=False)
     with terminal.capture() as output:
         for line in render(node, found, terminal, 1130.0, show_all=show_all):

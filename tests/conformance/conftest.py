@@ -40,7 +40,8 @@ def _through_xdp(engine: Engine, threads: int = 1) -> Iterator[Host]:
         stack.callback(engine.stop)
         through_xdp.start(engine, pair, [(SERVER.ipv4, 53)])
         yield Host(engine, (SERVER.ipv4, 53), CLIENTS_PREFIX)
-        (state,), counters = engine.xdp_states(), engine.counters()
+        (state,) = engine.xdp_states()
+        counters = engine.counters()
         # The filter leaves some messages to the sockets: other opcodes, those without a header, and fragments.
         others = sum(counters.by_transport["udp", code] for code in ("NOTIMP", "FORMERR")) + counters.dropped
         assert state.queries >= counters.queries["udp"] - others

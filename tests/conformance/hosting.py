@@ -68,7 +68,8 @@ def client_table(classes: Mapping[str, int]) -> ClientClasses:
 
 def client_range_table(classes: int, v4: Mapping[int, int], v6: Mapping[int, int]) -> ClientClasses:
     """A table from the first address of each range and its class; IPv4 and IPv6 both start at zero."""
-    four, six = sorted(v4), sorted(v6)
+    four = sorted(v4)
+    six = sorted(v6)
     halves = array("Q", [half for start in six for half in (start >> 64, start & 0xFFFF_FFFF_FFFF_FFFF)])
     return ClientClasses(
         classes,

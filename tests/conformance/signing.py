@@ -86,10 +86,12 @@ class Validator:
         proof = types.get(RdataType.NSEC)
         if delegation := types.get(RdataType.NS):
             assert (proof is not None or RdataType.DS in types) == (self.zone_of(delegation) is not None)
-            denied, name = RdataType.DS, delegation.name
+            denied = RdataType.DS
+            name = delegation.name
         elif (soa := types.get(RdataType.SOA)) and self.zone_of(soa):
             assert proof is not None, "no proof"
-            denied, name = response.question[0].rdtype, last_name(response)
+            denied = response.question[0].rdtype
+            name = last_name(response)
         else:
             assert proof is None
             return
@@ -114,7 +116,8 @@ def public_key(key: ZoneKey) -> ec.EllipticCurvePublicKey:
 
 def last_name(response: dns.message.Message) -> dns.name.Name:
     """The name at the end of the CNAME chain."""
-    name, type_ = response.question[0].name, response.question[0].rdtype
+    name = response.question[0].name
+    type_ = response.question[0].rdtype
     aliases = {rrset.name: rrset[0].target for rrset in response.answer if rrset.rdtype == RdataType.CNAME}
     while name in aliases and type_ != RdataType.CNAME:
         name = aliases.pop(name)

@@ -93,7 +93,8 @@ def test_cookie_is_valid_for_one_address(host: Host) -> None:
 
 def test_cookie_of_the_previous_secret_is_accepted_and_replaced() -> None:
     engine = Engine()
-    old, new = b"o" * 16, b"n" * 16
+    old = b"o" * 16
+    new = b"n" * 16
 
     def sent(cookie: bytes, *secrets: bytes) -> dns.message.Message:
         engine.publish(change(None, [], [], ServerOptions(secrets=secrets)))

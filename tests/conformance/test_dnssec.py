@@ -254,10 +254,13 @@ def random_names(chance: random.Random) -> list[str]:
 
 def test_signed_responses_have_the_records_of_unsigned_ones() -> None:
     """The same random queries to both, so that rotated answers are the same too."""
-    chance, hosts = random.Random(SEED), (engine(SIGNED), engine(PLAIN))
+    chance = random.Random(SEED)
+    hosts = (engine(SIGNED), engine(PLAIN))
     names = random_names(chance)
     for _ in range(1000):
-        name, type, subnet = chance.choice(names), chance.choice(TYPES), chance.choice(["", "10.1.2.0/24", "9.0.0.0/8"])
+        name = chance.choice(names)
+        type = chance.choice(TYPES)
+        subnet = chance.choice(["", "10.1.2.0/24", "9.0.0.0/8"])
         with_proofs, plain = (send(host, name, type, subnet=subnet) for host in hosts)
         VALIDATOR.check(with_proofs)
         assert scope(with_proofs) == scope(plain)

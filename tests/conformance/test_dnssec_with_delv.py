@@ -45,7 +45,9 @@ ns1 600 A 127.0.0.1
 www 600 A 192.0.2.90
 """
 
-VALID, ABSENT, UNSIGNED = "fully validated", "negative response, fully validated", "unsigned answer"
+VALID = "fully validated"
+ABSENT = "negative response, fully validated"
+UNSIGNED = "unsigned answer"
 
 WEIGHTED = group("192.0.2.1", "192.0.2.2", draw=Draw.WEIGHT, weights=(1, 1))
 STEERED = [
@@ -63,7 +65,9 @@ def ds(origin: str, key: ZoneKey) -> str:
 @pytest.fixture(scope="module")
 def delv(serve: Serve, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[..., list[str]]]:
     """Runs `delv`, and returns its results. It prints one for consecutive records that have the same."""
-    top, old, child = make_key(), make_key(), make_key()
+    top = make_key()
+    old = make_key()
+    child = make_key()
     zones = [
         signed(zone("example.com", EXAMPLE_COM.format(ds=ds("secure.example.com", child))), old, top),
         signed(zone("secure.example.com", CHILD), child),

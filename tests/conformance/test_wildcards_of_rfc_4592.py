@@ -23,7 +23,9 @@ subdel 3600 NS ns.example.com.
 subdel 3600 NS ns.example.net.
 """
 
-WILDCARD, REFERRED, NOTHING = "by the wildcard", "referred", "nothing of that type"
+WILDCARD = "by the wildcard"
+REFERRED = "referred"
+NOTHING = "nothing of that type"
 
 
 @pytest.fixture(scope="module")

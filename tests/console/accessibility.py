@@ -24,7 +24,8 @@ def findings(page: Page, within: str = "html", **options: object) -> list[str]:
 
 def findings_in_both_themes(page: Page) -> list[str]:
     """Themes differ only in colours, so only the rules about those run twice."""
-    found, is_dark = findings(page), page.evaluate(IS_DARK)
+    found = findings(page)
+    is_dark = page.evaluate(IS_DARK)
     page.emulate_media(color_scheme="light" if is_dark else "dark")
     try:
         page.wait_for_function(f"dark => {IS_DARK} !== dark", arg=is_dark)

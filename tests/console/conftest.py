@@ -51,7 +51,8 @@ def browser(launched_browser: tuple[Browser, asyncio.AbstractEventLoop]) -> Iter
 @pytest.fixture(scope="package")
 def shared_console(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TutorialConsole]:
     """The tutorial with its console: one for all files of this folder."""
-    folder, port = tmp_path_factory.mktemp("console"), free_port()
+    folder = tmp_path_factory.mktemp("console")
+    port = free_port()
     file = folder / "gtm.yaml"
     file.write_text(example(port))
     record_day(folder / "state")
@@ -77,7 +78,8 @@ def open_page(console: TutorialConsole, browser: Browser) -> Iterator[Open]:
     `role` gives the person a token of that role, named `some-ROLE`, until the test ends, also when it fails: later
     tests share the node. What else is given goes to the browser: `locale`, `viewport` …
     """
-    contexts, tokens = [], dict[str, str]()
+    contexts = []
+    tokens: dict[str, str] = {}
 
     def open_it(path: str = "/", *, role: str | None = None, token: str | None = None, **browser_options: Any) -> Page:
         if role is not None and role not in tokens:

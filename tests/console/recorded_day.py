@@ -12,7 +12,8 @@ from trunkline.results.series import SeriesKind
 
 def record_day(state: Path) -> None:
     """Writes the file that a node reads when it starts: more queries at noon than at night, and a short outage."""
-    table, now = SeriesTable(), time.time()
+    table = SeriesTable()
+    now = time.time()
     for step in range(STEPS):
         load = 1 + min(step, STEPS - step) / 40
         was_up = 0.0 if 100 <= step < 105 else 60.0

@@ -119,7 +119,8 @@ def test_names_are_filtered_sorted_and_selected_one_by_one(
         for _ in range(count):
             assert console.tutorial.node.ask(CLIENTS["mobile"], f"{name}.example.com") == {MOBILE}
     page = open_page("/domains?order=queries&pool=Old")
-    names, filters = page.locator("tbody a.name"), page.get_by_role("search")
+    names = page.locator("tbody a.name")
+    filters = page.get_by_role("search")
     expect(names.nth(1)).to_have_text("shop3.example.com")
     expect(names.first).to_have_text("site7.example.com")
     for name in ("site7", "shop3"):

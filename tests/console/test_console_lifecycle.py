@@ -96,7 +96,8 @@ def test_console_over_tls(tmp_path: Path, console: TutorialConsole, browser: Bro
 
 
 def test_pages_opened_while_the_node_is_down_recover_with_it(tmp_path: Path, browser: Browser) -> None:
-    state, port = tmp_path / "state", free_port()
+    state = tmp_path / "state"
+    port = free_port()
     with running_console(f"http://127.0.0.1:{port}", state) as url, browser.new_context(locale="en-US") as context:
         console = Console(url)
         with running_node(state, http=port) as node:

@@ -54,7 +54,8 @@ def enter(field: Locator, text: str) -> None:
 def test_a_server_is_taken_out_with_three_clicks_and_put_back_with_two(
     visit: Open, t: Translator, console: TutorialConsole
 ) -> None:
-    page, node = visit("/settings"), console.tutorial.node
+    page = visit("/settings")
+    node = console.tutorial.node
     page.add_init_script(COUNT_CLICKS)
     console.go(page, "/")
     page.get_by_role("link", name="3 / 3").click()
@@ -103,7 +104,9 @@ def test_lists_and_the_search_find_what_rows_show(
     visit: Open, t: Translator, console: TutorialConsole, client: Client
 ) -> None:
     client.apply([domain("shop.example.com", ["Mobile"], policy="weight"), override("server-unicom", "drain")])
-    page, gtm, shop = visit("/"), ["gtm.example.com"], ["shop.example.com"]
+    page = visit("/")
+    gtm = ["gtm.example.com"]
+    shop = ["shop.example.com"]
     for typed, names in (
         ("China Telecom", gtm),
         ("Weighted", shop),
@@ -154,7 +157,8 @@ def test_mistakes_are_explained_below_their_field_and_the_text_stays(
     page = visit("/pools/Unicom")
     button(page, t("Edit …")).click()
     form = page.get_by_role("dialog")
-    field, members = form.get_by_role("combobox", name=t("Add address: name or IP address")), form.locator("ol > li")
+    field = form.get_by_role("combobox", name=t("Add address: name or IP address"))
+    members = form.locator("ol > li")
     enter(field, "127.9.9")
     nothing = t("Nothing matches “{text}”. Check the spelling, or type less.", text="127.9.9")
     expect(field).to_have_accessible_description(nothing)

@@ -31,7 +31,8 @@ def world(*documents: Document, revision: int = 1) -> ConsoleState:
 
 @given(order=orders, data=st.data())
 def test_a_moved_member_takes_the_position_of_the_other_and_none_is_lost(order: list[str], data: st.DataObject) -> None:
-    name, onto = data.draw(st.sampled_from(order)), data.draw(st.sampled_from(order))
+    name = data.draw(st.sampled_from(order))
+    onto = data.draw(st.sampled_from(order))
     after = move_onto(order, name, onto)
     assert sorted(after) == sorted(order)
     assert after.index(name) == order.index(onto)

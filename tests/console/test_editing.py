@@ -146,7 +146,8 @@ def test_a_new_address_in_a_pool_is_answered(open_page: Open, console: TutorialC
 
 
 def test_concurrent_edits_of_a_pool_conflict_and_lose_no_change(open_page: Open, client: Client) -> None:
-    ann, bob = open_page(CANVAS), open_page(CANVAS)
+    ann = open_page(CANVAS)
+    bob = open_page(CANVAS)
     for page, remark in ((ann, "as ann says"), (bob, "as bob says")):
         choose(page, "Pools", "Mobile").get_by_role("button", name="Edit").click()
         form = page.get_by_role("dialog", name="Edit Mobile")
@@ -201,7 +202,8 @@ def test_an_open_dialog_remains_while_others_change_the_document(open_page: Open
 
 
 def test_an_override_leaves_the_draft_unapplied(open_page: Open, client: Client) -> None:
-    page, pools = open_page(CANVAS), shares_of(client)
+    page = open_page(CANVAS)
+    pools = shares_of(client)
     choose(page, "Pools", "Mobile").get_by_role("button", name="Move down").click()
     choose(page, "Addresses", "server-unicom").get_by_role("button", name="Force down").click()
     dialog = page.get_by_role("dialog", name="Force server-unicom down")

@@ -100,7 +100,8 @@ def page(outage: TutorialConsole, browser: Browser, request: pytest.FixtureReque
 def test_pages_show_the_outage_fit_the_width_and_have_no_axe_finding(
     page: Page, outage: TutorialConsole, path: str
 ) -> None:
-    size, language = page.viewport_size, page.evaluate("navigator.language")[:2]
+    size = page.viewport_size
+    language = page.evaluate("navigator.language")[:2]
     assert size
     outage.go(page, path)
     expect(page.locator("main h1")).to_be_visible()

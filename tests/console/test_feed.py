@@ -27,7 +27,9 @@ class Node:
     `written` is the revision of the documents; `read` are the requested paths.
     """
 
-    changes, away, written = 0, False, 1
+    changes = 0
+    away = False
+    written = 1
 
     def __init__(self) -> None:
         self.read: list[str] = []
@@ -70,7 +72,8 @@ class Page:
     """Subscribes, and waits for a state."""
 
     def __init__(self, of: Feed) -> None:
-        self.feed, self._states = of, asyncio.Queue[ConsoleState]()
+        self.feed = of
+        self._states = asyncio.Queue[ConsoleState]()
         self.update = self._states.put_nowait
 
     async def until(self, wanted: Callable[[ConsoleState], object]) -> ConsoleState:
@@ -136,7 +139,8 @@ async def test_documents_are_read_again_only_after_a_write(node: Node) -> None:
     node.changes = 1
     await page.until(lambda world: changes_in(world) == 1)
     assert {*node.read} == {"/v1/changes", "/v1/status/places"}
-    node.written, node.changes = 2, 2
+    node.written = 2
+    node.changes = 2
     await page.until(lambda world: world.revision == 2)
     assert "/v1/lines" in node.read
     page.feed.unsubscribe(page.update)

@@ -53,7 +53,8 @@ def test_previews_name_fields_in_chinese_and_keep_what_users_wrote(
 
 
 def test_drafts_and_the_history_use_the_same_names() -> None:
-    before, after = pool("P"), pool("P", policy="fastest", remark="new")
+    before = pool("P")
+    after = pool("P", policy="fastest", remark="new")
     assert planned_change(ZH, before, after) == "地址池 P：调度策略 轮询 → 最快，备注有改动"
     change = RecordedChange("pool", "P", before.model_dump(mode="json"), after.model_dump(mode="json"))
     assert {*differences(change, ZH)} == {("备注", "无", "new"), ("调度策略", "轮询", "最快")}

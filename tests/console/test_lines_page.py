@@ -46,7 +46,8 @@ def test_lines_and_layers_are_shown_in_the_selected_language() -> None:
         "mobile": CatalogueLine("mobile", "China Mobile", "中国移动", "default", "isp"),
         "own": CatalogueLine("own", "own", "own", "default", "custom"),
     }
-    chinese, english = Translator("zh", lines=lines), Translator(lines=lines)
+    chinese = Translator("zh", lines=lines)
+    english = Translator(lines=lines)
     assert [line_title(chinese, code) for code in ("mobile", "own", "gone")] == ["中国移动 (mobile)", "own", "gone"]
     assert line_title(english, "mobile") == "China Mobile (mobile)"
     assert facts_text(Translator("zh"), {"carrier": "mobile", "new": "x"}) == "运营商 mobile, new x"

@@ -52,7 +52,8 @@ def test_a_logout_applies_to_all_tabs(open_page: Open, console: TutorialConsole)
 def test_a_page_with_a_revoked_token_asks_for_another_one(open_page: Open, console: TutorialConsole) -> None:
     with console.tutorial.node.client() as client:
         token = client.create_token("leaves-soon", role="operator").secret
-        page, staying = open_page("/probe?name=gtm.example.com", token=token), open_page("/")
+        page = open_page("/probe?name=gtm.example.com", token=token)
+        staying = open_page("/")
         assert console.tutorial.node.log_lines("login to the console from 127.0.0.1 with the token leaves-soon")
         client.revoke_token("leaves-soon")
     expect(page.get_by_role("alert")).to_contain_text("your token was revoked; log in with another one")
@@ -123,7 +124,8 @@ def test_nothing_is_loaded_from_other_hosts_and_no_foreign_script_runs(
     console: TutorialConsole, browser: Browser
 ) -> None:
     with browser.new_context() as context:
-        page, requested = context.new_page(), []
+        page = context.new_page()
+        requested = []
         page.on("request", lambda request: requested.append(request.url))
         response = page.goto(f"{console.url}/login")
         page.wait_for_load_state("networkidle")
@@ -146,7 +148,8 @@ def test_input_that_is_too_long_is_refused_and_not_repeated(open_page: Open, con
 def test_times_use_the_time_zone_of_the_browser(open_page: Open) -> None:
     page = open_page("/settings", timezone_id="Asia/Tokyo")
     expect(page.get_by_text("Asia/Tokyo")).to_be_visible()
-    tokyo, elsewhere = Translator(zone=ZoneInfo("Asia/Tokyo")), Translator(zone=zone_of("UTC"))
+    tokyo = Translator(zone=ZoneInfo("Asia/Tokyo"))
+    elsewhere = Translator(zone=zone_of("UTC"))
     assert (format_time(tokyo, 0), format_time(elsewhere, 0)) == ("1970-01-01 09:00:00", "1970-01-01 00:00:00")
     assert (parse_time(tokyo, "1970-01-01T09:00:07"), parse_time(elsewhere, "1970-01-01T00:00")) == (7.0, 0.0)
     assert [zone_of(name) for name in ("", "../etc/passwd", "Mars/Phobos", "/", "Mars 9999")] == [None] * 5

@@ -26,7 +26,8 @@ def positions(page: Page) -> dict[str, tuple[int, int]]:
 @pytest.mark.parametrize("size", SIZES.values(), ids=SIZES)
 def test_a_page_is_readable_before_its_scripts_run_and_keeps_its_layout(open_page: Open, size: dict[str, Any]) -> None:
     page = open_page("/", **size)
-    drawn, dark = positions(page), page.locator("body.body--dark").count()
+    drawn = positions(page)
+    dark = page.locator("body.body--dark").count()
     expect(page.locator("#first-sight")).to_have_count(0)
     page.route(FRAMEWORK, lambda route: route.abort())
     page.reload()

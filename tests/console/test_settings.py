@@ -142,7 +142,8 @@ def choose(page: Page, field: str, choice: str) -> None:
 def test_a_setting_is_refused_at_its_field_and_concurrent_changes_conflict(
     open_page: Open, console: TutorialConsole
 ) -> None:
-    page, other = open_page("/settings?part=nodes"), open_page("/settings?part=nodes")
+    page = open_page("/settings?part=nodes")
+    other = open_page("/settings?part=nodes")
     for one in (page, other):
         one.get_by_label("TCP idle timeout (seconds)").fill("0")
         one.get_by_role("button", name="Preview").click()

@@ -25,7 +25,8 @@ def test_only_the_cookie_of_the_last_login_opens_it(monkeypatch: pytest.MonkeyPa
 
 
 def test_tokens_that_earlier_versions_stored_are_removed(tmp_path: Path) -> None:
-    file, damaged = tmp_path / "storage-user-1.json", tmp_path / "storage-user-2.json"
+    file = tmp_path / "storage-user-1.json"
+    damaged = tmp_path / "storage-user-2.json"
     file.write_text('{"token": "tl-secret", "key": "x", "language": "zh"}')
     damaged.write_text("{")
     remove_former_logins(tmp_path)

@@ -18,7 +18,8 @@ def counts(at: float, queries: int, **domains: int) -> Traffic:
 
 def test_rates_are_unknown_at_first_and_after_a_long_pause(monkeypatch: pytest.MonkeyPatch) -> None:
     moments = 1000, 1010, 1010 + OUTDATED
-    meter, found = Meter(Mock(traffic=Mock(side_effect=[counts(at, int(5 * at)) for at in moments]))), []
+    meter = Meter(Mock(traffic=Mock(side_effect=[counts(at, int(5 * at)) for at in moments])))
+    found = []
     for at in moments:
         monkeypatch.setattr(readers, "time", Mock(monotonic=Mock(return_value=at)))
         found.append(meter.read().all)

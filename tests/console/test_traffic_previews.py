@@ -69,7 +69,8 @@ def test_a_simulation_and_a_preview_show_where_queries_move(
 
 
 def test_commands_and_metrics_have_the_same_figures(busy: TutorialConsole) -> None:
-    node, file = busy.tutorial.node, busy.tutorial.file.with_name("without-telecom.yaml")
+    node = busy.tutorial.node
+    file = busy.tutorial.file.with_name("without-telecom.yaml")
     file.write_text("pools: [{name: Telecom, addresses: [server-telecom], enabled: false}]")
     for command in (("simulate", "--line", "telecom"), ("plan", str(file))):
         printed = node.run(*command).stdout

@@ -114,7 +114,8 @@ def test_a_problem_is_shown_at_its_row_after_rows_were_added_and_deleted(
 def test_a_problem_has_the_name_and_type_of_its_row() -> None:
     texts = {"records.2.data.0": "no", "records": "none"}
     problems = [Problem("zone example.com", field, text(message)) for field, message in texts.items()]
-    found, error = draft(), DocumentError(problems)
+    found = draft()
+    error = DocumentError(problems)
     assert [str(one) for one in found.with_row_names(error).problems] == [
         "www A: data: no",
         "zone example.com: records: none",

@@ -59,7 +59,8 @@ def test_the_preview_of_a_zone_counts_changed_records_and_signatures(
 def test_an_import_deletes_records_only_if_the_user_chooses_that(
     open_page: Open, console: TutorialConsole, t: Translator, tmp_path: Path
 ) -> None:
-    node, file = console.tutorial.node, tmp_path / "few.zone"
+    node = console.tutorial.node
+    file = tmp_path / "few.zone"
     old = [records(f"old{number}", "A", "192.0.2.1") for number in range(64)]
     with node.client() as client:
         client.put(zone("example.net", records("www", "A", "192.0.2.1"), *old))

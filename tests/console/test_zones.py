@@ -81,7 +81,8 @@ def test_a_signed_zone_shows_the_ds_record_for_its_parent(open_page: Open, conso
 
 
 def test_concurrent_edits_of_a_zone_conflict_and_keep_the_input(open_page: Open, console: TutorialConsole) -> None:
-    one, other = open_page(ZONE), open_page(ZONE)
+    one = open_page(ZONE)
+    other = open_page(ZONE)
     for page in (one, other):
         page.get_by_role("button", name="Edit ns1 A").click()
         expect(field(page, "Host")).to_be_focused()  # the row is there for good, so nothing typed is drawn over
@@ -171,7 +172,8 @@ def test_records_of_a_secondary_zone_are_not_edited(open_page: Open, console: Tu
 
 
 def test_a_secondary_server_that_does_not_respond_is_named(open_page: Open, console: TutorialConsole) -> None:
-    name, silent = "copied.example", f"127.0.0.1:{free_port()}"
+    name = "copied.example"
+    silent = f"127.0.0.1:{free_port()}"
     with console.tutorial.node.client() as client:
         client.apply([zone(name)])
         page = open_page(f"/zones/{name}")

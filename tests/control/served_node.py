@@ -21,7 +21,9 @@ class Served:
     """A node with a DNS port. `notified` has the zones that NOTIFY was accepted for."""
 
     def __init__(self, harness: NodeHarness, port: int) -> None:
-        self.node, self.port, self.notified = harness.node, port, list[str]()
+        self.node = harness.node
+        self.port = port
+        self.notified: list[str] = []
         self.requests = DnsRequests(harness.node, self.notified.append)
 
     async def ask(self, query: dns.message.Message, transport: str, to: str = "127.0.0.1") -> Rcode:
@@ -32,7 +34,8 @@ class Served:
 
     async def exchange(self, wire: bytes, transport: str) -> bytes:
         """The response to any message."""
-        loop, address = asyncio.get_running_loop(), ("127.0.0.1", self.port)
+        loop = asyncio.get_running_loop()
+        address = ("127.0.0.1", self.port)
         async with asyncio.timeout(TIMEOUT):
             if transport == "tcp":
                 reader, writer = await asyncio.open_connection(*address)

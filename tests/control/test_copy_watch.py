@@ -55,7 +55,9 @@ class Watched:
     """A node with a zone that one secondary server copies."""
 
     def __init__(self, harness: NodeHarness, secondary: Secondary) -> None:
-        self._harness, self.secondary, self._now = harness, secondary, 0.0
+        self._harness = harness
+        self.secondary = secondary
+        self._now = 0.0
         self._watch = CopyWatch(harness.node, clock=lambda: self._now)
         self.others: tuple[str, ...] = ()
 
@@ -171,5 +173,6 @@ async def test_a_server_may_be_behind_a_zone_that_changes_all_the_time(tmp_path:
 
 async def test_a_server_that_signs_its_copy_has_its_own_serials(tmp_path: Path) -> None:
     async with watched(tmp_path) as found:
-        found.secondary.serial, found.secondary.is_signed = await found.write(1) + 500, True
+        found.secondary.serial = await found.write(1) + 500
+        found.secondary.is_signed = True
         assert await found.problem() == ""

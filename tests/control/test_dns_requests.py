@@ -80,7 +80,8 @@ async def test_response_comes_from_the_address_that_was_asked(tmp_path: Path) ->
 async def test_connection_answers_queries_before_and_after_a_notify(tmp_path: Path) -> None:
     async with served(tmp_path, SECONDARY) as found:
         reader, writer = await asyncio.open_connection("127.0.0.1", found.port)
-        query, notify = message("secondary.example", Opcode.QUERY), message("secondary.example")
+        query = message("secondary.example", Opcode.QUERY)
+        notify = message("secondary.example")
         sent = [query, query, notify, query, notify]
         writer.write(b"".join(one.to_wire(prepend_length=True) for one in sent))
         async with asyncio.timeout(TIMEOUT):

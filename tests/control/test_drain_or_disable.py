@@ -13,7 +13,9 @@ from trunkline.health.availability import Availability
 CLIENT = "10.1.0.1"
 """China Mobile in Beijing."""
 
-BEIJING, MOBILE, GLOBAL = "Beijing", "Mobile", "Global"
+BEIJING = "Beijing"
+MOBILE = "Mobile"
+GLOBAL = "Global"
 
 
 def documents(*, enabled: bool = True, drained: bool = False, **fields: Any) -> Iterable[Document]:

@@ -45,7 +45,9 @@ class Tool:
     """A client of a node with a zone and a steered name, gtm.example.com."""
 
     def __init__(self, harness: NodeHarness) -> None:
-        self.harness, self.node, self._dispatch = harness, harness.node, Dispatch(harness.node, lambda zone: None)
+        self.harness = harness
+        self.node = harness.node
+        self._dispatch = Dispatch(harness.node, lambda zone: None)
 
     async def send(self, edit: Edit, key: TsigKey | None = KEY, zone: str = "example.com") -> str:
         """The response code. Its signature is verified."""

@@ -26,7 +26,8 @@ def signed_with(*keys: dict[str, Any]) -> ZoneKeys:
     return ZoneKeys.model_validate({"name": "example.com", "since": 0, "keys": keys})
 
 
-KEYS, TWO = signed_with(key(2)), signed_with(key(2), key(3))
+KEYS = signed_with(key(2))
+TWO = signed_with(key(2), key(3))
 OWN = ds_text(KEYS.newest.ds(b"\7example\3com\0") or b"")
 OWN_SHA384 = ds_text(KEYS.newest.ds(b"\7example\3com\0", 4) or b"")
 NEW = ds_text(TWO.newest.ds(b"\7example\3com\0") or b"")

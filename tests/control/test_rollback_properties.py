@@ -35,7 +35,10 @@ class Follower:
     """As much of a node as a write needs: it follows the documents and answers nobody."""
 
     def __init__(self) -> None:
-        self.store, self.config, self.writing, self.ready = MemoryStore(), Config(), asyncio.Lock(), False
+        self.store = MemoryStore()
+        self.config = Config()
+        self.writing = asyncio.Lock()
+        self.ready = False
         self.written: tuple[Any, ...] = ()
         self.documents = SimpleNamespace(write=self._write, cause_of_delay=lambda: Reason("store_busy"))
         self.table = given.carriers()
@@ -127,7 +130,8 @@ def test_every_revision_can_be_read_again(story: list[Step]) -> None:
 def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list[Step], data: st.DataObject) -> None:
     async def look() -> None:
         node, seen = await some_past(story)
-        revision, before = data.draw(st.sampled_from(sorted(seen))), node.config
+        revision = data.draw(st.sampled_from(sorted(seen)))
+        before = node.config
         try:
             done = await rollback(node, revision, **ACCOUNT)
         except TrunklineError:

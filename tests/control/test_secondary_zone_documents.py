@@ -76,7 +76,8 @@ def test_combinations_are_checked(zone: Zone, expected: list[str]) -> None:
 
 
 def test_secret_is_hidden_and_restored() -> None:
-    zone, other = secondary(tsig=KEY), secondary(tsig={**KEY, "secret": "b3RoZXI="})
+    zone = secondary(tsig=KEY)
+    other = secondary(tsig={**KEY, "secret": "b3RoZXI="})
     hidden = without_secrets(zone)
     assert isinstance(hidden, Zone)
     assert hidden.tsig

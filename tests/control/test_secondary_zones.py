@@ -44,7 +44,10 @@ class Following:
     """A node, its primary server, and a clock that only the test moves."""
 
     def __init__(self, harness: NodeHarness, knot: Knot, **options: Any) -> None:
-        self.harness, self.node, self.knot, self.now = harness, harness.node, knot, 1000.0
+        self.harness = harness
+        self.node = harness.node
+        self.knot = knot
+        self.now = 1000.0
         self.is_responsible = True
         self.zones = SecondaryZones(self.node, lambda: self.is_responsible, clock=lambda: self.now, **options)
 
@@ -85,7 +88,8 @@ async def following(folder: Path, *records: str, **options: Any) -> AsyncIterato
 async def test_zone_follows_its_primary(tmp_path: Path) -> None:
     async with following(tmp_path, "www 60 A 192.0.2.1", "shop 60 A 192.0.2.2") as found:
         await found.apply(*STEERED)
-        query, knot = found.harness.query, found.knot
+        query = found.harness.query
+        knot = found.knot
         assert (query("www.example.com"), query(SHOP)) == ({"192.0.2.1"}, {"203.0.113.80"})
 
         knot.load("www 60 A 192.0.2.9", 'new 60 TXT "a; b" c')
@@ -105,7 +109,8 @@ async def test_zone_follows_its_primary(tmp_path: Path) -> None:
 async def test_notifications_during_a_comparison_cause_one_more(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    compared, serial_at = list[str](), fetch.serial_at
+    compared: list[str] = []
+    serial_at = fetch.serial_at
 
     async def noted(primary: Primary, zone: str) -> int:
         compared.append(zone)

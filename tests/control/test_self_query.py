@@ -27,7 +27,8 @@ class _Port(asyncio.DatagramProtocol):
     """The DNS port of a node, which refuses some zones."""
 
     def __init__(self, harness: NodeHarness, refused: Collection[str]) -> None:
-        self.harness, self.refused = harness, refused
+        self.harness = harness
+        self.refused = refused
 
     def connection_made(self, transport: Any) -> None:
         self.transport = transport

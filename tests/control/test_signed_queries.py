@@ -30,7 +30,10 @@ def key(name: str, secret: str = "bm90IGEgc2VjcmV0LCBqdXN0IGEgdGVzdA==", algorit
 
 
 OTHER_SECRET = "YW5vdGhlciBzZWNyZXQ="
-TRANSFER, UPDATES, PRIMARY, MD5 = key("transfer"), key("certbot"), key("primary"), key("old", algorithm="hmac-md5")
+TRANSFER = key("transfer")
+UPDATES = key("certbot")
+PRIMARY = key("primary")
+MD5 = key("old", algorithm="hmac-md5")
 LARGE = [f"192.0.2.{number}" for number in range(1, 101)]
 DOCUMENTS: Sequence[Document] = [
     given.zone(
@@ -48,7 +51,8 @@ DOCUMENTS: Sequence[Document] = [
     given.domain("gtm.example.com", ["Servers"]),
     given.domain("gtm.example.org", ["Servers"]),
 ]
-SUBNET, COOKIE = dns.edns.ECSOption("198.51.100.0", 24), dns.edns.CookieOption(b"12345678", b"")
+SUBNET = dns.edns.ECSOption("198.51.100.0", 24)
+COOKIE = dns.edns.CookieOption(b"12345678", b"")
 QUERIES: Sequence[tuple[str, str, dict[str, Any]]] = [
     ("example.com", "SOA", {}),
     ("gtm.example.com", "A", {}),

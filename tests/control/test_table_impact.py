@@ -34,8 +34,10 @@ POOLS = [
 
 def moved(after: Mapping[str, Sequence[str]], *documents: Document) -> TableImpact:
     config = given.config(*POOLS, *documents)
-    before, now = table(NOW), table({**NOW, **after})
-    compiler, availability = Compiler(now), given.availability(config)
+    before = table(NOW)
+    now = table({**NOW, **after})
+    compiler = Compiler(now)
+    availability = given.availability(config)
     answered = EngineState(compiler, availability, compiler.compile(config, availability))
     return impact_on_answers(diff_tables(before, now), answered)
 
@@ -72,7 +74,8 @@ def test_disabled_and_empty_access_domains_are_not_affected() -> None:
 
 
 def test_domains_are_sorted_by_impact_and_name() -> None:
-    mobile, alike = by_line("a", t="mobile", d="default"), [by_line(name, t="telecom", d="unicom") for name in "zy"]
+    mobile = by_line("a", t="mobile", d="default")
+    alike = [by_line(name, t="telecom", d="unicom") for name in "zy"]
     found = moved({"10.0.0.0/8": ["unicom"], "2600::/28": ["mobile"]}, mobile, *alike)
     assert [one.access_domain for one in found.access_domains] == [
         "y.example.com/A", "z.example.com/A", "a.example.com/A",

@@ -40,7 +40,9 @@ class NameServer(asyncio.DatagramProtocol):
     """Another name server, which accepts messages from one address only. `queries` has where each came from."""
 
     def __init__(self, accepted: str) -> None:
-        self.accepted, self.queries, self.lost = accepted, list[tuple[str, str]](), 0
+        self.accepted = accepted
+        self.queries: list[tuple[str, str]] = []
+        self.lost = 0
 
     def response(self, wire: bytes, client: str) -> bytes:
         query = dns.message.from_wire(wire)
@@ -139,7 +141,8 @@ async def test_every_message_comes_from_an_address_that_the_server_accepts(tmp_p
         announcing = asyncio.create_task(Announcements(harness.node).run())
         zones = [given.zone(secondaries=[address]), Zone(name="example.net", primaries=(address,))]
         await apply(harness.node, zones, by=given.ANN, why="")
-        following, now = SecondaryZones(harness.node, clock=lambda: 1000.0), harness.node.problems
+        following = SecondaryZones(harness.node, clock=lambda: 1000.0)
+        now = harness.node.problems
         await following.refresh()
         await harness.wait_until(lambda: ("NOTIFY", accepted) in server.queries)
         announcing.cancel()
@@ -153,7 +156,8 @@ async def test_every_message_comes_from_an_address_that_the_server_accepts(tmp_p
 
 async def test_a_lost_message_is_repeated_although_other_addresses_are_refused(tmp_path: Path) -> None:
     async with name_server(NODE) as (server, address), NodeHarness(tmp_path).running() as harness:
-        harness.node.known_addresses, server.lost = (NODE,), 1
+        harness.node.known_addresses = (NODE,)
+        server.lost = 1
         await harness.first_checks()
         announcements = Announcements(harness.node, delays=lambda: iter([0.01] * 100))
         announcing = asyncio.create_task(announcements.run())

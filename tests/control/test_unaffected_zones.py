@@ -80,7 +80,9 @@ async def test_others_are_written_while_a_large_zone_is_read(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, change: str
 ) -> None:
     many = [given.records(f"h{number}", "A", "192.0.2.1") for number in range(MANY_RECORDS)]
-    is_reading, may_end, read = threading.Event(), threading.Event(), zone.read_records
+    is_reading = threading.Event()
+    may_end = threading.Event()
+    read = zone.read_records
 
     def slowly(name: str, *others: Any) -> Any:
         if name == "large.example":
@@ -90,7 +92,8 @@ async def test_others_are_written_while_a_large_zone_is_read(
 
     async with NodeHarness(tmp_path).running() as harness:
         await harness.first_checks()
-        node, author = harness.node, {"by": given.ANN, "why": ""}
+        node = harness.node
+        author = {"by": given.ANN, "why": ""}
         first = await apply(node, [given.zone("large.example", *many)], **author)
         await apply(node, [given.zone("large.example", *many[1:], given.records("b", "A", "192.0.2.2"))], **author)
         monkeypatch.setattr(zone, "read_records", slowly)

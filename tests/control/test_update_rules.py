@@ -177,7 +177,10 @@ def _record(type_: int, class_: int, ttl: int = 0, data: bytes = b"") -> bytes:
     )
 
 
-IN, ANY, NONE, A = RdataClass.IN, RdataClass.ANY, RdataClass.NONE, bytes([192, 0, 2, 1])
+IN = RdataClass.IN
+ANY = RdataClass.ANY
+NONE = RdataClass.NONE
+A = bytes([192, 0, 2, 1])
 
 
 @pytest.mark.parametrize(
@@ -231,7 +234,8 @@ DATA = {
 def test_random_updates_have_the_same_result_as_with_bind(tmp_path: Path) -> None:
     with _running_bind(tmp_path) as port:
         name_server = RecordSet(type="NS", data=("ns1.example.net.",))
-        present, rng = with_records(zone(), [name_server]), random.Random(2136)
+        present = with_records(zone(), [name_server])
+        rng = random.Random(2136)
         for number in range(UPDATES):
             update = _random_update(rng)
             expected = dns.query.tcp(update, "127.0.0.1", TIMEOUT, port).rcode()
@@ -262,11 +266,13 @@ def _running_bind(folder: Path) -> Iterator[int]:
 def _random_update(rng: random.Random) -> dns.update.UpdateMessage:
     update = dns.update.UpdateMessage("example.com")
     for _ in range(rng.choice([0, 0, 0, 1, 2])):
-        name, type_ = rng.choice(["@", "a", "b", "x.a"]), rng.choice([*DATA])
+        name = rng.choice(["@", "a", "b", "x.a"])
+        type_ = rng.choice([*DATA])
         arguments = rng.choice([(name,), (name, type_), (name, type_, rng.choice(DATA[type_]))])
         (update.absent if len(arguments) < 3 and rng.random() < 0.5 else update.present)(*arguments)
     for _ in range(rng.randrange(1, 5)):
-        name, type_ = rng.choice(["@", "a", "b", "x.a"]), rng.choice([*DATA])
+        name = rng.choice(["@", "a", "b", "x.a"])
+        type_ = rng.choice([*DATA])
         data = rng.choice(DATA[type_])
         if rng.random() < 0.6:
             update.add(name, rng.choice([60, 300]), type_, data)

@@ -26,7 +26,8 @@ from trunkline.documents.zones.zone import Zone
 
 pytestmark = pytest.mark.anyio
 
-SECONDARY, STRANGER = "192.0.2.53", "192.0.2.54"
+SECONDARY = "192.0.2.53"
+STRANGER = "192.0.2.54"
 KEY = TsigKey(name="transfer", secret="bm90IGEgc2VjcmV0LCBqdXN0IGEgdGVzdA==")
 OTHER = TsigKey(name="transfer", secret="YW5vdGhlciBzZWNyZXQ=")
 ORIGIN = dns.name.from_text("example.com")
@@ -37,8 +38,11 @@ class Secondary:
     """Another name server with its copy of example.com. It applies what it gets as BIND and others do."""
 
     def __init__(self, harness: NodeHarness, client: str = SECONDARY, key: TsigKey | None = None) -> None:
-        self._copies, self._keys, self._harness = Copies(harness.node), Keys(harness.node), harness
-        self._client, self._key = client, key
+        self._copies = Copies(harness.node)
+        self._keys = Keys(harness.node)
+        self._harness = harness
+        self._client = client
+        self._key = key
         self.zone = dns.zone.Zone(ORIGIN, relativize=False)
         self.messages: Sequence[bytes] = ()
 
@@ -50,7 +54,10 @@ class Secondary:
         if self._key:
             query.use_tsig(key_of(self._key))
         type_ = RdataType.IXFR if self.zone.nodes else RdataType.AXFR
-        wire, context, is_complete, count = query.to_wire(), None, False, 0
+        wire = query.to_wire()
+        context = None
+        is_complete = False
+        count = 0
         self.messages = [one async for one in self.respond(wire)]
         with dns.xfr.Inbound(self.zone, type_, serial) as inbound:
             for one in self.messages:
@@ -62,7 +69,8 @@ class Secondary:
                 assert response.had_tsig == bool(self._key)
                 if response.rcode() != Rcode.NOERROR:
                     raise PermissionError(dns.rcode.to_text(response.rcode()))
-                is_complete, context = inbound.process_message(response), response.tsig_ctx
+                is_complete = inbound.process_message(response)
+                context = response.tsig_ctx
                 count += len(response.answer)
         assert is_complete
         return count
@@ -122,7 +130,8 @@ def zone(*addresses: str, **fields: object) -> Zone:
 async def test_a_secondary_follows_every_change(tmp_path: Path) -> None:
     hosts = [f"192.0.2.{number}" for number in range(1, 100)]
     async with node_with(tmp_path, zone(*hosts)) as harness:
-        secondary, fresh = Secondary(harness), Secondary(harness)
+        secondary = Secondary(harness)
+        fresh = Secondary(harness)
         assert await secondary.transfer() == 99 + 3
         assert await secondary.transfer() == 1, "it is up to date"
         changes: list[list[Document]] = [
@@ -214,7 +223,8 @@ async def test_a_large_zone_is_sent_in_signed_messages_without_delaying_others(t
         assert len(secondary.messages) < 30
 
 
-CERTBOT, DNS01 = TsigKey(name="certbot", secret="Y2VydGJvdA=="), "_acme-challenge"
+CERTBOT = TsigKey(name="certbot", secret="Y2VydGJvdA==")
+DNS01 = "_acme-challenge"
 RECORDS = [
     given.records("www", "A", "192.0.2.1"),
     given.records("www", "TXT", "x"),
@@ -246,7 +256,8 @@ async def test_a_limited_key_gets_what_it_may_change(
     updates = [{"key": CERTBOT, **one} for one in permissions]
     copied = given.zone("example.com", *RECORDS, tsig=KEY, secondaries=[SECONDARY], updates=updates)
     async with node_with(tmp_path, copied, *STEERED, given.domain("gtm.example.com", ["Servers"])) as harness:
-        limited, whole = Secondary(harness, STRANGER, CERTBOT), Secondary(harness, key=KEY)
+        limited = Secondary(harness, STRANGER, CERTBOT)
+        whole = Secondary(harness, key=KEY)
         assert await limited.transfer() == len(expected) + 2
         assert limited.types() == expected | {"@ SOA"}
         assert await limited.transfer() == 1, "it is up to date"

@@ -102,7 +102,8 @@ def test_both_kinds_of_records_are_answered() -> None:
 
 
 def test_a_document_without_them_keeps_the_stored_dynamic_records() -> None:
-    stored, other = zone(dynamic_records=[TOKEN]), given.records("old", "TXT", "old")
+    stored = zone(dynamic_records=[TOKEN])
+    other = given.records("old", "TXT", "old")
     config = given.config(stored)
     assert with_stored_records([zone()], config) == [stored]
     assert with_stored_records([zone(dynamic_records=[other])], config) == [stored]
@@ -142,10 +143,8 @@ def test_secrets_are_hidden_and_restored_by_the_name_of_the_key() -> None:
 
 
 def test_differences_name_the_records_and_hide_secrets() -> None:
-    before, after = (
-        given.zone("example.com"),
-        given.zone("example.com", updates=[{"key": KEY}], dynamic_records=[TOKEN]),
-    )
+    before = given.zone("example.com")
+    after = given.zone("example.com", updates=[{"key": KEY}], dynamic_records=[TOKEN])
     assert changed_fields(before, after) == ("updates", "+ _acme-challenge.www.example.com TXT")
     shown = str(field_changes(before, after))
     assert "_acme-challenge.www.example.com TXT" in shown

@@ -16,7 +16,8 @@ from trunkline.documents.reading import read
 from trunkline.errors import DocumentError
 from trunkline.reasons.reason import text
 
-BROKEN, OTHER = given.zone("broken.example"), given.zone("other.example", records("ns1", "A", "192.0.2.1"))
+BROKEN = given.zone("broken.example")
+OTHER = given.zone("other.example", records("ns1", "A", "192.0.2.1"))
 ERROR = "an internal error: KeyError at test_errors_in_rules:"
 
 

@@ -31,7 +31,8 @@ def test_a_zone_that_shares_records_is_equal_and_its_changed_names_are_complete(
     many = tuple(RecordSet(name=f"h{number}", type="A", data=("192.0.2.1",)) for number in range(20))
     before = Zone(name="example.com", records=(SETS[0], *many, *own[:2]), dynamic_records=tuple(dynamic[:1]))
     sent = Zone(name="example.com", ttl=ttl, records=(SETS[0], *added[:2], *many), dynamic_records=tuple(updated[:1]))
-    sent, old = Zone.model_validate(sent.model_dump()), before.contents.sets
+    sent = Zone.model_validate(sent.model_dump())
+    old = before.contents.sets
     after = sent.with_known_records(before)
     assert (after, after.contents) == (sent, sent.contents)
     new = sent.contents.sets

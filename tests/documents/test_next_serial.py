@@ -161,7 +161,8 @@ def test_serials_are_skipped_once_after_writes_may_have_been_lost(
     def config(revision: int, documents: list[Document]) -> Config:
         return Config.of([_in_steps(one) for one in documents], revision)
 
-    known, newest = config(*before), config(*after)
+    known = config(*before)
+    newest = config(*after)
     assert _corrected(known, newest).serial_skip.skipped == skipped * SerialSkip().raised().skipped
 
 
@@ -196,7 +197,8 @@ class Secondary:
             copy = frozenset(copy_zone(present, compile_zone(present, serial), config).records)
             if self.ahead < 2**31:  # RFC 1982 has no order for larger steps
                 assert self.copies.setdefault(serial, copy) == copy
-            self.copies, self.ahead = {serial: copy}, 0
+            self.copies = {serial: copy}
+            self.ahead = 0
 
 
 SERIALS = st.sampled_from([None, 1, 5, 40, DAY, DAY + 7, 2**31 + 3, 2**32 - 3])
@@ -222,7 +224,8 @@ PROMOTION = st.integers(0, 3)
 @settings(max_examples=1000, deadline=None)
 @given_any(st.lists(st.one_of(st.tuples(CHANGES, WRITTEN_BY), PROMOTION), min_size=2, max_size=12))
 def test_a_secondary_server_gets_every_change(changes: list[tuple[Document | Key, str] | int]) -> None:
-    configs, secondary = [Config.of([*OTHERS, with_serial(None, **COPIED)], START)], Secondary()
+    configs = [Config.of([*OTHERS, with_serial(None, **COPIED)], START)]
+    secondary = Secondary()
     secondary.see(configs[-1])
     times = count(1.0)
     for one in changes:

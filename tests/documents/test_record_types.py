@@ -16,8 +16,12 @@ from trunkline.documents.endpoint import endpoint_type, normalize_endpoint
 from trunkline.policies import all_policies
 
 HOME = zone("example.com")
-FOUR, SIX, NAME = address("four"), address("six", "2001:db8::1"), address("name", "www.example.net")
-P4, P6, PN = pool("P4", ["four"]), pool("P6", ["six"], type="IPv6"), pool("PN", ["name"], type="domain")
+FOUR = address("four")
+SIX = address("six", "2001:db8::1")
+NAME = address("name", "www.example.net")
+P4 = pool("P4", ["four"])
+P6 = pool("P6", ["six"], type="IPv6")
+PN = pool("PN", ["name"], type="domain")
 ALL: list[Document] = [HOME, FOUR, SIX, NAME, P4, P6, PN]
 
 SPELLINGS = [

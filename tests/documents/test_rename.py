@@ -52,7 +52,8 @@ def documents(**names: str) -> Config:
     ],
 )
 def test_renaming_updates_all_references(kind: str, name: str, field: str) -> None:
-    before, wanted = documents(), documents(**{field: "new"})
+    before = documents()
+    wanted = documents(**{field: "new"})
     document, replaced = renamed(before, (kind, name), "new")
     assert (document.kind, document.key) == (kind, "new")
     gone = [key for key, after in replaced.items() if (after.kind, after.key) != key]

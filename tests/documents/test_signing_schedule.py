@@ -38,7 +38,8 @@ def written(document: Document, present: ZoneKeys, now: float) -> ZoneKeys | Non
 
 @pytest.mark.parametrize(("digest_type", "name"), [(1, "SHA1"), (2, "SHA256"), (4, "SHA384")])
 def test_tag_and_ds_record_are_those_of_another_implementation(digest_type: int, name: str) -> None:
-    origin, found = dns.name.from_text("example.com"), key(0xFFFF_1234_0001 << 400)
+    origin = dns.name.from_text("example.com")
+    found = key(0xFFFF_1234_0001 << 400)
     dnskey = dns.rdata.from_text("IN", "DNSKEY", found.dnskey_text)
     assert (dnskey.to_wire(), dns.dnssec.key_id(dnskey)) == (found.dnskey, found.tag)
     ds = dns.dnssec.make_ds(origin, dnskey, name, validating=True)

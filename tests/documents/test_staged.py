@@ -9,8 +9,10 @@ from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ZoneDeletion
 from trunkline.documents.staged import with_urgent_changes
 
-A, B = address("a"), address("b", "192.0.2.2")
-LEFT, RIGHT = pool("Left", ["a"]), pool("Right", ["b"])
+A = address("a")
+B = address("b", "192.0.2.2")
+LEFT = pool("Left", ["a"])
+RIGHT = pool("Right", ["b"])
 DOMAIN = domain(pools=["Left", "Right"])
 DELETION = ZoneDeletion(name="example.com", after=1)
 BEFORE = (monitor(), A, B, LEFT, RIGHT, DOMAIN)

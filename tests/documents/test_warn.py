@@ -26,7 +26,8 @@ def zone(name: str = "example.com", *sets: dict[str, Any], **fields: Any) -> Zon
 
 HOME = zone("example.com")
 MOBILE = {"pool": "P", "lines": ["mobile"]}
-P, NAMED = pool("P", ["a"]), pool("N", ["name"], type="domain")
+P = pool("P", ["a"])
+NAMED = pool("N", ["name"], type="domain")
 OPS = ContactGroup.model_validate({"name": "ops", "channels": [{"url": "json://127.0.0.1"}]})
 MEMBERS: list[Document] = [address("a"), address("name", "www.example.net"), P, NAMED]
 
@@ -226,7 +227,8 @@ def test_only_changed_and_dependent_documents_are_checked() -> None:
         HOME, zone("example.org"), addresses("a", enabled=False), pool("P", ["a"]), pool("Q"),
         domain("x.example.com", ["P"]), domain("y.example.org", ["Q"]),
     )  # fmt: skip
-    x, y = "access_domain x.example.com/A", "access_domain y.example.org/A"
+    x = "access_domain x.example.com/A"
+    y = "access_domain y.example.org/A"
     warned = {
         key: [one.place for one in warn(found, [key])]
         for key in (("address", "a"), ("pool", "Q"), ("zone", "example.com"), ("zone", "example.org"), ("line", "no"))

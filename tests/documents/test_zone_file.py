@@ -265,7 +265,8 @@ def test_an_exported_zone_changes_nothing_when_it_is_applied_again() -> None:
     exported = write_zone_file(present)
     assert keep_fields(read(exported).zone, present) is present
     assert keep_fields(read(exported.replace("600", "60")).zone, present).records != present.records
-    again, lines = read(exported).zone, exported.splitlines()
+    again = read(exported).zone
+    lines = exported.splitlines()
     assert keep_fields(read("\n".join([lines[0], *lines[:0:-1]])).zone, again) is again
 
 

@@ -101,7 +101,8 @@ WRITES = st.one_of(
 
 @given_any(st.lists(WRITES, min_size=1, max_size=12))
 def test_the_serial_after_each_change_is_that_of_a_new_start(writes: list[Document | Key]) -> None:
-    config, revisions = BEFORE, copied_revisions(BEFORE)
+    config = BEFORE
+    revisions = copied_revisions(BEFORE)
     for one in writes:
         put, deleted = ([], [one]) if isinstance(one, tuple) else ([one], [])
         without = config.changed(put, deleted, config.revision)

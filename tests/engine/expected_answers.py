@@ -7,7 +7,8 @@ from dataclasses import dataclass, field
 
 from expected_client_lines import WIDER
 
-ROTATED, WEIGHTED = "rotated", "weighted"
+ROTATED = "rotated"
+WEIGHTED = "weighted"
 
 
 @dataclass(frozen=True)
@@ -58,11 +59,14 @@ class Steering:
             return make_answer(ROTATED, [(one.name, 1) for one in (default_pools or self.pools)[0].members])
         match self.policy:
             case "round_robin" | "weight":
-                chosen, how = up, ROTATED if self.policy == "round_robin" else WEIGHTED
+                chosen = up
+                how = ROTATED if self.policy == "round_robin" else WEIGHTED
             case "sequence":
-                chosen, how = up[:1], ROTATED
+                chosen = up[:1]
+                how = ROTATED
             case _:
-                chosen, how = [nearest(self.pools, up, lines, self.parent_lines)], ROTATED
+                chosen = [nearest(self.pools, up, lines, self.parent_lines)]
+                how = ROTATED
         return make_answer(how, [(self._one_of(pool, lines, down), pool.weight) for pool in chosen])
 
     def _one_of(self, pool: Member, lines: Sequence[str], down: frozenset[str]) -> str:

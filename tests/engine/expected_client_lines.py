@@ -31,7 +31,8 @@ WIDER: Mapping[str, tuple[str, ...]] = {
 
 PROVINCES = {"GD": "guangdong", "BJ": "beijing"}
 COUNTRIES = {"JP": "os_asia_jp", "HK": "os_asia_hk", "DE": "os_euro_de"}
-ABROAD, NOBODY = "oversea", "-"
+ABROAD = "oversea"
+NOBODY = "-"
 FIELDS = ("carrier", "province", "country", "cloud", "search")
 
 

@@ -62,7 +62,8 @@ class Published:
     def _publish(self, keys: Iterable[str]) -> None:
         self._store_state()
         status = availability(self.config, self.down)
-        before, self._compiled = self._compiled, self._compiler.recompile(self._compiled, self.config, status, keys)
+        before = self._compiled
+        self._compiled = self._compiler.recompile(self._compiled, self.config, status, keys)
         self.engine.publish(difference(before.snapshot, self._compiled.snapshot))
 
     def _store_state(self) -> None:

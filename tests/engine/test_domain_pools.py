@@ -17,7 +17,10 @@ ZONE = zone(
     "example.com",
     "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\n@ 600 NS ns1\nours 60 A 192.0.2.9\nwww 60 TXT own",
 )
-A, B, C, D = "a.test.", "b.test.", "c.test.", "d.test."
+A = "a.test."
+B = "b.test."
+C = "c.test."
+D = "d.test."
 
 Grouping = Callable[..., Group]
 

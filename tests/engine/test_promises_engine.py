@@ -12,8 +12,13 @@ from published import Published, world
 from given import address, addresses, domain, monitor, pool, problems, records, tutorial_config, zone
 from trunkline.lines.embedded import embedded
 
-ONE, TWO, THREE = "192.0.2.1", "192.0.2.2", "192.0.2.3"
-MOBILE, TELECOM, UNICOM, OTHER = "10.1.0.1", "10.2.0.1", "10.3.0.1", "10.99.0.1"
+ONE = "192.0.2.1"
+TWO = "192.0.2.2"
+THREE = "192.0.2.3"
+MOBILE = "10.1.0.1"
+TELECOM = "10.2.0.1"
+UNICOM = "10.3.0.1"
+OTHER = "10.99.0.1"
 CLIENTS = (MOBILE, TELECOM, UNICOM, OTHER)
 OWN_RECORDS = (records("gtm", "A", "192.0.2.99"), records("gtm", "MX", "10 mail"))
 
@@ -23,7 +28,9 @@ OWN_RECORDS = (records("gtm", "A", "192.0.2.99"), records("gtm", "MX", "10 mail"
 
 def test_each_carrier_gets_its_own_server_or_one_of_the_default_line() -> None:
     tutorial = Published.of(tutorial_config().documents.values())
-    mobile, telecom, unicom = "127.1.1.1", "127.2.2.2", "127.3.3.3"
+    mobile = "127.1.1.1"
+    telecom = "127.2.2.2"
+    unicom = "127.3.3.3"
     normal = (mobile, telecom, unicom, mobile)
     for down, expected in [
         ("", normal),

@@ -147,7 +147,8 @@ steps = st.lists(st.tuples(zone_names, st.sampled_from(sorted(MEMBERS)), st.bool
 @settings(max_examples=100, deadline=None, derandomize=True)
 @given(steps=steps)
 def test_successive_changes_equal_a_whole_snapshot(steps: list[tuple[str, str, bool]]) -> None:
-    one_by_one, at_once = Engine(), Engine()
+    one_by_one = Engine()
+    at_once = Engine()
     one_by_one.publish(change(client_table({}), [ZONE], []), whole=True)
     present: dict[tuple[bytes, int], Steered] = {}
     for name, type, put in steps:

@@ -14,7 +14,9 @@ from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.document import Document
 
 GTM = text_to_wire("gtm.example.com"), 1
-MOBILE, TELECOM, ABROAD = "10.1.2.0/24", "10.2.3.0/24", "10.99.0.0/24"
+MOBILE = "10.1.2.0/24"
+TELECOM = "10.2.3.0/24"
+ABROAD = "10.99.0.0/24"
 
 
 def world(**fields: object) -> list[Document]:

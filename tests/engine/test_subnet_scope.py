@@ -177,7 +177,8 @@ def judge(query: Question, reply: Reply, known: Known, made: World) -> None:
 
 def question(made: World, known: dict[tuple[str, int], Known], chance: Random) -> Question:
     """A query for one of the names by a client at a border, next to one or anywhere, with or without a subnet."""
-    name, bits = chance.choice(made.steered).name, chance.choice((32, 128))
+    name = chance.choice(made.steered).name
+    bits = chance.choice((32, 128))
     border = chance.choice(known[name, bits].changes)
     address = chance.choice((border, border - 1, border + chance.getrandbits(8), chance.getrandbits(bits))) % (
         1 << bits

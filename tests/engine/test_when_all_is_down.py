@@ -7,7 +7,8 @@ from typing import Any
 import pytest
 from published import Published, world
 
-ONE, TWO = "192.0.2.1", "192.0.2.2"
+ONE = "192.0.2.1"
+TWO = "192.0.2.2"
 
 
 @pytest.mark.parametrize(

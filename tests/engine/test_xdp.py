@@ -33,8 +33,12 @@ ZONE = zone(
 WWW = steered("www.example.com", answer(group("192.0.2.1")), answer(group("192.0.2.2")), plan=(0, 1))
 QUERY = dns.message.make_query("www.example.com", "A").to_wire()
 EVERYWHERE = [("0.0.0.0", 53), ("::", 53)]
-ANYCAST, TAG, WAITING = "198.18.0.53", 100, 4096
-ETH_P_ALL, SOL_PACKET, PACKET_AUXDATA = 3, 263, 8
+ANYCAST = "198.18.0.53"
+TAG = 100
+WAITING = 4096
+ETH_P_ALL = 3
+SOL_PACKET = 263
+PACKET_AUXDATA = 8
 
 
 def published(engine: Engine, options: ServerOptions | None = None) -> Engine:
@@ -188,8 +192,10 @@ class TestFrames:
 
     def test_frames_are_used_again_whether_they_are_answered_or_not(self, wire: Wire) -> None:
         """More of each kind than a queue has."""
-        silent, damaged = bytes(Frame(message=QUERY[:2] + b"\x80" + QUERY[3:])), bytes(Frame())[:-1]
-        before, answered = taken(wire.engine), bytes(Frame(ports=(4056, 53)))
+        silent = bytes(Frame(message=QUERY[:2] + b"\x80" + QUERY[3:]))
+        damaged = bytes(Frame())[:-1]
+        before = taken(wire.engine)
+        answered = bytes(Frame(ports=(4056, 53)))
         for _ in range(280):
             for frame in [silent, damaged, answered] * 30:
                 wire.raw.send(frame)
@@ -245,7 +251,8 @@ def test_a_member_takes_the_queries_to_its_bridge_while_that_is_up(engine: Engin
 
 
 def test_addresses_of_the_machine_are_followed(engine: Engine, pair: Pair) -> None:
-    xdp, host = through_xdp.start(published(engine), pair, EVERYWHERE), Host(engine, (ANYCAST, 53))
+    xdp = through_xdp.start(published(engine), pair, EVERYWHERE)
+    host = Host(engine, (ANYCAST, 53))
     pair.server.ip(f"address add {ANYCAST}/32 dev lo")
     assert (bool(host.exchange(QUERY)), taken(engine)) == (True, 0)
     with pair.server.entered():
@@ -342,7 +349,8 @@ def waiting_successor(sockets: XdpSockets) -> Iterator[None]:
 
 def test_an_interface_of_another_version_is_left_to_the_sockets(engine: Engine, pair: Pair) -> None:
     through_xdp.start(published(engine), pair, EVERYWHERE)
-    (own,), other = engine.xdp_sockets(), Engine()
+    (own,) = engine.xdp_sockets()
+    other = Engine()
     given = own._replace(layout=own.layout + 1, filter=[os.dup(one) for one in own.filter], queues=[])
     xdp = XdpInterfaces(other, {SERVER.interface: XdpMode.FASTEST}, EVERYWHERE)
     xdp.open([given])

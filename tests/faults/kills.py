@@ -7,7 +7,8 @@ from time import monotonic, sleep
 from faults.testbed.fault import Fault
 from faults.testbed.testbed import Testbed
 
-ROUNDS, SHORT_ROUNDS = 20, 4
+ROUNDS = 20
+SHORT_ROUNDS = 4
 
 DELAYS = (0.0, 0.003, 0.03, 0.3)
 """Seconds from the first answer without the dead server to the signal."""

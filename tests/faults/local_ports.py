@@ -10,7 +10,8 @@ from faults.testbed.fault import Fault
 from faults.testbed.testbed import Testbed
 
 RANGE = Path("/proc/sys/net/ipv4/ip_local_port_range")
-FIRST, LAST = 40_000, 40_003
+FIRST = 40_000
+LAST = 40_003
 
 
 def run(bed: Testbed) -> None:

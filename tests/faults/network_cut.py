@@ -9,7 +9,8 @@ from faults.testbed.machine import run as run_program
 from faults.testbed.servers import Servers
 from faults.testbed.testbed import Testbed
 
-NODE, REFERENCE = "10.77.0.1", "10.77.0.99"
+NODE = "10.77.0.1"
+REFERENCE = "10.77.0.99"
 SERVERS = {name: f"10.77.0.{number}" for number, name in enumerate([*CLIENTS, "spare"], 11)}
 
 

@@ -37,8 +37,10 @@ class Reader:
     """Has a terminal in a copy of the source folder. As with a package, commands use the service's state folder."""
 
     def __init__(self, page: Page, machine: Machine, home: Path) -> None:
-        self.page, self.folder = page, home / "trunkline"
-        self._machine, self._home = machine, home
+        self.page = page
+        self.folder = home / "trunkline"
+        self._machine = machine
+        self._home = home
         self._left = [one for one in page.commands if bare(one.text) not in LISTED]
         self._servers: list[Process] = []
         self.environment = {
@@ -102,7 +104,9 @@ class Reader:
         self, text: str, is_right: Callable[[Process, int], bool], seconds: float = TIMEOUT, shown: str | None = None
     ) -> Process:
         """The next command inherits the variables and the folder, as in one terminal."""
-        deadline, pause, saved = time.monotonic() + seconds, 0.05, self._home / "environment"
+        deadline = time.monotonic() + seconds
+        pause = 0.05
+        saved = self._home / "environment"
         while True:
             process = self._machine.start(f"{text}\nenv -0 > {saved}", self.environment)
             if is_right(process, code := process.wait()):

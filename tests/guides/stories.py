@@ -79,7 +79,8 @@ def stop_mobile_server(reader: Reader, tutorial: str) -> None:
 
 def write_certificate(reader: Reader) -> None:
     """For the nodes' names, from an authority that stands for a public one."""
-    authority, names = trustme.CA(), {"ns1": "192.0.2.1", "gtm": "192.0.2.1", "ns2": "198.51.100.1"}
+    authority = trustme.CA()
+    names = {"ns1": "192.0.2.1", "gtm": "192.0.2.1", "ns2": "198.51.100.1"}
     certificate = authority.issue_cert(*(f"{name}.example.com" for name in names))
     authority.cert_pem.write_to_path(reader.folder / "ca.pem")
     certificate.private_key_pem.write_to_path(reader.folder / "key.pem")

@@ -220,7 +220,8 @@ def test_an_access_domain_without_enabled_addresses_is_answered_from_the_zone() 
 
 @for_all(situations())
 def test_access_domains_with_the_same_settings_have_the_same_status(situation: Situation) -> None:
-    found, pools = situation.config, situation.availability.pools
+    found = situation.config
+    pools = situation.availability.pools
     statuses = DomainStatuses(found, pools)
     anew = {key: domain_status(one, found, pools) for key, one in found.access_domains.items()}
     assert dict(statuses) == anew
@@ -234,7 +235,8 @@ def test_a_partial_update_gives_the_same_as_a_full_one(lazy: Any) -> None:
     found = config(
         monitor("web"), members, pool("P", ["a", "b"], judgement="all_ok"), pool("Q", ["c"]), pool("R", ["b"])
     )
-    before, after = availability(found, ["c"]), availability(found, ["b", "c"])
+    before = availability(found, ["c"])
+    after = availability(found, ["b", "c"])
     assert before.with_new_verdicts(found, verdicts(found, ["b", "c"]), lazy(["b"])) == after
     assert after.with_new_verdicts(found, verdicts(found, ["c"]), lazy(["b"])) == before
 
@@ -252,7 +254,8 @@ def test_a_pool_with_ten_thousand_addresses_has_a_status() -> None:
 def test_updating_the_affected_documents_gives_the_same_as_a_full_update(
     situation: Situation, story: list[Document], down: frozenset[str]
 ) -> None:
-    found, judged = situation.config, Situation(situation.config, down).availability
+    found = situation.config
+    judged = Situation(situation.config, down).availability
     for revision, document in enumerate(story, start=2):
         following = found.changed([document], [], revision)
         verdicts_then = verdicts(following, {name for name in down if following.addresses[name].monitors})

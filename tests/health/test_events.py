@@ -29,7 +29,10 @@ from trunkline.health.events import (
 )
 from trunkline.reasons.reason import text
 
-OK, OK_ALERT, NO_MONITOR, BAD = Health.OK, Health.OK_ALERT, Health.OK_NO_MONITOR, Health.EXCEPTIONAL
+OK = Health.OK
+OK_ALERT = Health.OK_ALERT
+NO_MONITOR = Health.OK_NO_MONITOR
+BAD = Health.EXCEPTIONAL
 GOOD = (OK, OK_ALERT, NO_MONITOR)
 
 ADDRESS_EVENTS = {
@@ -60,7 +63,8 @@ def status(
 def test_an_address_causes_an_alert_when_it_gets_worse_or_better(
     was: Health, now: Health, available: tuple[bool, bool]
 ) -> None:
-    before, after = status(was, available=available[0]), status(now, available=available[1])
+    before = status(was, available=available[0])
+    after = status(now, available=available[1])
     assert alert_event("address", before, after) is ADDRESS_EVENTS.get((was, now))
 
 
@@ -83,7 +87,8 @@ def test_a_pool_causes_an_alert_when_its_availability_changes(
 @pytest.mark.parametrize("kind", ["address", "pool"])
 @pytest.mark.parametrize(("was", "now"), [(True, False), (False, True), (False, False)])
 def test_disabled_documents_cause_no_alert(kind: str, was: bool, now: bool) -> None:
-    up, down = status(OK), status(BAD, available=False)
+    up = status(OK)
+    down = status(BAD, available=False)
     for before, after in ((up, down), (down, up)):
         before = status(before.health, available=before.available, enabled=was)
         after = status(after.health, available=after.available, enabled=now)

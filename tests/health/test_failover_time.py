@@ -21,7 +21,9 @@ MONITOR = {"name": "web", "protocol": "tcp", "port": 80, "interval": 10, "timeou
 
 def detected_at(failure: float, interval: float, timeout: float, count: int, chances: list[float]) -> float:
     """When a task of one location is down: its checks succeed before `failure`, and get no answer after it."""
-    tick, tally, ended = Tick(0.0, 0.0), Tally(), 0.0
+    tick = Tick(0.0, 0.0)
+    tally = Tally()
+    ended = 0.0
     for chance in chances:
         begins = max(tick.begins, ended)
         failed = begins >= failure
@@ -37,7 +39,8 @@ def detected_at(failure: float, interval: float, timeout: float, count: int, cha
 def test_a_failure_is_detected_in_time_from_any_number_of_locations(
     data: st.DataObject, interval: float, part: float, count: int, failure_rate: int
 ) -> None:
-    timeout, failure = max(0.05, part * interval), interval * (1 + data.draw(CHANCE))
+    timeout = max(0.05, part * interval)
+    failure = interval * (1 + data.draw(CHANCE))
     locations = data.draw(st.lists(st.lists(CHANCE, min_size=12, max_size=12), min_size=1, max_size=4))
     times = [detected_at(failure, interval, timeout, count, chances) for chances in locations]
     limit = failure + detection_time(interval, timeout, count) + count / TICKS

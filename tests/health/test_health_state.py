@@ -10,7 +10,8 @@ from trunkline.health.tally import Verdict
 from trunkline.reasons.reason import Reason, text
 from trunkline.results.checks import TaskState
 
-LEFT, RIGHT = Task("left", "web", 80), Task("right", "web", 80)
+LEFT = Task("left", "web", 80)
+RIGHT = Task("right", "web", 80)
 
 
 HERE = ExpectedTask(50, frozenset({"here"}))
@@ -55,7 +56,8 @@ def test_a_server_that_is_down_stays_down_until_checks_of_its_new_endpoint_have_
 
 
 def test_an_address_that_is_down_changes_when_its_checks_fail_in_another_way() -> None:
-    health_state, refused = expecting(LEFT), Reason("refused")
+    health_state = expecting(LEFT)
+    refused = Reason("refused")
     failing = report(LEFT, TaskState.ALERT)
     assert health_state.add_reports([replace(failing, reason=refused)], 2.0) == {"left"}
     assert health_state.add_reports([replace(failing, reason=Reason("no_answer", seconds=2))], 3.0) == {"left"}
@@ -79,7 +81,8 @@ def test_tasks_that_are_no_longer_expected_are_removed_and_returned() -> None:
 
 
 def test_the_verdict_is_kept_when_a_monitor_changes_its_port() -> None:
-    health_state, moved = expecting(LEFT, RIGHT), Task("left", "web", 8080)
+    health_state = expecting(LEFT, RIGHT)
+    moved = Task("left", "web", 8080)
     health_state.add_reports([report(LEFT, TaskState.ALERT), report(RIGHT, TaskState.OK)], 2.0)
     assert health_state.predict({moved: HERE, RIGHT: HERE}, 0)[moved].state is TaskState.ALERT
     assert health_state.expect({moved: HERE, RIGHT: HERE}, 3.0) == ({LEFT}, set())
@@ -183,7 +186,9 @@ def test_verdicts_follow_the_endpoint_and_the_check_when_names_change() -> None:
     def asks(what: object) -> ExpectedTask:
         return ExpectedTask(50, frozenset({"here"}), request=what)
 
-    health_state, renamed, copy = HealthState(), Task("dc1-beijing", "page", 80), Task("dc1-again", "web", 80)
+    health_state = HealthState()
+    renamed = Task("dc1-beijing", "page", 80)
+    copy = Task("dc1-again", "web", 80)
     health_state.expect({LEFT: asks("dead"), RIGHT: asks("well")}, 1.0)
     health_state.add_reports([report(LEFT, TaskState.ALERT), report(RIGHT, TaskState.OK)], 2.0)
     after = {renamed: asks("dead"), copy: asks("dead"), RIGHT: asks("well"), Task("new", "web", 80): asks("other")}

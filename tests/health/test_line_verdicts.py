@@ -17,7 +17,8 @@ from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.steering.choose import choose, deciding_lines
 
-UP, DOWN = TaskState.OK, TaskState.ALERT
+UP = TaskState.OK
+DOWN = TaskState.ALERT
 TASK = Task("a", "web", 80)
 VALID = 7
 """Three intervals and a timeout."""
@@ -34,7 +35,8 @@ class Reports:
         monitor = given.monitor(port=80, interval=2, timeout=1)
         address = given.address("a", monitors=["web"])
         self.config = given.config(Settings(by_line=True, **settings), places, monitor, address)
-        self.health, self.now = HealthState(), 1000.0
+        self.health = HealthState()
+        self.now = 1000.0
         self.health.expect(expected_of(self.config, "here"), self.now)
 
     def send(self, after=0.0, *, others=UP, unable=False, **states):
@@ -166,7 +168,8 @@ def test_each_monitor_is_decided_by_the_carrier_then_the_region_then_all(seed):
         given.pool("P", "abc", judgement=judgement, policy="round_robin"),
         given.domain(pools=["P"], all_down="servfail"),
     )
-    health, expected = HealthState(), expected_of(config, "here")
+    health = HealthState()
+    expected = expected_of(config, "here")
     health.expect(expected, 0.0)
     fails = {(task.address, task.monitor, place): chance.random() < 0.4 for task in expected for place in places}
     for (address, monitor, place), is_down in fails.items():

@@ -93,7 +93,8 @@ def test_time_without_checks_does_not_count_towards_recovery() -> None:
 
 
 def test_recovery_starts_again_when_the_clock_is_set_back() -> None:
-    rules, good = Rules(1, fail_back_delay=60.0), Observation(True, text("connected"))
+    rules = Rules(1, fail_back_delay=60.0)
+    good = Observation(True, text("connected"))
     waiting = Tally(TaskState.ALERT, failures=1, since=1000.0).add(good, rules, 1000.0)
     set_back = waiting.add(good, rules, 500.0)
     assert str(set_back.reason) == "answers again, counts in 60 s"
@@ -115,13 +116,17 @@ CHECKS = st.lists(st.tuples(st.booleans(), st.floats(-2, 10)), min_size=1, max_s
 
 @given(RULES, CHECKS)
 def test_no_task_recovers_sooner_than_its_rules_allow(rules: Rules, checks: list[tuple[bool, float]]) -> None:
-    at, tally, good = 100.0, Tally(), list[float]()
+    at = 100.0
+    tally = Tally()
+    good: list[float] = []
     for ok, gap in checks:
-        passed, at = (at + gap) - at, at + gap
+        passed = (at + gap) - at
+        at = at + gap
         if not ok or not 0 <= passed <= rules.max_gap:
             good.clear()
         good.extend([at] if ok else [])
-        before, tally = tally, tally.add(Observation(ok, text("")), rules, at)
+        before = tally
+        tally = tally.add(Observation(ok, text("")), rules, at)
         if (before.state, tally.state) == (TaskState.ALERT, TaskState.OK):
             assert len(good) >= rules.recovery_count
             assert at - good[0] >= rules.fail_back_delay

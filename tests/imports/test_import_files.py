@@ -181,7 +181,8 @@ def test_damaged_files_give_rows_or_an_error(name: str, tmp_path: Path) -> None:
     positions = [at for at in range(len(content)) if content[at] or at < 64]
     some = 800 if len(content) < LARGE else 100
     for at in positions if len(positions) < some else chance.sample(positions, some):
-        before, content[at] = content[at], chance.choice((0, 0xFF, content[at] ^ 1 << chance.randrange(8)))
+        before = content[at]
+        content[at] = chance.choice((0, 0xFF, content[at] ^ 1 << chance.randrange(8)))
         (tmp_path / "given").write_bytes(content)
         survives(tmp_path / "given", name)
         content[at] = before

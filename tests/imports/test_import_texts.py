@@ -32,7 +32,8 @@ CIDR = {
     ),
 }
 
-NETWORK, OTHER = "1.0.0.0-1.0.0.255", "1.0.2.0-1.0.2.255"
+NETWORK = "1.0.0.0-1.0.0.255"
+OTHER = "1.0.2.0-1.0.2.255"
 COPIED = {
     "1.0.0.0/24;": [NETWORK],
     '"1.0.0.0/24", "1.0.2.0/24",': [NETWORK, OTHER],
@@ -48,7 +49,8 @@ COPIED = {
 }
 """Networks as people copy them from tables, configurations and messages."""
 
-FIRST, SECOND = "1.24.0.0-1.31.255.255", "1.56.0.0-1.63.255.255"
+FIRST = "1.24.0.0-1.31.255.255"
+SECOND = "1.56.0.0-1.63.255.255"
 LISTS = {
     "BIND": 'acl "CNC" {\n\t1.24.0.0/13;\n\t/* 9.0.0.0/8; */ 1.56.0.0/13; // new\n};',
     "BIND in one line": "acl cnc2 { 1.24.0.0/13; 1.56.0.0/13; };",

@@ -59,7 +59,8 @@ def by_the_library(path: Path) -> Iterator[Row]:
     with maxminddb.open_database(path) as library:
         for network, record in library:
             assert isinstance(record, dict)
-            first, last = int(network.network_address), int(network.broadcast_address)
+            first = int(network.network_address)
+            last = int(network.broadcast_address)
             yield network.max_prefixlen, first, last, facts_of_record(record)
 
 

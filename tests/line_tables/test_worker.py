@@ -91,7 +91,8 @@ def test_the_diff_includes_custom_lines_by_as_number(folder: Folder) -> None:
 
 def test_a_layer_limited_to_carriers_keeps_as_numbers(folder: Folder) -> None:
     (folder.path.parent / "list.txt").write_text("8.8.8.0,8.8.8.255,64500,x\n")
-    path, only = str(folder.path.parent / "list.txt"), ("carrier", "province", "cloud")
+    path = str(folder.path.parent / "list.txt")
+    only = ("carrier", "province", "cloud")
     use(folder, run(JobRequest("import", "asn", path, "asn.csv", only=only, force=True), folder, folder.path.parent))
     partner = CustomLine(name="partner", asns=(64500,))
     assert apply_custom_lines(read_table(folder.of(1)), [partner]).find("8.8.8.8").lines[0] == "partner"

@@ -55,7 +55,8 @@ def test_as_numbers_come_from_the_highest_layer_that_has_them(address: str, firs
 
 
 def test_networks_take_precedence_over_as_numbers() -> None:
-    near, wide = CustomLine(name="near", asns=(64500,)), CustomLine(name="wide", networks=("1.0.0.0/8",))
+    near = CustomLine(name="near", asns=(64500,))
+    wide = CustomLine(name="wide", networks=("1.0.0.0/8",))
     assert lines(near, wide).find("1.0.0.1").lines[:2] == ("wide", "near")
 
 

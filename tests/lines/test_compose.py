@@ -110,7 +110,8 @@ def test_one_layer_decides_each_field(layers: list[Layer]) -> None:
 
 
 def test_a_higher_layer_decides_only_the_fields_that_it_has() -> None:
-    below, above = Facts("telecom", "GD", "CN"), Facts(province="BJ", evidence="Beijing")
+    below = Facts("telecom", "GD", "CN")
+    above = Facts(province="BJ", evidence="Beijing")
     assert combine_facts("mine", above, below) == Facts("telecom", "BJ", "CN")
     assert combine_facts("mine", Facts(carrier=NO_CARRIER), below) == Facts(NO_CARRIER, "GD", "CN")
 

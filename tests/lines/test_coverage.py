@@ -58,7 +58,8 @@ def test_custom_lines_can_contain_private_networks() -> None:
 
 
 def test_coverage_of_the_embedded_table() -> None:
-    found, counts = coverage(embedded()), manifest()["counts"]
+    found = coverage(embedded())
+    counts = manifest()["counts"]
     for line, addresses in counts["v4_addresses"].items():
         assert found.of(line).v4 == addresses
     for line, networks in counts["v6_networks_of_48_bits"].items():

@@ -25,7 +25,10 @@ def counted(field: str, ours: str, theirs: str) -> tuple[int, int, int]:
     return found.alike, found.otherwise, found.silent
 
 
-ALIKE, OTHERWISE, SILENT, NOT_COUNTED = (256, 0, 0), (0, 256, 0), (0, 0, 256), (0, 0, 0)
+ALIKE = (256, 0, 0)
+OTHERWISE = (0, 256, 0)
+SILENT = (0, 0, 256)
+NOT_COUNTED = (0, 0, 0)
 
 
 @pytest.mark.parametrize(
@@ -69,7 +72,8 @@ def test_special_purpose_addresses_are_not_counted() -> None:
 
 
 def test_the_file_is_compared_with_all_layers_combined() -> None:
-    below, above = layer({"8.0.0.0/8": Facts("unicom")}), layer({"8.0.0.0/9": Facts("telecom")})
+    below = layer({"8.0.0.0/8": Facts("unicom")})
+    above = layer({"8.0.0.0/9": Facts("telecom")})
     found = compare_layer([below, above], layer({"8.0.0.0/8": Facts("telecom")}))
     assert FieldAgreement("carrier", 4, 1 << 23, 1 << 23, 0) in found.fields
 

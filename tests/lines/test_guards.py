@@ -101,7 +101,8 @@ def test_limits_of_the_guards() -> None:
     small: Ranges = {"10.0.0.0/26": ["wasu"], "10.0.0.64/28": ["wasu"]}
     now: Ranges = {**small, "20.0.0.0/25": ["telecom"], "20.0.0.128/26": ["telecom"], "20.0.0.192/28": ["telecom"]}
     more: Ranges = {**now, "20.0.0.208/28": ["telecom"], "20.0.0.224/28": ["telecom"]}
-    before, after = table(more), table({**more, "10.0.0.64/28": ["telecom"]})
+    before = table(more)
+    after = table({**more, "10.0.0.64/28": ["telecom"]})
     assert violations(diff_tables(before, after), ()) == ()
 
 

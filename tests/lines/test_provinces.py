@@ -27,7 +27,8 @@ def test_most_addresses_of_the_carriers_have_a_province():
 
 
 def test_carriers_and_countries_are_the_same_with_provinces():
-    small, complete = embedded().matched, with_provinces().matched
+    small = embedded().matched
+    complete = with_provinces().matched
     for line in (*SEATS, "internal", "oversea", "edu", "aws"):
         assert complete[line] == small[line]
 

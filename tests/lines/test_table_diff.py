@@ -50,7 +50,8 @@ def brute_force(before: LineTable, after: LineTable) -> dict[str, Counter[tuple[
 @unhurried
 @given(TABLES, TABLES)
 def test_every_address_with_other_lines_is_in_one_change(before: LineTable, after: LineTable) -> None:
-    found, expected = diff_tables(before, after), brute_force(before, after)
+    found = diff_tables(before, after)
+    expected = brute_force(before, after)
     for family in ("v4", "v6"):
         moved = {(one.before, one.after): getattr(one, family) for one in found.changes if getattr(one, family)}
         assert moved == {lines: size for lines, size in expected[family].items() if lines[0] != lines[1]}
@@ -62,7 +63,9 @@ def test_every_address_with_other_lines_is_in_one_change(before: LineTable, afte
 @given(TABLES, TABLES, st.integers(1, 5))
 def test_differing_ranges_are_complete(before: LineTable, after: LineTable, stretch: int) -> None:
     for one, other in zip(before.client_classes.halves, after.client_classes.halves, strict=True):
-        whole, differing, alike = Counter[tuple[int, int]](), Counter[tuple[int, int]](), one.sizes(len(before.classes))
+        whole = Counter[tuple[int, int]]()
+        differing = Counter[tuple[int, int]]()
+        alike = one.sizes(len(before.classes))
         for _, size, was, now in pairwise_ranges(one, other):
             whole[was, now] += size
         for _, size, was, now in differing_ranges(one, other, stretch):

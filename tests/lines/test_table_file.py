@@ -80,7 +80,8 @@ def test_a_file_of_a_machine_with_the_other_byte_order_is_converted(monkeypatch:
     assert ranges.starts[1].to_bytes(4, "little") == LAYER.v4.starts[1].to_bytes(4, "big")
 
 
-PACKED, PACKED_TABLE = pack_layer(LAYER), pack_table(TABLE)
+PACKED = pack_layer(LAYER)
+PACKED_TABLE = pack_table(TABLE)
 
 
 def test_packed_files_are_read_as_they_were_written() -> None:

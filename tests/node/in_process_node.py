@@ -27,11 +27,13 @@ from trunkline.snapshot.snapshot import Change
 from trunkline.store.contract import Contents, Edit, Store, Write
 from trunkline.store.document_codec import edit_of
 
-UP, DOWN = Observation(True, text("connected")), Observation(False, text("refused"))
+UP = Observation(True, text("connected"))
+DOWN = Observation(False, text("refused"))
 TIMEOUT = 120.0
 """Seconds that a test waits for an expected event."""
 
-MOBILE, TELECOM = "10.1.0.1", "10.2.0.1"
+MOBILE = "10.1.0.1"
+TELECOM = "10.2.0.1"
 
 
 class ScriptedProber:
@@ -130,7 +132,8 @@ class NodeHarness:
         self, folder: Path, store: FragileStore | None = None, *, takes_over: bool = False, place: str = "here"
     ) -> None:
         self.store = store or FragileStore()
-        self.engine, self.prober = SpiedEngine(), ScriptedProber()
+        self.engine = SpiedEngine()
+        self.prober = ScriptedProber()
         self.saved = folder / "snapshot.bin"
         self.line_tables = LineTables(folder / "lines", given.carriers)
         self.node = Node(

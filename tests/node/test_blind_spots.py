@@ -41,7 +41,9 @@ class Watched:
     def __init__(self, *documents, has_local_fault=False):
         places = (Location(name=name, lines=(line,)) for name, line in PLACES.items())
         self.config = given.config(two_names(places=[*PLACES]), places, documents)
-        self.health, self.now, self.changes = HealthState(), 0.0, []
+        self.health = HealthState()
+        self.now = 0.0
+        self.changes = []
         self.health.expect(expected_of(self.config, "here"), 0.0)
         self.problems = Problems(lambda problem, exists: self.changes.append((problem.code, exists)))
         self.watch = BlindSpotWatch(self.problems, self.health, lambda: self.config, "here", lambda: has_local_fault)

@@ -6,7 +6,8 @@ import pytest
 
 from trunkline.node.change_feed import KEPT, ChangeFeed
 
-ONE, OTHER = ("address", "one"), ("pool", "other")
+ONE = ("address", "one")
+OTHER = ("pool", "other")
 
 
 @pytest.mark.anyio

@@ -31,7 +31,8 @@ async def test_status_change_publishes_only_the_names_that_use_the_address(tmp_p
 
 async def test_unchanged_status_publishes_nothing(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        before, checks = len(harness.engine.published), len(harness.prober.checks)
+        before = len(harness.engine.published)
+        checks = len(harness.prober.checks)
         await harness.wait_until(lambda: len(harness.prober.checks) >= checks + 2)
         assert len(harness.engine.published) == before
 
@@ -130,7 +131,8 @@ async def test_address_stays_down_while_its_monitor_is_edited(tmp_path: Path, ed
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
         await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
-        checks, edited = len(harness.prober.checks), web(protocol="http").model_copy(update=edit)
+        checks = len(harness.prober.checks)
+        edited = web(protocol="http").model_copy(update=edit)
         assert (await plan(harness.node, [edited])).answers == ()
         await harness.put(edited)
         assert harness.query("one.example.com") == {"192.0.2.2"}

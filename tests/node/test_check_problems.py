@@ -49,7 +49,8 @@ def test_repeated_shortage_is_one_problem() -> None:
     def note(problem: NodeProblem, exists: bool) -> None:
         changes.append((problem.code, exists))
 
-    checks, problems = Checks(), Problems(note)
+    checks = Checks()
+    problems = Problems(note)
     watched = CheckProblems(problems, checks, tuple)
     for second in range(60):
         checks.now = {ONE: "file_descriptors"} if second == 3 or (10 <= second < 40 and second % int(ENDS)) else {}
@@ -59,7 +60,8 @@ def test_repeated_shortage_is_one_problem() -> None:
 
 
 def test_problem_text_names_cause_remedy_and_what_still_works() -> None:
-    checks, problems = Checks(), Problems()
+    checks = Checks()
+    problems = Problems()
     watched = CheckProblems(problems, checks, tuple)
     checks.now = {ONE: "file_descriptors", TWO: "file_descriptors"}
     watched.update(0)

@@ -53,7 +53,8 @@ async def test_change_that_another_node_precedes_is_checked_anew_and_made(
 ) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.address("spare", "192.0.2.9"))
-        write, elsewhere = harness.store.write, [Edit("address", "other", {"name": "other", "endpoint": "192.0.2.7"})]
+        write = harness.store.write
+        elsewhere = [Edit("address", "other", {"name": "other", "endpoint": "192.0.2.7"})]
 
         async def write_second(*edits: Any, **account: Any) -> int:
             if elsewhere:

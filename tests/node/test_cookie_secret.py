@@ -98,7 +98,8 @@ async def test_old_secret_is_rotated_automatically(tmp_path: Path) -> None:
 
 
 async def test_previous_secret_is_deleted_when_its_cookies_have_expired(tmp_path: Path) -> None:
-    harness, made = NodeHarness(tmp_path), time.time() - COOKIES_LAST
+    harness = NodeHarness(tmp_path)
+    made = time.time() - COOKIES_LAST
     rolled = CookieSecret(present="ab" * 16, former="cd" * 16, made=made)
     await harness.put(rolled)
     async with healthy(harness):

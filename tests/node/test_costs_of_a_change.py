@@ -91,7 +91,8 @@ async def test_cost_of_a_document_depends_on_what_it_affects(tmp_path: Path, cou
         harness.prober.set_result(f"198.51.100.{number}", UP)
     async with harness.running():
         await harness.first_checks()
-        table, running = harness.node.publisher.compiler.table, dict(harness.node.scheduler._assigned)
+        table = harness.node.publisher.compiler.table
+        running = dict(harness.node.scheduler._assigned)
         counts.clear()
         applied = await put(harness.node, given.address("a1", "198.51.100.1", monitors=["web"]), **BY)
         assert applied.published

@@ -32,7 +32,8 @@ async def saved(path: Path, revision: Revision) -> None:
 
 async def test_the_file_has_the_changes_of_large_documents_in_few_bytes(tmp_path: Path) -> None:
     path = tmp_path / "documents"
-    store, file = SqliteStore.open(tmp_path / "store"), DocumentsFile(path, Problems())
+    store = SqliteStore.open(tmp_path / "store")
+    file = DocumentsFile(path, Problems())
     records = [{"data": ["192.0.2.1"], "name": f"h{number}"} for number in range(8000)]
     async with following(file, store):
         for number in range(6):

@@ -128,7 +128,8 @@ async def test_the_end_of_flapping_is_sent_by_the_next_process(store: NotifyingS
         CONFIG.changed([Settings(alert_groups=("o",), alerts=AlertSettings(flapping_seconds=seconds))], (), 2)
         for seconds in (3000, 300)
     )
-    earlier, outbox = EventLog(HangingOutbox(), lambda: patient), HangingOutbox()
+    earlier = EventLog(HangingOutbox(), lambda: patient)
+    outbox = HangingOutbox()
     async with running(earlier, store), asyncio.timeout(TIMEOUT):
         for second, down in enumerate(("", "a", "", "a", "", "a")):
             earlier.take(replace(publication(*down), config=patient, at=time.time() - 400 + second))

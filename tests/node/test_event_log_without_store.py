@@ -109,7 +109,8 @@ def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 async def test_alerts_are_sent_without_a_store_and_logged_later() -> None:
-    setup, store = Setup(), MemoryStore()
+    setup = Setup()
+    store = MemoryStore()
     await setup.fail()
     setup.event_log.delivered(DeliveryResult(setup.sent[0].number, "ops", "chat", True, 1, "sent"), time.time())
     async with running(setup, store):
@@ -123,7 +124,8 @@ async def test_alerts_are_sent_without_a_store_and_logged_later() -> None:
 
 
 async def test_refusing_store_is_reported_and_retried() -> None:
-    setup, store = Setup(), FullStore()
+    setup = Setup()
+    store = FullStore()
     async with running(setup, store):
         await setup.fail()
         await wait_until(lambda: store.tries > 2)
@@ -172,7 +174,8 @@ async def test_new_store_receives_all_current_statuses() -> None:
 
 
 async def test_changes_during_downtime_are_alerted_when_the_store_opens_late() -> None:
-    before, store = Setup(), MemoryStore()
+    before = Setup()
+    store = MemoryStore()
     async with running(before, store):
         before.publish("b")
         await entries_of(store, STATUS, 2)
@@ -194,7 +197,9 @@ async def test_write_in_progress_when_the_store_closes_is_made_once() -> None:
             await asyncio.sleep(0.02)
             return numbers
 
-    writing, setup, store = asyncio.Event(), Setup(), SlowStore()
+    writing = asyncio.Event()
+    setup = Setup()
+    store = SlowStore()
     await setup.fail()
     async with running(setup, store):
         await writing.wait()

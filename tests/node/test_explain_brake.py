@@ -43,12 +43,14 @@ async def test_explanations_show_the_frozen_answer(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await freeze_left(harness)
         at = time.time()
-        now, then = explain(harness.node, *QUERY), await explain_at(harness.node, *QUERY, at)
+        now = explain(harness.node, *QUERY)
+        then = await explain_at(harness.node, *QUERY, at)
         assert now.answer == then.answer == ("192.0.2.1",)
         await release_brake(harness.node, by="ops", why="it is down indeed")
         await wait_for_log_entry(harness, held=False)
         assert (await explain_at(harness.node, *QUERY, at)).answer == ("192.0.2.1",)
-        now, then = explain(harness.node, *QUERY), await explain_at(harness.node, *QUERY, time.time())
+        now = explain(harness.node, *QUERY)
+        then = await explain_at(harness.node, *QUERY, time.time())
         assert now.answer == then.answer == ("192.0.2.2",)
 
 

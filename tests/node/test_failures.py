@@ -172,7 +172,8 @@ async def test_last_publication_is_saved_at_shutdown(tmp_path: Path, monkeypatch
 
 
 async def test_unpublished_write_is_saved_at_shutdown(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    begun, go_on = threading.Event(), threading.Event()
+    begun = threading.Event()
+    go_on = threading.Event()
 
     def slowly(change: Change, *, whole: bool = False) -> None:
         begun.set()
@@ -196,7 +197,9 @@ async def test_unpublished_write_is_saved_at_shutdown(tmp_path: Path, monkeypatc
 async def test_save_in_progress_at_shutdown_does_not_mix_with_the_last_save(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    begun, both, saves = threading.Event(), threading.Event(), []
+    begun = threading.Event()
+    both = threading.Event()
+    saves = []
 
     def slowly(*_: object) -> None:
         saves.append("begun")
@@ -212,9 +215,11 @@ async def test_save_in_progress_at_shutdown_does_not_mix_with_the_last_save(
 
 
 def test_interrupted_save_leaves_the_old_snapshot_intact(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    path, table = tmp_path / "snapshot.bin", given.carriers()
+    path = tmp_path / "snapshot.bin"
+    table = given.carriers()
     saved.save(SnapshotFile(path), Journal(tmp_path / saved.STATE), Snapshot(table.client_classes), SavedState(0, {}))
-    old, config = path.read_bytes(), given.config(two_names())
+    old = path.read_bytes()
+    config = given.config(two_names())
 
     def die(*_: object) -> None:
         raise OSError(errno.EIO, "the machine dies here")
@@ -247,7 +252,8 @@ def test_failed_snapshot_write_uses_no_disk_space(tmp_path: Path, monkeypatch: p
         raise OSError(errno.ENOSPC, "No space left on device")
 
     monkeypatch.setattr("os.fsync", refuse)
-    journal, snapshot = Journal(tmp_path / saved.STATE), Snapshot(given.carriers().client_classes)
+    journal = Journal(tmp_path / saved.STATE)
+    snapshot = Snapshot(given.carriers().client_classes)
     with pytest.raises(OSError, match="No space left"):
         saved.save(SnapshotFile(tmp_path / "snapshot.bin"), journal, snapshot, SavedState(1, {}))
     assert list(tmp_path.iterdir()) == []

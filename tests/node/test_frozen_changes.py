@@ -58,7 +58,8 @@ async def test_raising_the_limit_publishes_frozen_changes(tmp_path: Path) -> Non
 
 async def test_writing_documents_does_not_publish_failures_above_the_limit() -> None:
     engine = SpiedEngine()
-    publisher, config = Publisher(engine, given.carriers()), given.config(two_names(), brake(20))
+    publisher = Publisher(engine, given.carriers())
+    config = given.config(two_names(), brake(20))
     await publisher.publish_documents(config, given.verdicts(config), replace_all=True)
     left = config.addresses["left"].model_copy(update={"remark": "looked at"})
     later = config.changed([left], [], 2)

@@ -29,7 +29,9 @@ from trunkline.store.contract import ALERT
 
 pytestmark = pytest.mark.anyio
 
-ONE, LEFT, RIGHT = "one.example.com", {"192.0.2.1"}, {"192.0.2.2"}
+ONE = "one.example.com"
+LEFT = {"192.0.2.1"}
+RIGHT = {"192.0.2.2"}
 PLACES = {"m": "mobile", "t": "telecom", "u": "unicom"}
 DOWN_FOR_MOBILE = "up for telecom, unicom; down for mobile: 1 of 1 location, seen"
 

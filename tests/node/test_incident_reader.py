@@ -20,7 +20,8 @@ async def test_a_failure_is_an_incident_since_its_check_failed(tmp_path: Path, m
     searches = []
     find = status.find_incidents
     monkeypatch.setattr(status, "find_incidents", lambda *given: searches.append(given) or find(*given))
-    reader, before = IncidentReader(), time.time()
+    reader = IncidentReader()
+    before = time.time()
     async with healthy(NodeHarness(tmp_path)) as harness:
         assert (await reader.read(harness.node, 10)).count == 0
         harness.prober.set_result("192.0.2.1", DOWN)

@@ -26,7 +26,8 @@ pytestmark = pytest.mark.anyio
 
 async def test_save_during_a_failover_does_not_undo_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """With many names there is a delay between recording a change and answering by it."""
-    killed, record = tmp_path / "killed", StateFile.record
+    killed = tmp_path / "killed"
+    record = StateFile.record
 
     async def record_and_save(self: StateFile, *change: Any) -> None:
         await record(self, *change)
@@ -49,7 +50,8 @@ async def test_save_during_a_failover_does_not_undo_it(tmp_path: Path, monkeypat
 
 async def test_changes_recorded_after_taking_over_the_folder_are_used(tmp_path: Path) -> None:
     """Both processes write to the same files."""
-    snapshot, about = Snapshot(given.carriers().client_classes), (Task("left", "web", 80), "192.0.2.1")
+    snapshot = Snapshot(given.carriers().client_classes)
+    about = (Task("left", "web", 80), "192.0.2.1")
     change = HealthChange({"left"}, snapshot, snapshot)
 
     def node() -> StateFile:
@@ -57,7 +59,8 @@ async def test_changes_recorded_after_taking_over_the_folder_are_used(tmp_path: 
         file.load(Engine())
         return file
 
-    first, second = node(), node()
+    first = node()
+    second = node()
     for state in (TaskState.ALERT, TaskState.OK):
         await first.record(change, {about: Tally(state)}, ())
     first.due.set()
@@ -91,7 +94,8 @@ class NotIterable(dict[Task, Any]):
 
 async def test_change_of_one_address_does_not_iterate_over_all_checks() -> None:
     """With 100,000 addresses that blocked the event loop for a third of a second at each failover."""
-    checks, task = HealthChecks(ScriptedProber(), "here", lambda: None), Task("left", "web", 80)
+    checks = HealthChecks(ScriptedProber(), "here", lambda: None)
+    task = Task("left", "web", 80)
     async with checks.scheduler.running():
         checks.assign(given.config(two_names()))
         report = Report(task, "there", TaskState.OK, text(""), 0.0, 0.0)

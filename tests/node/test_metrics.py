@@ -39,7 +39,8 @@ async def test_of_many_access_domains_only_those_that_are_down_have_series(
 
     async with harness.running():
         await harness.first_checks()
-        every, counts = {*names, "off.example.com"}, {"available": "1.0", "unavailable": "1.0", "disabled": "1.0"}
+        every = {*names, "off.example.com"}
+        counts = {"available": "1.0", "unavailable": "1.0", "disabled": "1.0"}
         assert found() == (every, counts)
         monkeypatch.setattr(metrics, "MAX_DOMAINS", 2)
         assert found() == ({"down.example.com"}, counts)

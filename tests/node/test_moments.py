@@ -23,9 +23,11 @@ async def test_each_moment_is_listed_once_with_all_its_access_domains_counted(tm
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.store.record([switch_entry(at, one) for at in (1.0, 2.0) for one in changes(int(at) * 60)])
         await harness.store.record(entries_of([PendingEvents(at, switches=changes(70)) for at in (3.0, 4.0)], {})[0])
-        found, before = [], None
+        found = []
+        before = None
         while page := await read_moments(harness.node, first="N59/", limit=size, until=5.0, before=before):
-            found, before = [*found, *page], page[-1].number
+            found = [*found, *page]
+            before = page[-1].number
     assert [(one.at, [change.count for change in one.changes]) for one in found] == [
         (4.0, [70, 70]),
         (3.0, [70, 70]),

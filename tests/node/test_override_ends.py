@@ -9,7 +9,8 @@ from trunkline.documents.config import Config
 from trunkline.documents.rename import renamed
 from trunkline.node.own_changes import OverrideEnds
 
-FIVE_MINUTES, TEN = 300.0, 600.0
+FIVE_MINUTES = 300.0
+TEN = 600.0
 WRITTEN = 1_800_000_000.0
 """The true time."""
 

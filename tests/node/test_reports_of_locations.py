@@ -16,9 +16,11 @@ from trunkline.results.checks import TaskState
 
 pytestmark = pytest.mark.anyio
 
-LEFT, RIGHT = Task("left", "web", 80), Task("right", "web", 80)
+LEFT = Task("left", "web", 80)
+RIGHT = Task("right", "web", 80)
 ONE = "one.example.com"
-LEFT_ANSWERS, RIGHT_ANSWERS = {"192.0.2.1"}, {"192.0.2.2"}
+LEFT_ANSWERS = {"192.0.2.1"}
+RIGHT_ANSWERS = {"192.0.2.2"}
 
 
 def report_of(task: Task, state: TaskState, location: str) -> Report:

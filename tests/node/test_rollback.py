@@ -137,6 +137,7 @@ async def test_pruned_and_future_revisions_are_not_found(tmp_path: Path) -> None
 async def test_unchanged_documents_stay_the_same_objects(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = await switch_to_right(harness)
-        past, now = await config_at(harness.node, before), harness.node.config
+        past = await config_at(harness.node, before)
+        now = harness.node.config
     others = [key for key in now.documents if past.documents[key] is not now.documents[key]]
     assert others == [("access_domain", "one.example.com/A")]

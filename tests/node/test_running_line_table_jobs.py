@@ -137,7 +137,9 @@ async def test_table_change_is_notified_after_layers_and_rollback_target_are_vis
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        node, folder, may_note = harness.node, harness.line_tables._folder, threading.Event()
+        node = harness.node
+        folder = harness.line_tables._folder
+        may_note = threading.Event()
         note = folder.use
 
         def slowly(numbers: InUse) -> None:

@@ -20,7 +20,8 @@ from trunkline.results.checks import TaskState
 pytestmark = pytest.mark.anyio
 
 WEB = Task("left", "web", 80)
-HERE, THERE = "192.0.2.1", "192.0.2.2"
+HERE = "192.0.2.1"
+THERE = "192.0.2.2"
 
 
 def quick(**fields: Any) -> Monitor:
@@ -180,7 +181,8 @@ async def test_removed_tasks_are_no_longer_checked(listener: Listener) -> None:
 
 async def test_hanging_server_does_not_delay_other_checks(listener: Listener) -> None:
     listener.prober.set_result(THERE, UP)
-    hanging, other = Assignment(quick(), HERE), Assignment(quick(), THERE)
+    hanging = Assignment(quick(), HERE)
+    other = Assignment(quick(), THERE)
     listener.rounds.assign({WEB: hanging, Task("right", "web", 80): other})
     assert {report.task.address for report in await listener.next_reports(3)} == {"right"}
 
@@ -188,7 +190,9 @@ async def test_hanging_server_does_not_delay_other_checks(listener: Listener) ->
 async def test_checks_due_together_start_a_few_at_a_time_without_delaying_each_other(
     listener: Listener,
 ) -> None:
-    yields, under_way, most = 10, 0, 0
+    yields = 10
+    under_way = 0
+    most = 0
 
     class Busy:
         async def check(self, monitor: Monitor, endpoint: str, port: int | None) -> Observation:

@@ -30,7 +30,8 @@ class SilentServer:
     """A server that accepts connections and sends nothing; it records when each one began and ended."""
 
     def __init__(self) -> None:
-        self.connected, self.left = asyncio.Event(), asyncio.Event()
+        self.connected = asyncio.Event()
+        self.left = asyncio.Event()
         self.port = 0
 
     async def _hold(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -135,7 +136,8 @@ async def test_checks_that_cannot_run_change_no_count() -> None:
     async with checks.running(), asyncio.timeout(10):
         checks.assign({Task("left", "web", 80): Assignment(monitor, HERE)})
         reports = [await reported.get() for _ in range(7)]
-    ok, down = (TaskState.OK, False), (TaskState.ALERT, False)
+    ok = (TaskState.OK, False)
+    down = (TaskState.ALERT, False)
     unable = [(TaskState.OK, True)] * 2
     assert [(one.state, one.unable) for one in reports] == [ok, ok, *unable, down, (TaskState.ALERT, True), ok]
     assert reports[2].detail == "cannot check: no port"

@@ -20,7 +20,8 @@ from trunkline.node.series_recorder import SERIES, check_sums, query_sums
 from trunkline.results.answers import DomainQueries, Traffic
 from trunkline.results.series import RANGES, SeriesKind
 
-LINES, DOMAINS = SeriesKind.LINE_QUERIES, SeriesKind.ACCESS_DOMAIN_QUERIES
+LINES = SeriesKind.LINE_QUERIES
+DOMAINS = SeriesKind.ACCESS_DOMAIN_QUERIES
 ADDRESSES = SeriesKind.ADDRESS_QUERIES
 NOON = 1_800_000_000.0
 """The beginning of a step."""
@@ -66,7 +67,8 @@ def traffic(at: float, others: int = 0, **domains: int) -> Traffic:
 
 
 def test_a_name_that_was_not_among_the_busiest_counts_from_its_second_sample_on() -> None:
-    before, after = traffic(0, 70, www=100), traffic(60, 70, www=160, api=80)
+    before = traffic(0, 70, www=100)
+    after = traffic(60, 70, www=160, api=80)
     assert query_sums(before, after) == {LINES: {"mobile": (140, 60)}, DOMAINS: {"www/A": (60, 60)}}
     assert query_sums(replace(before, others=0), after)[DOMAINS] == {"www/A": (60, 60), "api/A": (80, 60)}
 
@@ -112,7 +114,8 @@ def test_time_without_queries_counts_for_the_mean_of_an_address() -> None:
 
 
 def test_the_lines_of_an_access_domain_are_found_by_its_key() -> None:
-    table, kind = SeriesTable(), SeriesKind.ACCESS_DOMAIN_LINE_QUERIES
+    table = SeriesTable()
+    kind = SeriesKind.ACCESS_DOMAIN_LINE_QUERIES
     table.add(NOON, {kind: {"www/A/mobile": (1, 1), "www/A/telecom": (2, 1), "www/AAAA/mobile": (3, 1)}}, 1)
     assert [one.key for one in table.read([kind], ["www/A"]).series] == ["www/A/telecom", "www/A/mobile"]
 
@@ -139,7 +142,8 @@ def test_the_file_of_an_earlier_version_is_read_and_fills_the_long_ranges(tmp_pa
 
 
 def test_after_a_kill_the_long_ranges_keep_their_past_and_get_what_was_not_saved() -> None:
-    day, week = SeriesTable(), SeriesTable(*RANGES["7d"])
+    day = SeriesTable()
+    week = SeriesTable(*RANGES["7d"])
     for at, queries, tables in (
         (-48 * 3600, 60, (day, week)),
         (0, 60, (day, week)),

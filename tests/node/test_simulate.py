@@ -22,7 +22,8 @@ MOBILE_DOWN = Failing(lines=["mobile"])
 
 @of(situations(), st.frozensets(st.sampled_from(ADDRESSES), min_size=1))
 def test_simulation_equals_the_real_result(situation: Situation, failing: frozenset[str]) -> None:
-    compiler, config = Compiler(given.carriers()), situation.config
+    compiler = Compiler(given.carriers())
+    config = situation.config
     seen = {name for name in situation.down if config.addresses[name].monitors}
     answered = EngineState(compiler, situation.availability, compiler.compile(config, situation.availability))
     result = _simulate(answered, given.verdicts(config, seen), sorted(failing))
@@ -49,7 +50,8 @@ async def test_simulated_answers_appear_when_the_servers_fail(tmp_path: Path) ->
 @pytest.mark.anyio
 async def test_simulation_changes_nothing(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        published, revision = len(harness.engine.published), await harness.store.revision()
+        published = len(harness.engine.published)
+        revision = await harness.store.revision()
         answered = harness.node.published
         await simulate(harness.node, Failing(pools=["Left", "Right"]))
         assert harness.node.published is answered

@@ -177,7 +177,8 @@ async def test_line_table_changed_after_the_last_snapshot_is_used_from_the_first
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """An acknowledged change of the line table is not undone either."""
-    folder, first = Folder(tmp_path / "lines"), table({"10.1.0.0/16": ["telecom"]}, version="first")
+    folder = Folder(tmp_path / "lines")
+    first = table({"10.1.0.0/16": ["telecom"]}, version="first")
     folder.save(InUse(1, 0))
     write_generation(folder.of(1), TableInfo("import", "a test", "", 0.0, "", "first", ()), first, (), None)
     by_line = [{"pool": "Left", "lines": ["mobile"]}, {"pool": "Right", "lines": ["default"]}]
@@ -191,7 +192,8 @@ async def test_line_table_changed_after_the_last_snapshot_is_used_from_the_first
         await roll_back_table(harness.node, by="a test", why="")
     harness.saved.write_bytes(old[0])
     harness.saved.with_name("state.jsonl").write_bytes(old[1])
-    again, answered = harness.restarted(), list[set[str]]()
+    again = harness.restarted()
+    answered: list[set[str]] = []
     monkeypatch.setattr(again.engine, "start", lambda: answered.append(again.query("one.example.com", MOBILE)))
     async with again.running():
         await again.wait_until(lambda: answered)

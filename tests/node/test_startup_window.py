@@ -23,7 +23,8 @@ class SlowStore(FragileStore):
 
     def __init__(self) -> None:
         super().__init__()
-        self.reading, self.let_go = asyncio.Event(), asyncio.Event()
+        self.reading = asyncio.Event()
+        self.let_go = asyncio.Event()
 
     async def read(self, *kinds: str) -> Contents:
         self.reading.set()

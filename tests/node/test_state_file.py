@@ -51,7 +51,9 @@ async def test_failures_are_saved_soon(
 
 async def test_few_health_changes_wait_for_a_hanging_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Each one holds two snapshots of all answers."""
-    goes_on, recorded, written = Event(), Semaphore(0), list[object]()
+    goes_on = Event()
+    recorded = Semaphore(0)
+    written: list[object] = []
 
     def hang(_: Journal, rows: Iterable[Row], end: object, *, sync: bool) -> None:
         if end is False:  # a change, and not the note that it is answered

@@ -14,7 +14,8 @@ NAMES = [f"server-{number:03}" for number in range(MOST_LINES + 20)]
 CONFIG = given.config(
     given.monitor("web"), [given.address(name, f"10.0.0.{at}", monitors=["web"]) for at, name in enumerate(NAMES, 1)]
 )
-UP, DOWN = given.availability(CONFIG), given.availability(CONFIG, down=NAMES)
+UP = given.availability(CONFIG)
+DOWN = given.availability(CONFIG, down=NAMES)
 
 
 def logged(capsys: pytest.CaptureFixture[str], before: Availability, after: Availability) -> list[str]:

@@ -29,7 +29,8 @@ from trunkline.store.contract import ALERT
 
 pytestmark = pytest.mark.anyio
 
-UNICOM, ABROAD = "10.3.0.1", "198.51.100.1"
+UNICOM = "10.3.0.1"
+ABROAD = "198.51.100.1"
 ADDRESSES = given.addresses(*"abcd", monitors=["web"])
 NAMES = {one.endpoint: one.name for one in ADDRESSES}
 GTM = "gtm.example.com"
@@ -51,7 +52,9 @@ class Clients:
     """Sends queries over UDP. The node's meter gets its times from here: they are ahead of the real clock."""
 
     def __init__(self, harness: NodeHarness, server: tuple[str, int]) -> None:
-        self.harness, self.node, self._server = harness, harness.node, server
+        self.harness = harness
+        self.node = harness.node
+        self._server = server
         self._now = round(time.monotonic()) + 1000  # with a fraction, a minute could be rounded to less than 60 s
         self.wait(0)
         self.wait(60)
@@ -187,7 +190,8 @@ async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_
 
 
 async def test_a_plan_has_the_figures_of_the_real_change(tmp_path: Path) -> None:
-    queries, drain = {MOBILE: 3, TELECOM: 2, ABROAD: 2}, given.override("c", "drain")
+    queries = {MOBILE: 3, TELECOM: 2, ABROAD: 2}
+    drain = given.override("c", "drain")
     async with serving(tmp_path, *BY_CARRIER) as clients:
         before = clients.minute(queries)
         small = await plan(clients.node, [given.address("a", monitors=["web"], capacity=3)])

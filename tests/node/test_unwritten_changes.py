@@ -66,7 +66,8 @@ async def test_end_of_an_override_that_the_full_disk_does_not_have_is_written_la
     """A node with a full disk follows the writes of others in memory."""
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.override("left", "down"))
-        read, late = harness.store.read, await harness.store.read_at(harness.node.config.revision - 1)
+        read = harness.store.read
+        late = await harness.store.read_at(harness.node.config.revision - 1)
 
         async def read_late(*kinds: str) -> Contents:
             return late

@@ -27,7 +27,8 @@ def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize("cause", ["a long write", "a disk that hangs"])
 async def test_override_does_not_wait(tmp_path: Path, cause: str) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        node, why = harness.node, "a test"
+        node = harness.node
+        why = "a test"
         if cause == "a long write":
             await node.writing.acquire()
         harness.store.hangs = cause == "a disk that hangs"
@@ -50,7 +51,8 @@ async def test_override_does_not_wait(tmp_path: Path, cause: str) -> None:
 
 async def test_request_for_an_override_does_not_wait_for_a_store_that_hangs(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        node, harness.store.hangs = harness.node, True
+        node = harness.node
+        harness.store.hangs = True
         async with node.writing, asyncio.timeout(60):
             await prepared(node, None, lambda: put(node, given.override("left", "down"), by=given.ANN, why=""))
         harness.store.hangs = False
@@ -62,7 +64,8 @@ async def test_only_the_write_of_an_override_is_given_up_and_not_its_publication
     """Otherwise a stored override would be reported as not stored."""
     monkeypatch.setattr(urgent, "WITHIN", 60)
     async with healthy(NodeHarness(tmp_path)) as harness:
-        wait, waiting = harness.node.wait_for_revision, list[object]()
+        wait = harness.node.wait_for_revision
+        waiting: list[object] = []
 
         async def noted(revision: int, *, published: bool = True, **options: Any) -> bool:
             if published:
@@ -77,7 +80,8 @@ async def test_only_the_write_of_an_override_is_given_up_and_not_its_publication
 async def test_end_of_an_override_counts_though_the_store_gets_the_override_late(tmp_path: Path) -> None:
     """The request that was to write it had no response in time."""
     async with healthy(NodeHarness(tmp_path)) as harness:
-        documents, override = harness.node.documents, given.override("left", "down")
+        documents = harness.node.documents
+        override = given.override("left", "down")
         await documents.change_without_store([override], [])
         await documents.change_without_store([], [(Override.kind, "left")])
         await harness.store.write([edit_of(override)], by="ann", why="", at=1.0)

@@ -99,7 +99,8 @@ async def test_the_end_of_signing_is_warned_about(tmp_path: Path) -> None:
 
 async def test_the_old_key_is_retired_when_the_parent_has_the_ds_record_of_the_new_one(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        node, old = harness.node, (await sign(harness)).newest
+        node = harness.node
+        old = (await sign(harness)).newest
         await roll_key(node, NAME, by="ops", why="")
         new = node.config.zone_keys[NAME].newest
 

@@ -15,7 +15,8 @@ from trunkline.runtime.destinations import Destinations, read_networks
 
 pytestmark = pytest.mark.anyio
 
-ALLOWED, DENIED = "127.0.0.1", "127.0.0.2"
+ALLOWED = "127.0.0.1"
+DENIED = "127.0.0.2"
 
 REASON = f"this process may not connect to {DENIED}: {DENIED}/32 is denied by its start options"
 

@@ -114,7 +114,8 @@ async def close_connection(reader: asyncio.StreamReader, writer: asyncio.StreamW
 
 
 async def send_goaway(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-    settings, goodbye = b"\0\0\0\4\0\0\0\0\0", b"\0\0\x08\7\0\0\0\0\0" + b"\0\0\0\0" + b"\0\0\0\x0b"
+    settings = b"\0\0\0\4\0\0\0\0\0"
+    goodbye = b"\0\0\x08\7\0\0\0\0\0" + b"\0\0\0\0" + b"\0\0\0\x0b"
     writer.write(settings + goodbye)
     await reader.read()
     writer.close()

@@ -30,7 +30,8 @@ AUTHORITY, NAME = (
 def certificate(folder: Path, bits: int = 2048) -> Path:
     """A server's key and certificate, and the private authority that signed it, as created by `openssl req -x509`:
     without key usage."""
-    authority, key = rsa.generate_private_key(65537, 2048), rsa.generate_private_key(65537, bits)
+    authority = rsa.generate_private_key(65537, 2048)
+    key = rsa.generate_private_key(65537, bits)
     chain = signed(AUTHORITY, authority, authority, ca=True), signed(NAME, key, authority, ca=False)
     private = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
     path = folder / f"{bits}.pem"

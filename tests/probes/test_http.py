@@ -43,7 +43,8 @@ STATUSES = [
 async def test_status_at_or_above_the_threshold_fails(status: str, threshold: int, ok: bool) -> None:
     seen = await check(responding(status), status_threshold=threshold)
     assert seen.ok is ok
-    good, bad = f"HTTP {status[:3]} in ", f"HTTP {status[:3]}, {threshold} or higher fails"
+    good = f"HTTP {status[:3]} in "
+    bad = f"HTTP {status[:3]}, {threshold} or higher fails"
     assert seen.detail.startswith(good if ok else bad)
 
 
@@ -279,7 +280,8 @@ server.serve_forever()
 @pytest.fixture
 async def process() -> AsyncIterator[asyncio.subprocess.Process]:
     """A web server as a separate process; its first line of output is its port."""
-    pipe, nowhere = asyncio.subprocess.PIPE, asyncio.subprocess.DEVNULL
+    pipe = asyncio.subprocess.PIPE
+    nowhere = asyncio.subprocess.DEVNULL
     process = await asyncio.create_subprocess_exec(sys.executable, "-c", SERVER, stdout=pipe, stderr=nowhere)
     yield process
     with suppress(ProcessLookupError):

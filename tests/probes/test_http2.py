@@ -12,9 +12,20 @@ from trunkline.probes.prober import NetworkProber
 
 pytestmark = pytest.mark.anyio
 
-DATA, HEADERS, RST_STREAM, SETTINGS, PING, GOAWAY, WINDOW_UPDATE, ALTSVC = 0, 1, 3, 4, 6, 7, 8, 10
-END_STREAM, ACK, END_HEADERS = 1, 1, 4
-NO_ERROR, INTERNAL_ERROR, REFUSED_STREAM = 0, 2, 7
+DATA = 0
+HEADERS = 1
+RST_STREAM = 3
+SETTINGS = 4
+PING = 6
+GOAWAY = 7
+WINDOW_UPDATE = 8
+ALTSVC = 10
+END_STREAM = 1
+ACK = 1
+END_HEADERS = 4
+NO_ERROR = 0
+INTERNAL_ERROR = 2
+REFUSED_STREAM = 7
 
 
 def frame(type_: int, flags: int, stream: int, payload: bytes = b"") -> bytes:

@@ -17,7 +17,8 @@ pytestmark = pytest.mark.anyio
 PAUSE, RUNNING = 1.8, 0.4
 """Seconds for which the process is stopped, and for which it runs in between."""
 
-CYCLES, SERVERS = 8, 50
+CYCLES = 8
+SERVERS = 50
 
 PROGRAM = """
 import asyncio, sys

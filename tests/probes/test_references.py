@@ -26,7 +26,8 @@ async def test_simultaneous_failures_share_one_reference_check_made_after_them(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(prober, "GAP", 0.2)
-    queries, answers = list[float](), True
+    queries: list[float] = []
+    answers = True
     clock = asyncio.get_running_loop().time
 
     async def query(reference: Reference) -> bool:

@@ -34,7 +34,9 @@ class FakeResolver:
 
     def __init__(self) -> None:
         self.lookups: Counter[str] = Counter()
-        self.down, self.dead, self.over = False, set[str](), threading.Event()
+        self.down = False
+        self.dead: set[str] = set()
+        self.over = threading.Event()
 
     def find(self, name: str, *_: Any) -> tuple[str, ...]:
         self.lookups[name] += 1
@@ -84,7 +86,8 @@ async def test_names_that_resolve_slowly_affect_only_their_own_servers(
 ) -> None:
     monkeypatch.setattr(resolver, "SLOW", 0.4)  # on a busy machine it takes a while until forty lookups have begun
     monkeypatch.setattr(resolver, "TEST_WINDOW", 1.2)
-    slow, well = [f"slow-{n}.example.net" for n in range(20)], [f"well-{n}.example.org" for n in range(20)]
+    slow = [f"slow-{n}.example.net" for n in range(20)]
+    well = [f"well-{n}.example.org" for n in range(20)]
     seen = [summary(one) for one in await asyncio.gather(*(check(name, port) for name in slow + well))]
     assert seen == [LATE] * 20 + [True] * 20
 
@@ -154,10 +157,8 @@ async def test_only_a_nonexistent_name_counts_against_its_server(
     names: FakeResolver, port: int, error: str, counts: bool
 ) -> None:
     seen = summary(await check(f"{error}.example.net", port))
-    failed, unable = (
-        "its name cannot be resolved: an error",
-        "this machine's resolver gave no answer on its name: an error",
-    )
+    failed = "its name cannot be resolved: an error"
+    unable = "this machine's resolver gave no answer on its name: an error"
     assert seen == (failed if counts else unable)
 
 

@@ -21,7 +21,9 @@ from trunkline.runtime.destinations import Destinations, read_networks
 
 pytestmark = pytest.mark.anyio
 
-WORKS, DEAD, OTHER = "127.0.0.21", "127.0.0.22", "127.0.0.23"
+WORKS = "127.0.0.21"
+DEAD = "127.0.0.22"
+OTHER = "127.0.0.23"
 
 Names = dict[str, list[str]]
 

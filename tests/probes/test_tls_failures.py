@@ -83,10 +83,12 @@ def refusing(context: ssl.SSLContext, alert: ssl.AlertDescription) -> ssl.SSLCon
 
 @pytest.mark.filterwarnings("ignore:ssl.TLSVersion")
 async def test_alerts_of_the_server_are_explained(certified: Serve) -> None:
-    needs_certificate, old = certified(HOST), certified(HOST)
+    needs_certificate = certified(HOST)
+    old = certified(HOST)
     needs_certificate.verify_mode = ssl.CERT_REQUIRED
     old.set_ciphers("DEFAULT:@SECLEVEL=0")
-    old.minimum_version, old.maximum_version = ssl.TLSVersion.TLSv1, ssl.TLSVersion.TLSv1_1
+    old.minimum_version = ssl.TLSVersion.TLSv1
+    old.maximum_version = ssl.TLSVersion.TLSv1_1
     contexts = {
         "it refuses the host name in the TLS handshake (SNI)": refusing(
             certified(HOST), ssl.AlertDescription.ALERT_DESCRIPTION_UNRECOGNIZED_NAME
@@ -111,7 +113,8 @@ DAY = timedelta(days=1)
 
 @pytest.mark.usefixtures("trusted")
 async def test_reasons_not_to_trust_a_certificate_are_distinguished(certified: Serve) -> None:
-    now, unknown = datetime.now(UTC), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    now = datetime.now(UTC)
+    unknown = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     trustme.CA().issue_cert(HOST).configure_cert(unknown)
     contexts = {
         f"the certificate is not valid for '{HOST}'": certified("www.example.org"),

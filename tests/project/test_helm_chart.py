@@ -191,7 +191,8 @@ def test_the_first_node_writes_its_token_into_the_secret(
 def running_pod(state: Path) -> Iterator[tuple[dict[str, Any], int]]:
     """The first node of the chart, and its process. Its network has no IPv4 address beyond loopback."""
     spec = pod("default")
-    (first,), (node,) = spec["initContainers"], spec["containers"]
+    (first,) = spec["initContainers"]
+    (node,) = spec["containers"]
     subprocess.run(command(first, variables := environment(first, state)), env=variables, cwd=state, check=True)
     network = f'ip link set lo up; ip address add {NODE[0]}/128 dev lo nodad; exec "$@"'
     run = [*UNSHARE, "bash", "-ec", network, "pod", *command(node, variables := environment(node, state))]

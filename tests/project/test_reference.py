@@ -31,7 +31,8 @@ def test_no_page_shows_python_values() -> None:
 
 
 def test_fields_and_options_have_their_limits() -> None:
-    configuration, commands = "\n".join(write_reference.documents()), "\n".join(write_reference.command_line())
+    configuration = "\n".join(write_reference.documents())
+    commands = "\n".join(write_reference.command_line())
     assert "| `ttl` | whole number, 1 to 86,400 | `60` |" in configuration
     assert "| `name` | text of 1 to 128 characters | required |" in configuration
     assert re.search(r"`--rate` .* Values: 1 to 1,000\. Default: `20`", commands)

@@ -91,7 +91,8 @@ def test_a_copy_without_history_has_the_time_of_its_newest_module(clone: Path) -
 
 
 def test_pip_installs_a_wheel_with_the_version_of_the_build(clone: Path, tmp_path: Path) -> None:
-    file, info = tmp_path / "trunkline-0.2.0.dev0-py3-none-any.whl", "trunkline-0.2.0.dev0.dist-info"
+    file = tmp_path / "trunkline-0.2.0.dev0-py3-none-any.whl"
+    info = "trunkline-0.2.0.dev0.dist-info"
     with zipfile.ZipFile(file, "w") as wheel:
         wheel.writestr(f"{info}/RECORD", "")
         wheel.writestr(f"{info}/METADATA", "Metadata-Version: 2.4\nName: trunkline\nVersion: 0.2.0.dev0\n")

@@ -37,7 +37,8 @@ def test_a_reason_lists_its_steps_in_order() -> None:
 
 
 def test_lines_are_shown_by_their_titles() -> None:
-    lines, reason = {"mobile": line("mobile", "China Mobile", "中国移动")}, Reason("line", line="mobile")
+    lines = {"mobile": line("mobile", "China Mobile", "中国移动")}
+    reason = Reason("line", line="mobile")
     assert [Translator(one, lines=lines).reason(reason) for one in ("en", "zh")] == [
         "China Mobile line",
         "中国移动线路",
@@ -115,7 +116,8 @@ EVENTS: dict[Subject, list[Event]] = {
 
 def reasons(situation: Situation) -> Iterator[Reason]:
     """The status of everything, and its alerts; the answer of each line, and why not with the other pools."""
-    config, found = situation.config, situation.availability
+    config = situation.config
+    found = situation.availability
     for kind, statuses in (("address", found.addresses), ("pool", found.pools)):
         for name, one in statuses.items():
             yield one.reason

@@ -67,7 +67,8 @@ class Cluster:
     """Three nodes, ns1 to ns3."""
 
     def __init__(self, folder: Path) -> None:
-        self.folder, self.store = folder, FragileStore()
+        self.folder = folder
+        self.store = FragileStore()
         self.nodes = [self.new(f"ns{number}") for number in (1, 2, 3)]
 
     def new(self, name: str) -> Member:

@@ -68,7 +68,8 @@ class Line:
     """The other node, as one of them reaches it."""
 
     def __init__(self, connections: Connections, one: str, other: str) -> None:
-        self.name, self._call = other, partial(connections.call, one, other)
+        self.name = other
+        self._call = partial(connections.call, one, other)
 
     async def refusal(self) -> None:
         """It can be followed, or it cannot."""

@@ -58,7 +58,8 @@ async def holds(store: Store, bodies: list[Any]) -> None:
 
 @pytest.mark.parametrize("numbers", [(1,), (8, 9, 10)], ids=["older", "as many revisions, other content"])
 async def test_a_primary_that_was_restored_is_not_followed(tmp_path: Path, numbers: tuple[int, ...]) -> None:
-    first, restored = MemoryStore(), MemoryStore()
+    first = MemoryStore()
+    restored = MemoryStore()
     await write(first, 1, 2, 3)
     replica = await follow(tmp_path / "copy", StorePrimary(first))
     await replica.close()
@@ -113,7 +114,8 @@ async def test_copy_follows_its_source_while_the_disk_is_full(tmp_path: Path) ->
 
 async def test_copy_goes_on_after_the_request_that_added_a_write_was_cancelled(tmp_path: Path) -> None:
     """As that of a client that does not wait. The write is in the file all the same."""
-    primary, same = MemoryStore(), MemoryStore()
+    primary = MemoryStore()
+    same = MemoryStore()
     await write(primary, 1)
     await write(same, 1, 2)
     replica = await follow(tmp_path / "copy", StorePrimary(primary))
@@ -144,7 +146,8 @@ async def test_write_that_is_refused_does_not_delay_the_next_one(tmp_path: Path)
 async def join(tmp_path: Path) -> AsyncIterator[Callable[[str], Any]]:
     """Opens a node's store over one etcd."""
     with running_etcd(tmp_path / "etcd") as url:
-        prefix, opened = f"/{uuid4()}", list[ReplicatedStore]()
+        prefix = f"/{uuid4()}"
+        opened: list[ReplicatedStore] = []
 
         async def open_store(name: str) -> ReplicatedStore:
             opened.append(await join_etcd(tmp_path / name, EtcdLog(EtcdClient([url]), prefix)))
@@ -175,7 +178,8 @@ async def test_a_node_joins_by_a_checkpoint_after_old_writes_are_deleted(
 
 
 async def test_a_write_larger_than_etcd_takes_at_once_is_whole_at_every_node(join: Callable[[str], Any]) -> None:
-    first, second = await join("first"), await join("second")
+    first = await join("first")
+    second = await join("second")
     large = {"text": "x" * 3_000_000}
     await first.write([Edit("pool", "a", large), Edit("pool", "b", {})], at=1.0, **ACCOUNT)
     await holds(second, [large, {}])
@@ -207,7 +211,8 @@ async def test_no_write_is_lost_when_etcd_was_made_anew(tmp_path: Path) -> None:
         async def start(name: str, prefix: str) -> ReplicatedStore:
             return await join_etcd(tmp_path / name, EtcdLog(EtcdClient([url]), f"/{prefix}"))
 
-        first, second = await start("first", "lost"), await start("second", "lost")
+        first = await start("first", "lost")
+        second = await start("second", "lost")
         await write(first, 1, 2)
         await holds(second, [{"n": 2}])
         await second.close()
@@ -220,7 +225,8 @@ async def test_no_write_is_lost_when_etcd_was_made_anew(tmp_path: Path) -> None:
         await asyncio.to_thread(
             move_store, tmp_path / "first", EtcdUrl.parse(f"{url.replace('http', 'etcd')}/moved"), dry_run=False
         )
-        first, second = await start("first", "moved"), await start("second", "moved")
+        first = await start("first", "moved")
+        second = await start("second", "moved")
         await write(first, 4)
         await holds(second, [{"n": 4}])
         for store in (first, second):

@@ -36,7 +36,8 @@ def test_previously_computed_answers_do_not_matter() -> None:
 
 
 def test_names_of_the_same_snapshot_are_read_once() -> None:
-    found, digest = snapshot(b"\1a\0"), AnswersDigest()
+    found = snapshot(b"\1a\0")
+    digest = AnswersDigest()
     before = digest.of(found)
     found.steered.clear()
     assert digest.of(found) == before

@@ -43,7 +43,8 @@ async def test_next_member_is_asked_while_one_is_silent(client: EtcdClient) -> N
 
 
 async def test_change_is_noticed_though_the_watched_member_is_silent(client: EtcdClient, etcd: str) -> None:
-    key, other = f"/{uuid4()}", EtcdClient([etcd])
+    key = f"/{uuid4()}"
+    other = EtcdClient([etcd])
     async with asyncio.timeout(60):
         watch = EtcdWatch(client, key)
         waiting = asyncio.create_task(watch.wait(1, within=1000))
@@ -54,7 +55,8 @@ async def test_change_is_noticed_though_the_watched_member_is_silent(client: Etc
 
 
 async def test_a_connection_that_is_closed_at_once_is_made_again(etcd: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    handle, failures = httpx.AsyncHTTPTransport.handle_async_request, iter([AttributeError("getpeername")])
+    handle = httpx.AsyncHTTPTransport.handle_async_request
+    failures = iter([AttributeError("getpeername")])
 
     async def fail_once(transport: httpx.AsyncHTTPTransport, request: httpx.Request) -> httpx.Response:
         if failure := next(failures, None):

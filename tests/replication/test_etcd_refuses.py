@@ -40,7 +40,8 @@ def looks_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
 def jwt(tmp_path: Path) -> str:
     """The option for tokens that are valid for an hour."""
     key = rsa.generate_private_key(65537, 2048)
-    pem, public = serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo
+    pem = serialization.Encoding.PEM
+    public = serialization.PublicFormat.SubjectPublicKeyInfo
     private = serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     (tmp_path / "key").write_bytes(key.private_bytes(pem, *private))
     (tmp_path / "public").write_bytes(key.public_key().public_bytes(pem, public))
@@ -141,7 +142,8 @@ async def test_full_etcd_is_a_problem_until_it_has_space_again(tmp_path: Path) -
     with running_etcd(tmp_path / "etcd", quota_backend_bytes="4000000") as url:
         store = await join_etcd(tmp_path / "a", EtcdLog(EtcdClient([url]), "/trunkline"))
         await store.check()
-        operator, big = Operator(url), b64encode(b"x" * 1_000_000).decode()
+        operator = Operator(url)
+        big = b64encode(b"x" * 1_000_000).decode()
         with suppress(AssertionError):
             while True:
                 operator.post("/v3/kv/put", key=b64encode(b"/other").decode(), value=big)

@@ -39,7 +39,8 @@ def test_the_digest_is_that_of_all_releases_without_parsing_the_documents(change
 
 @pytest.mark.anyio
 async def test_a_replica_does_not_get_the_former_version_of_a_large_document(tmp_path: Path) -> None:
-    store, many = SqliteStore.open(tmp_path / "store.db"), [f"text {number}" for number in range(LARGE // 10)]
+    store = SqliteStore.open(tmp_path / "store.db")
+    many = [f"text {number}" for number in range(LARGE // 10)]
     for version in (1, 2):
         edits = [Edit("large", "a", {"many": many, "version": version}), Edit("small", "b", {"version": version})]
         await store.write(edits, by="ann", why="", at=1.0)
@@ -50,7 +51,8 @@ async def test_a_replica_does_not_get_the_former_version_of_a_large_document(tmp
 
 @pytest.mark.anyio
 async def test_the_history_of_a_large_document_is_sent_in_small_steps(tmp_path: Path) -> None:
-    store, many = SqliteStore.open(tmp_path / "store.db"), [f"text {number}" for number in range(MOST_BYTES // 10)]
+    store = SqliteStore.open(tmp_path / "store.db")
+    many = [f"text {number}" for number in range(MOST_BYTES // 10)]
     for version in range(4):
         await store.write([Edit("large", "a", {"many": many, "version": version})], by="ann", why="", at=1.0)
     assert [one.revision for one in await earlier_writes(store, 4)] == [3]

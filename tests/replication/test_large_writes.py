@@ -19,7 +19,8 @@ from trunkline.store.contract import Contents, Edit, StoredChange, StoredDocumen
 
 pytestmark = pytest.mark.anyio
 
-COUNT, TEXT = 12, "x" * 1000
+COUNT = 12
+TEXT = "x" * 1000
 
 
 @pytest.fixture
@@ -57,12 +58,16 @@ def write(revision: int) -> Write:
 
 
 async def test_each_step_is_small_and_makes_progress(source: Any) -> None:
-    after, digest, steps = 0, "", 0
+    after = 0
+    digest = ""
+    steps = 0
     while after < COUNT:
         found = await source.writes(after, digest)
         assert [one.revision for one in found.writes] == [*range(after + 1, after + 1 + len(found.writes))]
         assert 0 < len(found.writes) <= 3
-        after, digest, steps = found.writes[-1].revision, digest_of(found.writes[-1]), steps + 1
+        after = found.writes[-1].revision
+        digest = digest_of(found.writes[-1])
+        steps = steps + 1
     assert steps >= COUNT / 3
 
 

@@ -120,7 +120,9 @@ async def test_refused_write_is_not_made_later_by_a_member_that_hung(
     etcd: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     client = EtcdClient([etcd])
-    log, transact, waiting = EtcdLog(client, f"/{uuid4()}"), client.transact, list[etcd_log.Transaction]()
+    log = EtcdLog(client, f"/{uuid4()}")
+    transact = client.transact
+    waiting: list[etcd_log.Transaction] = []
     first = (await log.append(write(1, 1), None, await log.head())).head
     assert first
 
@@ -154,7 +156,8 @@ async def test_write_that_another_node_has_made_is_found_while_etcd_has_no_room(
     etcd: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Otherwise it would be attempted for ever."""
-    client, token = EtcdClient([etcd]), ClientToken.of("a", b"")
+    client = EtcdClient([etcd])
+    token = ClientToken.of("a", b"")
     log = EtcdLog(client, f"/{uuid4()}")
     first = (await log.append(write(1, 1), token, await log.head())).head
     assert first

@@ -66,7 +66,8 @@ async def test_others_get_no_more_writes_from_a_primary_that_only_they_reach(
     join: Callable[..., Any], connections: Connections
 ) -> None:
     first = await join("ns1")
-    second, third = await join("ns2", "ns1"), await join("ns3", "ns1")
+    second = await join("ns2", "ns1")
+    third = await join("ns3", "ns1")
     await write(first, 1)
     await second.catch_up()
     connections.cut("ns1", "ns2")
@@ -85,7 +86,8 @@ async def test_others_get_no_more_writes_from_a_primary_that_only_they_reach(
 async def test_other_history_is_not_replaced_without_force(
     join: Callable[..., Any], connections: Connections, numbers: tuple[int, ...], force: bool
 ) -> None:
-    first, third = await join("ns1"), await join("ns3")
+    first = await join("ns1")
+    third = await join("ns3")
     await write(first, 1, 2)
     await write(third, 1, *numbers)
     second = await join("ns2", "ns1")

@@ -26,7 +26,8 @@ from trunkline.replication.replica_set import ReplicaSet
 from trunkline.replication.same_name import RunningProcesses, can_connect
 from trunkline.results.nodes import NodeRole
 
-FIRST, SECOND = "https://ns1.example.com:8443", "https://ns4.example.com:8443"
+FIRST = "https://ns1.example.com:8443"
+SECOND = "https://ns4.example.com:8443"
 
 
 @pytest.fixture(autouse=True)

@@ -21,7 +21,8 @@ def anyio_backend() -> str:
 
 
 async def test_aws_2025_delayed_worker_replaces_nothing_newer_and_clean_up_empties_no_name(tmp_path: Path) -> None:
-    harness, (one, two, three) = NodeHarness(tmp_path), SERVERS
+    harness = NodeHarness(tmp_path)
+    (one, two, three) = SERVERS
     domain = given.domain("www.example.com", ["P1", "P2", "P3"], policy="sequence", sequence_mode="non_preemptive")
     pools = [given.pool(f"P{number}", [f"a{number}"]) for number in (1, 2, 3)]
     for server in SERVERS:
@@ -57,7 +58,8 @@ async def test_cloudflare_2025_snapshot_that_one_node_cannot_load_never_reaches_
     async with cluster.running(*two_names(), first("ns3")) as nodes:
         ns1, _, ns3 = nodes
         ns3.refuse(b"large")
-        large, moved = domain("large.example.com", "Left"), domain("two.example.com", "Left")
+        large = domain("large.example.com", "Left")
+        moved = domain("two.example.com", "Left")
         revision = await cluster.write(large, moved)
         await cluster.until(lambda: "exceeds a limit" in ns1.members.this().because)
         for one in nodes:

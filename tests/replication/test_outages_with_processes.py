@@ -41,7 +41,8 @@ class Pair:
     replica: Node = field(init=False)
 
     def start_replica(self) -> None:
-        url, token = f"http://127.0.0.1:{self.primary.http}", str(self.primary.state / "token")
+        url = f"http://127.0.0.1:{self.primary.http}"
+        token = str(self.primary.state / "token")
         options = "--follow", url, "--follow-token-file", token, "--place", "ns2"
         self.replica = self.stack.enter_context(running_node(self.folder, *options))
 
@@ -79,7 +80,8 @@ def test_a_digest_that_differs_makes_a_node_copy_everything_again(pair: Pair) ->
 
 def test_a_zone_created_again_with_a_lower_serial_reaches_the_replica(pair: Pair) -> None:
     """deSEC: secondaries that compare serials never took the new zone."""
-    primary, replica = pair.primary, pair.replica
+    primary = pair.primary
+    replica = pair.replica
     with primary.client() as client:
         for serial, server in ((2_000_000_000, "127.9.9.1"), (1, "127.9.9.2")):
             client.put_zone_file("other.example", zone_file(serial, server))
@@ -98,7 +100,8 @@ www 60 IN A {address}
 
 def test_a_change_with_wait_returns_when_a_paused_node_answers_by_it(pair: Pair) -> None:
     """certbot and lego: the validation of a certificate fails while a name server lags."""
-    primary, replica = pair.primary, pair.replica
+    primary = pair.primary
+    replica = pair.replica
     replica.process.send_signal(signal.SIGSTOP)
     resume = threading.Timer(1.0, replica.process.send_signal, [signal.SIGCONT])
     resume.start()
@@ -111,7 +114,8 @@ def test_a_change_with_wait_returns_when_a_paused_node_answers_by_it(pair: Pair)
 @pytest.fixture(scope="module")
 def without_etcd(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Node, dict[str, set[str]]]]:
     """A node whose etcd is gone, and what it answered before."""
-    folder, etcd = tmp_path_factory.mktemp("without-etcd"), free_port()
+    folder = tmp_path_factory.mktemp("without-etcd")
+    etcd = free_port()
     with ExitStack() as stack:
         with running_etcd(folder / "etcd", etcd):
             node = stack.enter_context(running_node(folder / "ns1", "--store", f"etcd://127.0.0.1:{etcd}/test"))

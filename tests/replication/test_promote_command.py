@@ -52,7 +52,8 @@ async def test_node_that_cannot_be_asked_for_its_writes_is_not_ignored(
     join: Callable[..., Any], connections: Connections
 ) -> None:
     first = await join("ns1")
-    second, _ = await join("ns2", "ns1"), await join("ns3", "ns1")
+    second = await join("ns2", "ns1")
+    _ = await join("ns3", "ns1")
     await write(first, 1)
     await second.catch_up()
     connections.cut("ns1", "ns2")
@@ -67,7 +68,8 @@ async def test_node_that_was_there_a_moment_ago_with_more_writes_is_not_ignored(
     join: Callable[..., Any], connections: Connections
 ) -> None:
     first = await join("ns1")
-    second, third = await join("ns2", "ns1"), await join("ns3", "ns1")
+    second = await join("ns2", "ns1")
+    third = await join("ns3", "ns1")
     await write(first, 1)
     await second.catch_up()
     connections.cut("ns1", "ns2")
@@ -85,7 +87,8 @@ async def test_replica_of_a_replica_replaces_the_lost_primary(
 ) -> None:
     """As after a promotion that ended half-way: the node that all follow is not the primary."""
     first = await join("ns1")
-    second, third = await join("ns2", "ns1"), await join("ns3", "ns1")
+    second = await join("ns2", "ns1")
+    third = await join("ns3", "ns1")
     await write(first, 1)
     await third.catch_up()
     connections.cut("ns1", "ns2")

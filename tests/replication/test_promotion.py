@@ -38,7 +38,8 @@ async def learned(store: ReplicatedStore, last: Promotion) -> None:
 
 async def test_planned_switch_keeps_every_write_and_lasts_over_a_restart(join: Callable[..., Any]) -> None:
     first = await join("ns1")
-    second, third = await join("ns2", "ns1"), await join("ns3", "ns1")
+    second = await join("ns2", "ns1")
+    third = await join("ns3", "ns1")
     writing = [asyncio.create_task(write(first, number)) for number in range(20)]
     await first.roles.hand_over(promotion("ns2"), promotion("ns1", 2))
     await asyncio.gather(*writing)
@@ -67,7 +68,8 @@ async def test_one_node_is_the_primary_when_the_connection_breaks_during_a_switc
 ) -> None:
     monkeypatch.setattr(roles, "HANDOVER_TIMEOUT", 0.5)
     first = await join("ns1")
-    second, third = await join("ns2", "ns1"), await join("ns3", "ns1")
+    second = await join("ns2", "ns1")
+    third = await join("ns3", "ns1")
     await write(first, 1)
     await second.catch_up()
 
@@ -123,7 +125,8 @@ async def test_old_primary_takes_over_the_new_documents_and_saves_its_own(join: 
 
 
 async def test_only_a_promotion_without_the_old_primary_skips_serials(join: Callable[..., Any]) -> None:
-    first, second = await join("ns1"), await join("ns2", "ns1")
+    first = await join("ns1")
+    second = await join("ns2", "ns1")
     third = await join("ns3", "ns1")
     await first.roles.promote(promotion("ns2"))
     await learned(second, promotion("ns2"))
@@ -196,7 +199,8 @@ async def test_new_replica_has_the_whole_history(join: Callable[..., Any], monke
 async def test_request_that_is_sent_again_after_a_promotion_is_not_executed_again(join: Callable[..., Any]) -> None:
     """It would replace what was written since."""
     first = await join("ns1")
-    second, late = await join("ns2", "ns1"), ClientToken("late", "z")
+    second = await join("ns2", "ns1")
+    late = ClientToken("late", "z")
     used = [ClientToken(name, name) for name in ("a", "same as before", "b")]
     for token, body in zip(used, ({"n": 1}, {"n": 1}, {"n": 2}), strict=True):
         revision = await first.write([Edit("pool", "a", body)], **ACCOUNT, token=token)
@@ -218,7 +222,8 @@ async def test_request_that_is_sent_again_after_a_promotion_is_not_executed_agai
 async def test_replica_that_learns_of_a_second_promotion_saves_no_writes_as_its_own(join: Callable[..., Any]) -> None:
     """It has the write of the first one in common with all."""
     first = await join("ns1")
-    second, third = await join("ns2", "ns1"), await join("ns3", "ns1")
+    second = await join("ns2", "ns1")
+    third = await join("ns3", "ns1")
     await write(first, 1)
     await first.roles.hand_over(promotion("ns2"), promotion("ns1", 2))
     await write(second, 2)

@@ -89,7 +89,8 @@ async def test_writes_that_a_restored_node_makes_by_itself_wait_for_the_other_no
     join: Callable[..., Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Such as the serials of its zones: they would differ from the writes of the others."""
-    first, second = await join("ns1"), await join("ns2")
+    first = await join("ns1")
+    second = await join("ns2")
     nodes = [ClusterNode(name=name, url=url, joined=1.0) for name, url in (("ns1", ""), ("ns2", "ns2"))]
     for store in (first, second):
         await store.write(list(map(edit_of, nodes)), **ACCOUNT)

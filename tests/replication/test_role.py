@@ -8,7 +8,8 @@ from trunkline.documents.node_documents import Promotion
 from trunkline.replication.roles import Position, position_of
 from trunkline.results.nodes import NodeRole
 
-OLD, NEW = "https://ns1.example.com", "https://ns2.example.com"
+OLD = "https://ns1.example.com"
+NEW = "https://ns2.example.com"
 PRIMARY = Position(NodeRole.PRIMARY)
 
 

@@ -101,7 +101,8 @@ async def test_failover_overrides_and_restarts_change_nothing_else_while_a_revis
 
         assert not any(one.node.answers_by(held) for one in (ns1, ns2, ns3))
 
-    restarted, newest = cluster.new("ns1"), await cluster.store.revision()
+    restarted = cluster.new("ns1")
+    newest = await cluster.store.revision()
     async with restarted.running():
         await restarted.first_checks()
         await restarted.put(given.override("right", "down"))
@@ -180,7 +181,8 @@ async def test_line_table_waits_for_the_first_node_and_can_be_discarded(
         return False
 
     async with cluster.running(*two_names(), first("ns3", wait=3600.0)) as (ns1, ns2, ns3):
-        before, ns3.is_silent = lines()[0], True
+        before = lines()[0]
+        ns3.is_silent = True
         job = await import_table(ns1)
         assert (await wait_for_end(ns1, job)).result.waits
         await cluster.until(lambda: "the new line table waits" in ns2.members.this().because)

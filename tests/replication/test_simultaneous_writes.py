@@ -76,10 +76,13 @@ def domain(name: str, pool: str) -> Document:
     return given.domain(name, [pool], policy="sequence")
 
 
-SPARE, OTHER = given.address("spare", "192.0.2.9"), given.address("other", "192.0.2.7")
-ONE, TWO = domain("one.example.com", "Right"), domain("two.example.com", "Left")
+SPARE = given.address("spare", "192.0.2.9")
+OTHER = given.address("other", "192.0.2.7")
+ONE = domain("one.example.com", "Right")
+TWO = domain("two.example.com", "Left")
 TAKES_NAME = given.zone("example.com", given.records("new", "CNAME", "www.example.net."))
-ZONE, TEXT = given.zone("example.com"), given.records("@", "TXT", '"a"')
+ZONE = given.zone("example.com")
+TEXT = given.records("@", "TXT", '"a"')
 
 ACCEPTED: dict[str, tuple[Change, Change]] = {
     "other names": (puts(OTHER), puts(SPARE)),
@@ -206,7 +209,8 @@ async def test_change_of_all_documents_includes_earlier_writes_that_have_not_arr
     await put(writers.near, SPARE, **ACCOUNT)
     await writers.agree()
     store: Any = writers.far.store
-    arriving, catch_up = store._copying, store.catch_up
+    arriving = store._copying
+    catch_up = store.catch_up
 
     async def arrive(_: Node | None = None) -> None:
         if arriving.locked():
@@ -229,7 +233,8 @@ async def test_write_ends_though_others_write_during_each_check(
     equal_writers: Writers, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A file with thousands of documents takes longer to check than a script needs for its next write."""
-    writers, numbers = equal_writers, itertools.cycle(range(1, 255))
+    writers = equal_writers
+    numbers = itertools.cycle(range(1, 255))
 
     async def check(node: Node, *asked: Any) -> int:
         revision = await check_again(node, *asked)
@@ -256,7 +261,8 @@ async def test_large_offer_leaves_nothing_in_etcd(equal_writers: Writers, monkey
 
 async def test_write_of_a_node_that_is_always_slower_is_made_by_the_faster_one(equal_writers: Writers) -> None:
     """Before each attempt of `far`, `near` writes something else."""
-    writers, numbers = equal_writers, iter(range(1, 200))
+    writers = equal_writers
+    numbers = iter(range(1, 200))
     begun = writers.near.config.revision
 
     async def write_again(_: Node) -> None:

@@ -38,7 +38,8 @@ class Writers:
         self.first: list[Change] = []
 
     async def write_first(self) -> None:
-        due, self.first = self.first, []
+        due = self.first
+        self.first = []
         for change in due:
             await change(self.near)
 
@@ -62,7 +63,8 @@ class PrimaryInProcess(StorePrimary):
 
     def __init__(self, harness: NodeHarness, writers: Writers) -> None:
         super().__init__(harness.store)
-        self.node, self.writers = harness.node, writers
+        self.node = harness.node
+        self.writers = writers
 
     async def write(self, request: WriteRequest, recheck: Recheck | None = None) -> int:
         await self.writers.write_first()
@@ -84,7 +86,8 @@ async def with_primary(folder: Path) -> AsyncIterator[Writers]:
 @asynccontextmanager
 async def over_etcd(folder: Path, url: str) -> AsyncIterator[Writers]:
     """Both are equal. Whatever is in `first` is written while a write of `far` is on its way to etcd."""
-    writers, prefix = Writers(), f"/{uuid4()}"
+    writers = Writers()
+    prefix = f"/{uuid4()}"
 
     async def join(name: str) -> ReplicatedStore:
         log = EtcdLog(EtcdClient([url]), prefix)
@@ -119,7 +122,8 @@ def _harness(folder: Path, open_store: Callable[[], Awaitable[Store]] | None) ->
 
 @asynccontextmanager
 async def _running(writers: Writers, near: NodeHarness, far: NodeHarness) -> AsyncIterator[None]:
-    writers.near, writers.far = near.node, far.node
+    writers.near = near.node
+    writers.far = far.node
     async with AsyncExitStack() as stack:
         for one in (near, far):
             await stack.enter_async_context(one.running())

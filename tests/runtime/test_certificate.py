@@ -28,7 +28,8 @@ def test_end_of_a_certificate_is_reported_in_time(
 ) -> None:
     """A week before, or for the last tenth of a shorter life; both times are in days."""
     monkeypatch.setattr(tls, "CHECK_INTERVAL", 0.0)
-    now, path = datetime.now(UTC), tmp_path / "cert.pem"
+    now = datetime.now(UTC)
+    path = tmp_path / "cert.pem"
     made = trustme.CA().issue_cert(
         "ns1.example.com", not_before=now - timedelta(days=age), not_after=now + timedelta(days=left)
     )
@@ -49,8 +50,11 @@ def test_clients_of_a_former_authority_are_refused_when_its_file_has_changed(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(tls, "CHECK_INTERVAL", 0.0)
-    server, former, present = trustme.CA(), trustme.CA(), trustme.CA()
-    path, trusted = tmp_path / "cert.pem", tmp_path / "ca.pem"
+    server = trustme.CA()
+    former = trustme.CA()
+    present = trustme.CA()
+    path = tmp_path / "cert.pem"
+    trusted = tmp_path / "ca.pem"
     server.issue_cert("ns1.example.com").private_key_and_cert_chain_pem.write_to_path(path)
     former.cert_pem.write_to_path(trusted)
     certificate = Certificate(TlsFiles(path, path, trusted))
@@ -79,7 +83,8 @@ def _client(server: trustme.CA, authority: trustme.CA) -> ssl.SSLContext:
 
 def _accepts(certificate: Certificate, client: ssl.SSLContext) -> bool:
     """Whether the server accepts a connection of that client."""
-    there, back = ssl.MemoryBIO(), ssl.MemoryBIO()
+    there = ssl.MemoryBIO()
+    back = ssl.MemoryBIO()
     sides = [
         client.wrap_bio(back, there, server_hostname="ns1.example.com"),
         certificate.context.wrap_bio(there, back, server_side=True),

@@ -35,7 +35,8 @@ async def test_missing_threads_are_an_error_of_the_call(monkeypatch: pytest.Monk
 
 
 async def test_call_can_end_after_its_caller_was_cancelled() -> None:
-    release, ended = threading.Event(), threading.Event()
+    release = threading.Event()
+    ended = threading.Event()
 
     def call() -> None:
         release.wait(10)
@@ -50,7 +51,8 @@ async def test_call_can_end_after_its_caller_was_cancelled() -> None:
 async def test_call_that_ends_after_its_loop_is_ignored(monkeypatch: pytest.MonkeyPatch) -> None:
     failed: list[object] = []
     monkeypatch.setattr(threading, "excepthook", failed.append)
-    release, started = threading.Event(), list[threading.Thread]()
+    release = threading.Event()
+    started: list[threading.Thread] = []
 
     def call() -> None:
         started.append(threading.current_thread())

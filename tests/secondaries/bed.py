@@ -61,7 +61,9 @@ class Bed:
 
     def __init__(self, seed: int, folder: Path, log: Callable[[str], None] = print) -> None:
         self.report = Report(seed)
-        self._folder, self._chance, self._log = folder, Random(seed), log
+        self._folder = folder
+        self._chance = Random(seed)
+        self._log = log
         self._primary = (PRIMARY, free_port())
         self._keys: dict[str, Key | None] = {name: one.key for name, one in COPIED.items()}
         self._served: dict[str, dict[int, Records]] = {name: {} for name in COPIED}
@@ -69,7 +71,8 @@ class Bed:
         self._servers: dict[str, SecondaryServer] = {}
         """By address and port, as in the field `secondaries`."""
         for program, address in ADDRESSES.items():
-            where, home = (address, free_port()), folder / program.replace(" ", "")
+            where = (address, free_port())
+            home = folder / program.replace(" ", "")
             home.mkdir()
             server = SecondaryServer(
                 program, home, where, self._primary, [*COPIED.values()], folder / f"{home.name}.log"
@@ -167,11 +170,13 @@ class Bed:
         for name, zone in self._copied_zones().items():
             source = zone["secondaries"][0].partition(":")[0]
             try:
-                records, served = records_at(self._primary, name, zone["tsig"], source), self._served[name]
+                records = records_at(self._primary, name, zone["tsig"], source)
+                served = self._served[name]
             except (OSError, EOFError, dns.exception.DNSException) as error:
                 self._note(f"the node does not transfer {name}: {error!r}")
                 continue
-            serial, before = serial_of(records), next(reversed(served), None)
+            serial = serial_of(records)
+            before = next(reversed(served), None)
             if before is not None and is_newer(before, serial):
                 self._note(f"the serial of {name} decreases from {before} to {serial}")
             if other := difference(served.pop(serial, records), records):

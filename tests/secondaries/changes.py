@@ -54,7 +54,10 @@ class Operator:
         secondaries: Sequence[str],
         more: Mapping[Callable[[], str], int],
     ) -> None:
-        self._chance, self._client, self._server, self._secondaries = chance, client, server, secondaries
+        self._chance = chance
+        self._client = client
+        self._server = server
+        self._secondaries = secondaries
         self._revisions: list[int] = []
         self._deck: list[Callable[[], str]] = []
         self._kinds: Mapping[Callable[[], str], int] = {
@@ -107,7 +110,8 @@ class Operator:
         one = self._chance.choice(fields["records"])
         _, type_, data = record(self._chance)
         if one["type"] != type_:
-            one["type"], data = "TXT", f"changed {self._chance.randrange(1000)}"
+            one["type"] = "TXT"
+            data = f"changed {self._chance.randrange(1000)}"
         one["data"] = [data]
         self._put_records(name, fields)
         return f"change {one['name']} {one['type']} in {name}"
@@ -130,13 +134,15 @@ class Operator:
         return f"set the TTL of {one['name']} {one['type']} in {name} to {ttl}"
 
     def change_address(self) -> str:
-        name, host = self._chance.choice(ADDRESSES), self._chance.randrange(1, 255)
+        name = self._chance.choice(ADDRESSES)
+        host = self._chance.randrange(1, 255)
         fields = self._chance.choice(({"endpoint": f"203.0.113.{host}"}, {"enabled": False}, {"enabled": True}))
         self._client.patch("address", name, fields)
         return f"set {fields} in address {name}"
 
     def change_pool(self) -> str:
-        name, count = self._chance.choice(POOLS), self._chance.randint(1, len(ADDRESSES))
+        name = self._chance.choice(POOLS)
+        count = self._chance.randint(1, len(ADDRESSES))
         self._client.patch("pool", name, {"addresses": self._chance.sample(ADDRESSES, count)})
         return f"give pool {name} {count} addresses"
 
@@ -154,14 +160,16 @@ class Operator:
         if self._chance.random() < 0.2:
             client.delete("access_domain", key)
             return f"delete access domain {key}"
-        ttl, pool = self._chance.choice((1, 60, 600)), self._chance.choice(POOLS)
+        ttl = self._chance.choice((1, 60, 600))
+        pool = self._chance.choice(POOLS)
         fields = self._chance.choice(({"ttl": ttl}, {"pools": [pool]}, {"enabled": not one["enabled"]}))
         client.patch("access_domain", key, fields)
         return f"set {fields} in access domain {key}"
 
     def import_zone_file(self) -> str:
         name, _ = self._zone()
-        client, chance = self._client, self._chance
+        client = self._client
+        chance = self._chance
         served = dns.query.udp(dns.message.make_query(name, "SOA"), self._server[0], TIMEOUT, self._server[1])
         kind = chance.choice([*SERIALS])
         serial = SERIALS[kind](chance, served.answer[0][0].serial) % 2**32
@@ -208,7 +216,8 @@ class Operator:
         message = dns.update.UpdateMessage(name, keyring=key)
         if fields["dynamic_records"] and self._chance.random() < 0.4:
             one = self._chance.choice(fields["dynamic_records"])
-            owner, type_ = one["name"], one["type"]
+            owner = one["name"]
+            type_ = one["type"]
             message.delete(owner, type_)
         else:
             message.add(owner, 60, type_, data)

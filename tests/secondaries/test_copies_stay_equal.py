@@ -7,7 +7,8 @@ from tempfile import TemporaryDirectory
 
 from secondaries.bed import run
 
-SEED, CHANGES = 1, 25
+SEED = 1
+CHANGES = 25
 
 
 def test_four_name_servers_stay_equal_through_random_changes() -> None:

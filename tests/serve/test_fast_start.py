@@ -122,7 +122,9 @@ async def test_missing_or_damaged_files_raise_no_error(
 @contextmanager
 def starting(state: Path, program: Sequence[str] = ("-m", "trunkline")) -> Iterator[subprocess.Popen[bytes]]:
     """A node that answers from its saved snapshot, and still loads. `program` is what Python runs."""
-    port, query, answer = free_port(), dns.message.make_query("example.com", "SOA"), None
+    port = free_port()
+    query = dns.message.make_query("example.com", "SOA")
+    answer = None
     options = ["--dns", f"127.0.0.1:{port}", "--http", "127.0.0.1:0", "--state", str(state)]
     command = [sys.executable, *program, "serve", *options]
     with subprocess.Popen(command, stderr=subprocess.PIPE, start_new_session=True) as process:

@@ -83,7 +83,8 @@ def node() -> Iterator[Node]:
 @pytest.fixture
 def agents(tmp_path: Path, node: Node) -> Iterator[httpx.Client]:
     """A client that trusts the proxy, with a token."""
-    authority, port = trustme.CA(), free_port()
+    authority = trustme.CA()
+    port = free_port()
     renew(authority, tmp_path)
     text = EXAMPLE.read_text()
     for old, new in {

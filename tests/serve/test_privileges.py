@@ -73,7 +73,8 @@ def test_only_root_can_change_the_user() -> None:
 @as_root
 @pytest.mark.needs_root
 def test_new_folders_belong_to_the_user_and_existing_ones_keep_their_owner(tmp_path: Path) -> None:
-    theirs, ours = tmp_path / "a" / "theirs", tmp_path / "ours"
+    theirs = tmp_path / "a" / "theirs"
+    ours = tmp_path / "ours"
     ours.mkdir()
     for folder in (theirs, ours):
         make_folder(folder, find_identity("nobody"))

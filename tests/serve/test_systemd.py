@@ -50,7 +50,8 @@ def test_keep_alive_messages_are_repeated(notify_socket: tuple[str, socket.socke
     assert asyncio.run(three()) == [b"WATCHDOG=1"] * 3
 
 
-OURS, ANOTHERS = str(os.getpid()), str(os.getpid() + 1)
+OURS = str(os.getpid())
+ANOTHERS = str(os.getpid() + 1)
 TIMEOUTS = [
     ({}, None),
     ({"WATCHDOG_USEC": "3000000"}, 3.0),

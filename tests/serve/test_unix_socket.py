@@ -50,7 +50,8 @@ def is_ready(client: Client) -> bool:
 
 
 def test_commands_find_the_socket_of_a_running_node(tmp_path: Path) -> None:
-    path, state = tmp_path / "api.sock", tmp_path / "state"
+    path = tmp_path / "api.sock"
+    state = tmp_path / "state"
     with running_node(state, "--http", f"unix:{path}", wait=False) as node:
         assert eventually(lambda: running_node_url(state)) == f"unix:{path}"
         with Client(f"unix:{path}") as client:

@@ -12,7 +12,8 @@ from trunkline.cli.node_address import URL_FILE, running_node_url
 from trunkline.serve import url_file
 from trunkline.serve.url_file import UrlFile, local_url
 
-FIRST, SECOND = "http://127.0.0.1:8300", "http://127.0.0.1:9300"
+FIRST = "http://127.0.0.1:8300"
+SECOND = "http://127.0.0.1:9300"
 
 
 pytestmark = pytest.mark.anyio

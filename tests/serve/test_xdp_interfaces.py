@@ -86,9 +86,11 @@ def test_each_cause_is_reported_with_a_remedy(pair: Pair) -> None:
 def test_nothing_is_taken_while_the_filter_cannot_see_vlan_tags(pair: Pair, monkeypatch: pytest.MonkeyPatch) -> None:
     """Not every kernel has VLAN interfaces and bonds, so they are added to what it reports."""
     pair.server.ip("link add name bridge0 up type bridge")
-    on_card, on_bridge = opened(), opened("bridge0")
+    on_card = opened()
+    on_bridge = opened("bridge0")
     _, veth, bridge = interfaces.links()
-    card, vlan = replace(veth, kind=""), Link(99, "vlan", b"vlan00", 1500, vlan=7, kind="vlan")
+    card = replace(veth, kind="")
+    vlan = Link(99, "vlan", b"vlan00", 1500, vlan=7, kind="vlan")
     bond = Link(98, "bond", b"bond00", 1500, master=bridge.index, kind="bond")
     for xdp, links, remedy in [
         (on_card, [card, replace(vlan, parent=card.index)], "ethtool -K server0 rxvlan off"),

@@ -12,7 +12,9 @@ from trunkline.snapshot.compile import Compiled, Compiler, steered_key
 from trunkline.snapshot.snapshot import Answer, Group
 from trunkline.steering.choice import Draw
 
-ONE, TWO, FOUR = b"\3one\7example\3net\0", b"\3two\7example\3net\0", b"\xc0\0\2\1"
+ONE = b"\3one\7example\3net\0"
+TWO = b"\3two\7example\3net\0"
+FOUR = b"\xc0\0\2\1"
 NAMED: list[Document] = [
     address("one", "one.example.net", monitors=["web"]),
     address("two", "Two.Example.Net.", monitors=["web"]),

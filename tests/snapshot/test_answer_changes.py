@@ -42,7 +42,8 @@ def test_a_custom_line_without_another_answer_is_no_change() -> None:
 
 
 def test_a_custom_line_changes_the_answer_of_its_clients() -> None:
-    before, after = near(["mobile"], ["default"]), near(["mobile"], ["default", "office"], own=OFFICE)
+    before = near(["mobile"], ["default"])
+    after = near(["mobile"], ["default", "office"], own=OFFICE)
     assert rows(before, after) == [("office", ("192.0.2.1",), ("192.0.2.2",))]
     assert rows(after, before) == [("office", ("192.0.2.2",), ("192.0.2.1",))]
 

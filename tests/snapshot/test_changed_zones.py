@@ -34,7 +34,8 @@ def example(many: int = 0, **fields: Any) -> Zone:
 
 def with_random_change(zone: Zone, rng: random.Random) -> Zone:
     """The zone after an update or an edit of its document."""
-    name, data = rng.choice(NAMES), f'"{rng.randrange(5)}"'
+    name = rng.choice(NAMES)
+    data = f'"{rng.randrange(5)}"'
     owner = dns.name.from_text(name, zone.own_contents.origin)
     record = RecordSet(name=owner.to_text(), type="TXT", ttl=rng.choice([None, 60]), data=(data,))
     if rng.random() < 0.3:
@@ -47,7 +48,9 @@ def with_random_change(zone: Zone, rng: random.Random) -> Zone:
 
 @pytest.mark.parametrize("keys", [None, KEYS], ids=["unsigned", "signed"])
 def test_changes_in_a_row_give_the_same_zone_and_answers(keys: ZoneKeys | None) -> None:
-    rng, zone, engine = random.Random(1), example(40), Engine()
+    rng = random.Random(1)
+    zone = example(40)
+    engine = Engine()
     known = compile_zone(zone, 1, keys)
     snapshot = Snapshot(TABLE.client_classes, {known.origin: known})
     engine.publish(whole(snapshot), whole=True)
@@ -64,13 +67,16 @@ def test_changes_in_a_row_give_the_same_zone_and_answers(keys: ZoneKeys | None) 
             query = dns.message.make_query(dns.name.from_text(name, changed.own_contents.origin), "TXT").to_wire()
             answers = [one.answer(query, "192.0.2.1", tcp=True) for one in (engine, anew)]
             assert answers[0] == answers[1], (revision, name)
-        zone, known, snapshot = changed, found, after
+        zone = changed
+        known = found
+        snapshot = after
 
 
 def test_an_update_costs_what_it_changes(monkeypatch: pytest.MonkeyPatch) -> None:
     zone = example(2000)
     known = compile_zone(zone, 1)
-    compiled, compile_set = Counter[str](), compiling._record_set
+    compiled = Counter[str]()
+    compile_set = compiling._record_set
 
     def counted(type_: RdataType, found: Any) -> Any:
         compiled[type_.name] += 1

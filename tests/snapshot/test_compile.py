@@ -74,7 +74,8 @@ def test_clients_of_each_carrier_get_their_own_server() -> None:
 
 def test_views_with_equal_answers_share_one() -> None:
     found = tutorial_config()
-    normal, all_down = compiled(found), compiled(found, *found.addresses)
+    normal = compiled(found)
+    all_down = compiled(found, *found.addresses)
     assert len(normal.snapshot.steered[GTM].answers) == 3  # mobile and default both get 127.1.1.1
     assert len(all_down.snapshot.steered[GTM].answers) == 1
     assert set(all_down.snapshot.steered[GTM].plan.answer_of_class) == {0}
@@ -206,7 +207,8 @@ def test_equal_inputs_give_equal_snapshots(situation: Situation, chance: object)
 def test_updates_after_health_changes_equal_a_full_compilation(
     situation: Situation, story: list[frozenset[str]]
 ) -> None:
-    compiler, availability = Compiler(TABLE), situation.availability
+    compiler = Compiler(TABLE)
+    availability = situation.availability
     made = compiler.compile(situation.config, availability)
     down = situation.down
     for now in story:
@@ -227,7 +229,8 @@ def test_updates_after_health_changes_equal_a_full_compilation(
 def test_updates_after_document_changes_equal_a_full_compilation(
     situation: Situation, story: list[Document], now: frozenset[str]
 ) -> None:
-    compiler, found = Compiler(TABLE), situation.config
+    compiler = Compiler(TABLE)
+    found = situation.config
     made = compiler.compile(found, Situation(found, now).availability)
     first = made.snapshot
     for revision, document in enumerate(story, start=2):
@@ -248,7 +251,8 @@ def test_updates_after_document_changes_equal_a_full_compilation(
 
 @given(situations(), downs)
 def test_an_update_with_another_line_table_equals_a_full_compilation(situation: Situation, now: frozenset[str]) -> None:
-    compiler, other = Compiler(TABLE), Compiler(OTHER_TABLE)
+    compiler = Compiler(TABLE)
+    other = Compiler(OTHER_TABLE)
     before = compiler.compile(situation.config, situation.availability)
     availability = Situation(situation.config, now).availability
     made = compiler.with_table(OTHER_TABLE).recompile(

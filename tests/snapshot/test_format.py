@@ -50,7 +50,8 @@ def test_a_message_begins_with_magic_number_version_and_length() -> None:
 
 
 def test_the_same_change_gives_the_same_bytes_in_any_order() -> None:
-    a, b = steered("a", Plan((0, 1))), steered("b", Plan((1, 0)))
+    a = steered("a", Plan((0, 1)))
+    b = steered("b", Plan((1, 0)))
     backwards = ZoneRecords(ZONE.origin, dict(reversed(ZONE.names.items())))
     one = Change(TABLE, {ZONE.origin: ZONE}, steered={a.key: a, b.key: b})
     two = Change(TABLE, {ZONE.origin: backwards}, steered={b.key: b, a.key: a})

@@ -29,7 +29,8 @@ OWN_POOLS = {end: pool(f"own-{end}", ["s"]) for end in "abcde"}
 
 def incidents(found: Config, down: Iterable[str] = (), held: Iterable[str] = ()) -> tuple[Incident, ...]:
     """`held` fail too, but the brake keeps them in the answers."""
-    published, current = availability(found, down), availability(found, {*down, *held})
+    published = availability(found, down)
+    current = availability(found, {*down, *held})
     compiled = Compiler(carriers()).compile(found, published)
     return find_incidents(compiled, published, {name: current.addresses[name] for name in held})
 

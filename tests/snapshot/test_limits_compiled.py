@@ -35,7 +35,8 @@ def test_configured_limits_are_converted_to_the_units_of_the_engine() -> None:
 
 
 def test_a_change_has_limits_only_if_they_changed() -> None:
-    compiler, first = Compiler(carriers()), config()
+    compiler = Compiler(carriers())
+    first = config()
     before = compiler.compile(first, availability(first))
     for changed, expected in [(floods(slip=2), None), (floods(slip=9), Limits(slip=9)), (floods(slip=9), None)]:
         found = config(changed, revision=first.revision + 1)

@@ -58,7 +58,8 @@ def test_the_secret_is_not_in_the_text_form() -> None:
 def test_python_answers_only_requests_that_a_zone_uses() -> None:
     secondary = {"primaries": ("192.0.2.1",), "records": ()}
     updated = {"updates": [{"key": {"name": "certbot", "secret": "c2VjcmV0"}}]}
-    copied, key = {"secondaries": ("192.0.2.53",)}, {"tsig": {"name": "transfer", "secret": "c2VjcmV0"}}
+    copied = {"secondaries": ("192.0.2.53",)}
+    key = {"tsig": {"name": "transfer", "secret": "c2VjcmV0"}}
     cases: list[tuple[dict[str, Any], int]] = [
         ({}, 0),
         (secondary, RequestKinds.NOTIFY),

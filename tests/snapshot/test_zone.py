@@ -13,7 +13,10 @@ from trunkline.snapshot.snapshot import RecordSet, ZoneKey, ZoneRecords
 from trunkline.snapshot.zone import compile_zone, with_serial
 
 ORIGIN = b"\7example\3com\0"
-A, NS, SOA, TXT = 1, 2, 6, 16
+A = 1
+NS = 2
+SOA = 6
+TXT = 16
 
 
 def of_type(found: Zone, wanted: int, name: bytes = ORIGIN, serial: int = 1) -> RecordSet:
@@ -70,7 +73,11 @@ KEYS = ZoneKeys.model_validate(
     {"name": "example.com", "since": 0, "keys": [{"private": "01" * 32, "public": PUBLIC, "made": 0}]}
 )
 ANNOUNCED = KEYS.model_copy(update={"keys": (KEYS.newest.model_copy(update={"announced": True}),)})
-DS, RRSIG, DNSKEY, CDS, CDNSKEY = 43, 46, 48, 59, 60
+DS = 43
+RRSIG = 46
+DNSKEY = 48
+CDS = 59
+CDNSKEY = 60
 
 
 def types_at(found: ZoneRecords, name: bytes = ORIGIN) -> set[int]:
@@ -104,7 +111,8 @@ def test_records_that_only_a_signing_server_can_make_are_left_out_of_a_signed_zo
         records("sub", "DS", ds),
         records("@", "DS", ds),
     )
-    unsigned, signed = compile_zone(own, 1), compile_zone(own, 1, KEYS)
+    unsigned = compile_zone(own, 1)
+    signed = compile_zone(own, 1, KEYS)
     assert types_at(unsigned, b"\3www" + ORIGIN) == {A, RRSIG}
     assert types_at(signed, b"\3www" + ORIGIN) == {A}
     assert signed.names.keys() == unsigned.names.keys() - {b"\4only" + ORIGIN}

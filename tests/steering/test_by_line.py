@@ -128,10 +128,8 @@ def test_an_override_applies_to_all_lines(state, answer):
 
 def test_an_active_member_stays_for_the_lines_that_reach_it():
     domain = given.domain(pools=["Mobile", "Telecom"], policy="sequence", sequence_mode="non_preemptive")
-    config, broken = (
-        tutorial(domain, given.active_member(domain, "Mobile")),
-        {("telecom", "mobile"), ("unicom", "mobile")},
-    )
+    config = tutorial(domain, given.active_member(domain, "Mobile"))
+    broken = {("telecom", "mobile"), ("unicom", "mobile")}
     assert documents_to_store(config, judged(config, broken), [KEY]) == ([], [])
     assert {line: one for line, (one, _) in responses(config, broken).items() if one == {"mobile"}}.keys() == {"mobile"}
 
@@ -157,7 +155,8 @@ def test_without_the_setting_a_server_that_some_locations_do_not_reach_is_an_inc
 @pytest.mark.parametrize("seed", range(6))
 def test_each_client_is_judged_by_its_most_specific_line_with_a_location(seed):
     """Statuses leave out lines that repeat a wider one; that must not change what any client gets."""
-    chance, classes = random.Random(seed), sorted(set(embedded().classes))
+    chance = random.Random(seed)
+    classes = sorted(set(embedded().classes))
     inside = [lines for lines in classes if "internal" in lines]
     places = {f"p{number}": chance.choice(inside if number else classes) for number in range(8)}
     config = given.config(
@@ -200,7 +199,8 @@ def test_a_change_on_one_line_computes_only_its_answers_that_depend_on_the_serve
     compiler = Compiler(table({f"10.{number}.0.0/16": [line] for number, line in enumerate(lines)}))
     before = compiler.compile(config, judged(config, set()))
     keys = config.domains_of_pool["a3"]
-    computed, original = [], choose._choose
+    computed = []
+    original = choose._choose
     monkeypatch.setattr(choose, "_choose", lambda *given: computed.append(given[2][0]) or original(*given))
 
     for broken in ({(lines[3], "a3")}, set()):

@@ -126,7 +126,8 @@ def test_choices_for_many_clients_equal_those_for_each(situation: Situation, man
 @given(situations())
 def test_stored_state_is_written_only_once(situation: Situation) -> None:
     """After the write nothing is left to store, and the answers are the same."""
-    before, keys = situation.config, situation.config.access_domains
+    before = situation.config
+    keys = situation.config.access_domains
     put, gone = documents_to_store(before, situation.availability, keys)
     after = Situation(before.changed(put, gone, 2), situation.down)
     assert documents_to_store(after.config, after.availability, keys) == ([], [])

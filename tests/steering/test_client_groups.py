@@ -62,7 +62,8 @@ def random_availability(config, chance):
 def test_the_clients_of_a_group_get_the_same_answer_whatever_the_locations_report(seed):
     chance = random.Random(seed)
     config = random_config(chance)
-    domain, use = config.access_domains[KEY], use_of(config)
+    domain = config.access_domains[KEY]
+    use = use_of(config)
     for _ in range(15):
         availability = random_availability(config, chance)
         deciding = deciding_lines(domain, config, availability)
@@ -99,7 +100,8 @@ def test_clients_are_not_separated_without_a_reason(config, count):
 
 @pytest.mark.parametrize("change", [Settings(by_line=False), Location(name="mobile", lines=("unicom",))])
 def test_other_deciding_locations_give_other_groups_although_no_access_domain_changed(change):
-    compiler, config = Compiler(given.carriers()), sequence(BY_LINE)
+    compiler = Compiler(given.carriers())
+    config = sequence(BY_LINE)
     before = compiler.compile(config, given.availability(config))
     changed = config.changed([change], (), 2)
     after = compiler.recompile(before, changed, given.availability(changed), ())

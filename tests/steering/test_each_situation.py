@@ -11,7 +11,9 @@ from trunkline.documents.config import Config
 from trunkline.snapshot.compile import Compiler
 from trunkline.steering.choice import Draw
 
-ROTATE, ALL, WEIGHT = Draw.ROTATE, Draw.ALL, Draw.WEIGHT
+ROTATE = Draw.ROTATE
+ALL = Draw.ALL
+WEIGHT = Draw.WEIGHT
 EVERY = ("round_robin", "sequence", "weight", "source_nearest")
 
 LINES = {"P": ["mobile"], "Q": ["telecom"], "R": ["default"]}

@@ -176,7 +176,8 @@ EMPTY: list[tuple[str, list[Document]]] = [
 @pytest.mark.parametrize("more", [case[1] for case in EMPTY], ids=[case[0] for case in EMPTY])
 def test_every_rule_skips_empty_pools(more: list[Document]) -> None:
     """Q6 and Q8, under F2 and F3, and when its line is the best match."""
-    nearest, sequence = three_pools("source_nearest", *more, B="default"), three_pools("sequence", *more)
+    nearest = three_pools("source_nearest", *more, B="default")
+    sequence = three_pools("sequence", *more)
     monitored = [name for name in ALL.split() if nearest.addresses[name].monitors]
     assert summary(choice(nearest, "default", down=monitored)) == ("D", "d1 d2", "F2")
     assert summary(choice(sequence, down=monitored)) == ("A", "a1 a2", "F3")

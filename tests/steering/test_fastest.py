@@ -27,7 +27,11 @@ class Network:
             lists = *(given.pool(one, [one]) for one in "abc"), given.domain(pools="abc", policy="fastest")
         places = (Location(name=name, lines=(line,)) for name, line in PLACES.items())
         self.config = given.config(given.monitor(port=80), given.addresses(*"abc", monitors=["web"]), places, lists)
-        self.milliseconds, self.down, self.gains, self.now, self.writes = {}, "", {}, 0.0, 0
+        self.milliseconds = {}
+        self.down = ""
+        self.gains = {}
+        self.now = 0.0
+        self.writes = 0
 
     def look(self, after=1.0, **milliseconds):
         """Each server has the times at the two locations."""
@@ -39,7 +43,8 @@ class Network:
 
         ranker = Ranker(self.config, given.availability(self.config, self.down), times, self.now, self.gains)
         put, deleted = ranker.documents_to_store(ranked_lists(self.config))
-        self.config, self.gains = self.config.changed(put, deleted, self.config.revision + 1), ranker.gains
+        self.config = self.config.changed(put, deleted, self.config.revision + 1)
+        self.gains = ranker.gains
         self.writes += len(put)
 
     def gets(self, line="cn_mobile_beijing"):
@@ -147,7 +152,8 @@ def test_a_server_that_the_line_does_not_reach_has_no_time_there(network):
 
 def test_a_restarted_node_without_times_keeps_the_order(network):
     network.look(a=(90, 90), b=(20, 20), c=(50, 50))
-    network.milliseconds, network.gains = {}, {}
+    network.milliseconds = {}
+    network.gains = {}
     network.look()
     network.look(2 * LASTING)
     assert (network.writes, network.gets()) == (1, "b")

@@ -6,7 +6,9 @@ import pytest
 
 from given import choice, tutorial_config
 
-MOBILE, TELECOM, UNICOM = "127.1.1.1", "127.2.2.2", "127.3.3.3"
+MOBILE = "127.1.1.1"
+TELECOM = "127.2.2.2"
+UNICOM = "127.3.3.3"
 OWN = {
     "mobile": f"Mobile {MOBILE}",
     "telecom": f"Telecom {TELECOM}",

@@ -236,6 +236,7 @@ async def test_history_can_leave_out_changes(store: Store) -> None:
     await store.write([put(key, {}) for key in "abc"], **ACCOUNT)
     await store.write([put("c", {"n": 1})], **ACCOUNT)
     for of, left_out in (({}, [0, 1]), ({"kind": "pool"}, [0, 1]), ({"key": "c"}, [0, 0])):
-        every, found = await store.history(**of), await store.history(**of, changes=2)
+        every = await store.history(**of)
+        found = await store.history(**of, changes=2)
         assert [one.left_out for one in found] == left_out
         assert [one.changes for one in found] == [one.changes[:2] for one in every]

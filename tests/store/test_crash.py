@@ -54,7 +54,9 @@ async def look(path: Path) -> tuple[Contents, tuple[Write, ...]]:
 
 @pytest.mark.parametrize("seed", [1, 2])
 def test_acknowledged_writes_survive_a_kill_completely(tmp_path: Path, seed: int) -> None:
-    chance, path, first = random.Random(seed), tmp_path / "gtm.db", 1
+    chance = random.Random(seed)
+    path = tmp_path / "gtm.db"
+    first = 1
     for _ in range(4):
         acknowledged = write_until_killed(path, first, chance.randint(1, 60), chance.uniform(0, 0.01))
         contents, history = asyncio.run(look(path))
@@ -69,7 +71,9 @@ def test_acknowledged_writes_survive_a_kill_completely(tmp_path: Path, seed: int
 def test_a_write_repeated_after_a_kill_is_made_once(tmp_path: Path, seed: int) -> None:
     """The client cannot know whether its last request was executed, nor whether anything happened after its last
     response."""
-    chance, path, first = random.Random(seed), tmp_path / "gtm.db", 1
+    chance = random.Random(seed)
+    path = tmp_path / "gtm.db"
+    first = 1
     for _ in range(6):
         acknowledged = write_until_killed(path, first, chance.randint(2, 30), chance.uniform(0, 0.01))
         contents, history = asyncio.run(look(path))

@@ -60,7 +60,8 @@ def test_both_stores_return_the_same_before_and_after_pruning(
 ) -> None:
     async def compare() -> None:
         with TemporaryDirectory() as folder:
-            one, other = MemoryStore(), SqliteStore.open(Path(folder) / "store.sqlite")
+            one = MemoryStore()
+            other = SqliteStore.open(Path(folder) / "store.sqlite")
             for batch in batches:
                 assert await one.record(batch) == await other.record(batch)
             for _ in range(2):
@@ -110,7 +111,8 @@ async def test_equal_changes_of_many_names_are_stored_once(store: SqliteStore, t
 async def test_a_page_can_end_inside_a_group(store: SqliteStore, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sqlite_groups, "MAX_MEMBERS", 7)
     await store.record(switches(1, 20))
-    found, before = [], None
+    found = []
+    before = None
     while page := await store.read_log(SWITCH, limit=3, before=before):
         found += [one.number for one in page]
         before = page[-1].number

@@ -50,7 +50,8 @@ def changed(body: Body, chance: random.Random) -> Body:
 
 async def everything(store: Store) -> list[Any]:
     """All that can be read from a store."""
-    contents, first = await store.read(), await store.first_revision()
+    contents = await store.read()
+    first = await store.first_revision()
     watch = store.watch(first - 1)
     written = [await anext(watch) for _ in range(contents.revision - first + 1)]
     past = [await store.read_at(revision) for revision in range(first - 1, contents.revision + 1)]
@@ -61,7 +62,9 @@ async def everything(store: Store) -> list[Any]:
 @pytest.mark.usefixtures("_small_sizes")
 @pytest.mark.parametrize("seed", range(12))
 async def test_a_store_reads_large_documents_as_a_simple_one_does(seed: int, tmp_path: Path) -> None:
-    chance, simple, path = random.Random(seed), MemoryStore(), tmp_path / "store"
+    chance = random.Random(seed)
+    simple = MemoryStore()
+    path = tmp_path / "store"
     store = SqliteStore.open(path)
     body: Body | None = {"name": "z", "records": [record(chance) for _ in range(40)]}
     for number in range(60):
@@ -75,7 +78,8 @@ async def test_a_store_reads_large_documents_as_a_simple_one_does(seed: int, tmp
         if chance.random() < 0.1:
             await store.close()
             store = SqliteStore.open(path)
-        first, last = await simple.first_revision(), await simple.revision()
+        first = await simple.first_revision()
+        last = await simple.revision()
         restored = await simple.read_at(last if chance.random() < 0.9 else chance.randint(first, last))
         present = [dict(one.body) for one in restored.documents if one.key == "z"]
         is_deleted = chance.random() < 0.03
@@ -101,7 +105,8 @@ def test_room_is_only_between_fields_and_items() -> None:
 
 
 async def test_a_small_change_of_a_large_document_writes_little(tmp_path: Path) -> None:
-    path, log = tmp_path / "store", tmp_path / "store-wal"
+    path = tmp_path / "store"
+    log = tmp_path / "store-wal"
     store = SqliteStore.open(path)
     records = [{"data": ["192.0.2.1"], "name": f"h{number}", "type": "A"} for number in range(20_000)]
     await store.write([Edit("pool", "p", {})], by="ann", why="", at=1.0)  # SQLite stores the number 1 in another size

@@ -47,7 +47,8 @@ async def test_large_documents_do_not_reduce_the_logs(tmp_path: Path) -> None:
 
 
 async def test_freed_space_is_reused(tmp_path: Path) -> None:
-    store, file = SqliteStore.open(tmp_path / "store.sqlite"), tmp_path / "store.sqlite"
+    store = SqliteStore.open(tmp_path / "store.sqlite")
+    file = tmp_path / "store.sqlite"
     sizes = []
     for start in range(0, 1500, 300):
         await fill(store, start, 300)

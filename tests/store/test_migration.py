@@ -96,7 +96,8 @@ def test_an_upgraded_store_has_the_same_tables_as_a_new_one(old: Path, tmp_path:
 
 @pytest.mark.parametrize("statements", range(len(list(UPGRADES[1])) + 1))
 def test_a_kill_during_the_upgrade_leaves_the_old_store(old: Path, statements: int) -> None:
-    before, home = tables(old), {**os.environ, "PYTHONPATH": str(Path(trunkline.__file__).parents[1])}
+    before = tables(old)
+    home = {**os.environ, "PYTHONPATH": str(Path(trunkline.__file__).parents[1])}
     killed = subprocess.run([sys.executable, "-c", KILLED, old, str(statements)], env=home, check=False)
     assert killed.returncode == -signal.SIGKILL
     assert tables(old) == before

@@ -22,7 +22,8 @@ def copies(folder: Path) -> list[str]:
 
 
 async def test_a_backup_of_an_open_store_has_every_write_until_then(tmp_path: Path) -> None:
-    store, copy = SqliteStore.open(tmp_path / "store.sqlite"), tmp_path / "copy.sqlite"
+    store = SqliteStore.open(tmp_path / "store.sqlite")
+    copy = tmp_path / "copy.sqlite"
     await write(store, "first")
     assert back_up(tmp_path / "store.sqlite", copy) == 1
     await write(store, "second")

@@ -23,7 +23,8 @@ async def numbers(store: Store, log: str = ALERT, **filters: Any) -> list[int]:
 
 
 async def test_entries_are_returned_newest_first_with_numbers(store: Store) -> None:
-    first, second = alert(1.5, text="refused", to=["ops", {"n": [None, 2.5, "移动"]}]), alert(0.5, "two", "pool")
+    first = alert(1.5, text="refused", to=["ops", {"n": [None, 2.5, "移动"]}])
+    second = alert(0.5, "two", "pool")
     await store.record([first, second])
     assert await store.read_log(ALERT) == (
         LogEntry(ALERT, 0.5, "pool", "two", {}, 2),

@@ -119,7 +119,8 @@ def test_pruning_a_log_keeps_the_last_status_and_other_logs(
         await store.record(result)
         times = [*range(before, 11), None]
         statuses = [await store.last_per_subject(STATUS, until=time) for time in times]
-        alerts, since = await store.read_log("alert"), await store.read_log(STATUS, since=before)
+        alerts = await store.read_log("alert")
+        since = await store.read_log(STATUS, since=before)
         await store.prune(STATUS, before)
         assert [await store.last_per_subject(STATUS, until=time) for time in times] == statuses
         assert await store.read_log("alert") == alerts

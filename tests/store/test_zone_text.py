@@ -33,12 +33,15 @@ def test_the_text_is_that_of_the_body(zone: Zone) -> None:
 
 def test_after_changes_in_a_row_only_these_are_written(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(zone_text, "PIECE", 10)
-    written, write = list[int](), zone_text._text
+    written: list[int] = []
+    write = zone_text._text
     monkeypatch.setattr(zone_text, "_text", lambda sets: (written.append(len(sets)), write(sets))[1])
-    rng, zone = random.Random(1), given.zone("example.com", *(given.records(f"h{n}", "A", "x") for n in range(300)))
+    rng = random.Random(1)
+    zone = given.zone("example.com", *(given.records(f"h{n}", "A", "x") for n in range(300)))
     assert zone_text.zone_text(zone) == encode(body_of(zone))
     for number in range(300):
-        records, at = [*zone.records], rng.randrange(len(zone.records))
+        records = [*zone.records]
+        at = rng.randrange(len(zone.records))
         records[at : at + rng.randrange(2)] = [RecordSet(name=f"n{number}", type="A", data=("x",))] * rng.randrange(2)
         zone = with_records(zone, records)
         written.clear()
@@ -49,7 +52,8 @@ def test_after_changes_in_a_row_only_these_are_written(monkeypatch: pytest.Monke
 def test_reading_beside_an_earlier_version_gives_the_same_zone_and_keeps_its_objects() -> None:
     many = [given.records(f"h{n}", "A", "192.0.2.1") for n in range(MANY_RECORDS)]
     known = given.zone("example.com", *many)
-    parsed, before = known.own_contents, Config.of([known])
+    parsed = known.own_contents
+    before = Config.of([known])
     updated = given.zone("example.com", *many, dynamic_records=[{"type": "TXT", "data": "x"}])
     edited = given.zone("example.com", given.records("h0", "A", "192.0.2.1", ttl=5), *many[1:], remark="edited")
     found = [document_of(Zone.kind, known.key, body_of(one), before) for one in (updated, edited)]

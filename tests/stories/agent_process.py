@@ -37,7 +37,8 @@ class Agent:
 
     def __init__(self, node: Node, location: str, source_address: str, folder: Path) -> None:
         (folder / "sitecustomize.py").write_text(FROM)
-        url, token = f"http://127.0.0.1:{node.http}", (node.state / "token").read_text().strip()
+        url = f"http://127.0.0.1:{node.http}"
+        token = (node.state / "token").read_text().strip()
         command = [sys.executable, "-m", "trunkline", "agent", "--place", location, "--url", url]
         command += ["--log-format", "json"]
         paths = os.pathsep.join([str(folder), *os.environ.get("PYTHONPATH", "").split(os.pathsep)])
@@ -80,7 +81,8 @@ def running_agent(node: Node, location: str, source_address: str, folder: Path) 
 class RefusingServer(socketserver.ThreadingTCPServer):
     """Accepts connections, but closes those from blocked addresses immediately."""
 
-    allow_reuse_address, daemon_threads = True, True
+    allow_reuse_address = True
+    daemon_threads = True
 
     def __init__(self, address: str, port: int) -> None:
         super().__init__((address, port), _RequestHandler)

@@ -12,7 +12,8 @@ from ports import free_port
 @pytest.fixture(scope="module")
 def tutorial(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Tutorial]:
     """Shared by the tests of a file; tests that stop a server use `healthy`."""
-    folder, port = tmp_path_factory.mktemp("tutorial"), free_port()
+    folder = tmp_path_factory.mktemp("tutorial")
+    port = free_port()
     file = folder / "gtm.yaml"
     file.write_text(example(port))
     with running_servers(port) as servers, running_node(folder / "state") as node:

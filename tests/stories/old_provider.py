@@ -27,7 +27,8 @@ class OldProvider:
 
     def __init__(self, exports: list[Path], changes: Changes) -> None:
         self._records: dict[tuple[str, str], dict[str, list[tuple[str, int]]]] = {}
-        self._random, self._table = random.Random(7), with_provinces().with_custom_lines({"17": ["10.0.0.0/22"]})
+        self._random = random.Random(7)
+        self._table = with_provinces().with_custom_lines({"17": ["10.0.0.0/22"]})
         for path in exports:
             for one in json.loads(path.read_text())["DomainRecords"]["Record"]:
                 if one["Status"] == "ENABLE" and one["Type"] != "REDIRECT_URL":
@@ -36,7 +37,8 @@ class OldProvider:
             self._records[name, type][line] = [(value, 1) for value in data]
 
     def _add(self, one: dict[str, Any]) -> None:
-        zone, relative = one["DomainName"], one["RR"]
+        zone = one["DomainName"]
+        relative = one["RR"]
         name = zone if relative == "@" else f"{relative}.{zone}"
         data = one["Value"] if one["Type"] in ("A", "AAAA") else f"{one['Value']}."
         data = {"MX": f"{one.get('Priority')} {data}", "TXT": f'"{one["Value"]}"'}.get(one["Type"], data)
@@ -44,8 +46,10 @@ class OldProvider:
         lines.setdefault(one["Line"], []).append((data, one.get("Weight", 1)))
 
     def respond(self, query: dns.message.Message) -> dns.message.Message:
-        question, response = query.question[0], dns.message.make_response(query)
-        name, type = question.name.to_text(omit_final_dot=True), dns.rdatatype.to_text(question.rdtype)
+        question = query.question[0]
+        response = dns.message.make_response(query)
+        name = question.name.to_text(omit_final_dot=True)
+        type = dns.rdatatype.to_text(question.rdtype)
         subnet = next(one for one in query.options if isinstance(one, dns.edns.ECSOption))
         response.use_edns(0, options=[dns.edns.ECSOption(subnet.address, subnet.srclen, 24)])
         for line in self._table.find(subnet.address).lines:

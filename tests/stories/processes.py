@@ -57,7 +57,9 @@ class Node:
     host = "127.0.0.1"
 
     def __init__(self, state: Path, *more: str, dns: int = 0, http: int = 0, wait: bool = True) -> None:
-        self.state, self.dns, self.http = state, dns, http
+        self.state = state
+        self.dns = dns
+        self.http = http
         self.log: list[str] = []
         """The log messages; other output on standard error is included unchanged."""
         self.queries: list[dict[str, Any]] = []
@@ -154,7 +156,8 @@ class Server:
     """A carrier's HTTP server as a process, optionally one that delays its responses until they are released."""
 
     def __init__(self, address: str, port: int, *, holding: bool = False) -> None:
-        self.address, self.port = address, port
+        self.address = address
+        self.port = port
         script = Path(__file__).with_name("delayed_server.py") if holding else demo.HERE / "server.py"
         command = [sys.executable, str(script), address, str(port), address]
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE)
@@ -204,7 +207,8 @@ class AnswerMonitor:
     """Queries for these clients continuously and records every answer that differs from the first."""
 
     def __init__(self, node: Node, *lines: str) -> None:
-        self._node, self._lines = node, lines
+        self._node = node
+        self._lines = lines
         self._over = threading.Event()
         self._changes: queue.Queue[tuple[str, set[str]]] = queue.Queue()
         self._thread = threading.Thread(target=self._watch, args=(node.answers(),))

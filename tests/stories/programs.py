@@ -32,7 +32,10 @@ class Program(Node):
         variables: Mapping[str, str] = MappingProxyType({}),
         **more: Any,
     ) -> None:
-        self.host, self._command, self._options, self._variables = host, command, options, variables
+        self.host = host
+        self._command = command
+        self._options = options
+        self._variables = variables
         super().__init__(state, **more)
         self.pid: int = self.process.pid
 
@@ -44,7 +47,8 @@ class Program(Node):
 
     def replace(self) -> int:
         """Has a new process replace it; returns the exit code of the old one."""
-        old, before = self.pid, len(self.log_lines(REPLACED))
+        old = self.pid
+        before = len(self.log_lines(REPLACED))
         os.kill(old, signal.SIGHUP)
         messages = eventually(lambda: self.log_lines(REPLACED)[before:])
         self.pid = _logged_pid(messages[0])

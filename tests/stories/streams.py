@@ -31,14 +31,16 @@ class Stream:
     `answered`. A lost query stays in the list of pending ones, so every loss is detected, however long ago it was."""
 
     def __init__(self, node: Node, name: str, *, client: str = "") -> None:
-        self.sent, self.answered = 0, 0
+        self.sent = 0
+        self.answered = 0
         self._where = (node.host, node.dns)
         subnet = [dns.edns.ECSOption(client, 32)] if client else None
         self._query = bytearray(dns.message.make_query(name, "A", options=subnet).to_wire())
         self._pending: set[int] = set()
         self._responses: set[bytes] = set()
         self._stop = threading.Event()
-        self._sender, self._receiver = threading.Thread(target=self._send), threading.Thread(target=self._receive)
+        self._sender = threading.Thread(target=self._send)
+        self._receiver = threading.Thread(target=self._receive)
 
     def __enter__(self) -> Stream:
         self._socket = socket.socket(type=socket.SOCK_DGRAM)

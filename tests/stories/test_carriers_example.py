@@ -20,7 +20,8 @@ def rows_of(text):
 
 def wait_for(terminal, process, wanted):
     """Until the last table that was drawn has these rows."""
-    shown, deadline = "", time.monotonic() + 120
+    shown = ""
+    deadline = time.monotonic() + 120
     while rows_of(re.sub(r"\x1b\[[0-9;?]*[a-zA-Z]", "", shown))[-3:] != wanted:
         if "network namespaces cannot be created" in shown or "install iproute2" in shown:
             pytest.skip(shown)
@@ -36,10 +37,8 @@ def test_only_the_users_on_the_cut_path_move_and_without_by_line_they_are_stuck(
     whole = [["mobile", "1", "ok", "2", "ok", "3", "ok", "server-mobile"], *cut[1:]]
     stuck = [[*cut[0][:-1], "server-mobile:", "unreachable"], *cut[1:]]
     terminal, other_end = pty.openpty()
-    command, environment = (
-        [sys.executable, ROOT / "examples" / "carriers" / "run.py"],
-        {"COLUMNS": "120", "TERM": "xterm"},
-    )
+    command = [sys.executable, ROOT / "examples" / "carriers" / "run.py"]
+    environment = {"COLUMNS": "120", "TERM": "xterm"}
     with subprocess.Popen(command, stdin=other_end, stdout=other_end, stderr=other_end, env=environment) as process:
         try:
             wait_for(terminal, process, whole)

@@ -18,7 +18,8 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.results.checks import LocationStatus
 from trunkline.results.status import AddressStatus, TaskStatus
 
-FIRST, SECOND = "127.11.0.1", "127.11.0.2"
+FIRST = "127.11.0.1"
+SECOND = "127.11.0.2"
 BEIJING, SHANGHAI = "127.12.0.1", "127.12.0.2"
 """The source addresses of the agents' connections."""
 

@@ -13,7 +13,8 @@ from tutorial import OWN, Tutorial, expected_answers
 
 @pytest.mark.parametrize("how", ["pause", "kill"])
 def test_server_failure_changes_only_the_answers_of_its_carrier(healthy: Tutorial, how: str) -> None:
-    node, mobile = healthy.node, healthy.servers["mobile"]
+    node = healthy.node
+    mobile = healthy.servers["mobile"]
     with AnswerMonitor(node, "telecom", "unicom") as other_clients:
         getattr(mobile, how)()
         eventually(node.answers, lambda found: found == OWN | {"mobile": {TELECOM}, "default": {TELECOM}})

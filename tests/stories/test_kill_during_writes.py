@@ -14,7 +14,8 @@ from trunkline.client import Client
 from trunkline.documents.document import Document
 from trunkline.errors import TrunklineError
 
-STEERED, PLAIN = "steered.storm.example", "plain.storm.example"
+STEERED = "steered.storm.example"
+PLAIN = "plain.storm.example"
 
 
 def written(number: int) -> list[Document]:
@@ -28,7 +29,8 @@ class ContinuousWrites(threading.Thread):
 
     def __init__(self, client: Client, first: int) -> None:
         super().__init__(daemon=True)
-        self.client, self.first = client, first
+        self.client = client
+        self.first = first
         self.sent = self.acknowledged = first - 1
 
     def run(self) -> None:
@@ -57,7 +59,8 @@ def number_in_documents(node: Node) -> int:
 
 @pytest.mark.parametrize("seed", [1, 2])
 def test_kill_during_writes_loses_no_acknowledged_write_and_keeps_no_partial_one(tmp_path: Path, seed: int) -> None:
-    chance, first = random.Random(seed), 1
+    chance = random.Random(seed)
+    first = 1
     for _ in range(2):
         with running_node(tmp_path) as node:
             eventually(node.is_fresh)

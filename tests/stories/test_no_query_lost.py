@@ -20,8 +20,10 @@ from processes import TIMEOUT, addresses_of, eventually
 from programs import Program, default_sighup, running_program
 from streams import Stream
 
-NAME, OTHER = "www.example.com", "other.example.com"
-SERVER, NEW = "192.0.2.1", "192.0.2.2"
+NAME = "www.example.com"
+OTHER = "other.example.com"
+SERVER = "192.0.2.1"
+NEW = "192.0.2.2"
 DOCUMENTS = {
     "zones": [
         {

@@ -68,7 +68,8 @@ def test_with_all_servers_down_it_answers_all_addresses_after_the_first_checks(
 
 
 def test_no_answers_before_every_monitored_address_was_checked(tmp_path: Path) -> None:
-    state, port = tmp_path / "state", free_port()
+    state = tmp_path / "state"
+    port = free_port()
     patient = {"interval: 1 ": "interval: 60 ", "timeout: 1": "timeout: 60"}
     previous_run(state, port, **patient)
     two = {"mobile": MOBILE, "telecom": TELECOM}
@@ -86,7 +87,8 @@ def test_no_answers_before_every_monitored_address_was_checked(tmp_path: Path) -
 
 
 def test_saved_snapshot_answers_immediately_and_is_reported_as_stale(tmp_path: Path) -> None:
-    state, port = tmp_path / "state", free_port()
+    state = tmp_path / "state"
+    port = free_port()
     previous_run(state, port, **{"interval: 1 ": "interval: 60 ", "timeout: 1": "timeout: 60"})
     servers = [Server(address, port, holding=True) for address in (MOBILE, TELECOM, UNICOM)]
     try:
@@ -107,7 +109,8 @@ def test_saved_snapshot_answers_immediately_and_is_reported_as_stale(tmp_path: P
 
 
 def test_with_an_unreadable_store_it_fails_over_by_the_saved_documents_and_recovers(tmp_path: Path) -> None:
-    state, port = tmp_path / "state", free_port()
+    state = tmp_path / "state"
+    port = free_port()
     previous_run(state, port)
     whole = damage(state)
     with running_servers(port) as servers, running_node(state) as node:

@@ -9,8 +9,11 @@ from processes import CLIENTS, addresses_of
 
 from trunkline.results.status import AddressStatus
 
-PRIMARY, SECOND, THIRD = pool("P1", "one"), pool("P2", "two"), pool("P3", "three")
-MOBILE, BEIJING_UNICOM = CLIENTS["mobile"], "123.125.114.144"
+PRIMARY = pool("P1", "one")
+SECOND = pool("P2", "two")
+THIRD = pool("P3", "three")
+MOBILE = CLIENTS["mobile"]
+BEIJING_UNICOM = "123.125.114.144"
 
 
 @pytest.fixture(scope="module")

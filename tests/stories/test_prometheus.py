@@ -35,7 +35,8 @@ def dashboard_queries() -> list[str]:
 @contextmanager
 def running_prometheus(folder: Path, *nodes: Node) -> Iterator[httpx.Client]:
     """Its API. It reads the configuration in the package, but scrapes only these nodes, and more often."""
-    config, port = (MONITORING / "prometheus.yml").read_text(), free_port()
+    config = (MONITORING / "prometheus.yml").read_text()
+    port = free_port()
     targets = ", ".join(f'"127.0.0.1:{node.http}"' for node in nodes)
     for old, new in {"scrape_interval: 15s": "scrape_interval: 500ms", '"127.0.0.1:8300"': targets}.items():
         assert old in config

@@ -11,7 +11,10 @@ from ports import free_port
 
 
 def test_planned_switch_then_a_dead_primary_that_comes_back(tmp_path: Path) -> None:
-    port, http, documents, token = free_port(), free_port(), tmp_path / "gtm.yaml", tmp_path / "follow-token"
+    port = free_port()
+    http = free_port()
+    documents = tmp_path / "gtm.yaml"
+    token = tmp_path / "follow-token"
     documents.write_text(example(port))
     follow = "--place", "ns2", "--follow", f"http://127.0.0.1:{http}", "--follow-token-file", str(token)
     with running_servers(port):

@@ -15,7 +15,10 @@ from imports.real_files import ip2region
 from ports import free_port
 
 NAME = "www.example.com"
-GUANGDONG, TELECOM, UNICOM, DEFAULT = "192.0.2.1", "192.0.2.2", "192.0.2.3", "192.0.2.4"
+GUANGDONG = "192.0.2.1"
+TELECOM = "192.0.2.2"
+UNICOM = "192.0.2.3"
+DEFAULT = "192.0.2.4"
 
 EMBEDDED = {
     "202.96.128.86": TELECOM,  # Telecom in Guangdong, whose network names contain no province

@@ -26,7 +26,8 @@ access_domains:
 
 
 def test_operators_decide_when_provinces_move_users(tmp_path):
-    state, file = tmp_path / "state", tmp_path / "gtm.yaml"
+    state = tmp_path / "state"
+    file = tmp_path / "gtm.yaml"
     file.write_text(CONFIGURATION)
     with running_node(state) as node:
         eventually(node.is_ready)

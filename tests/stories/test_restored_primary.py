@@ -14,7 +14,9 @@ from ports import free_port
 
 @pytest.mark.parametrize(("option", "kept"), [((), ["new.example", "old.example"]), (("--force",), ["old.example"])])
 def test_operator_decides_which_documents_count(tmp_path: Path, option: tuple[str, ...], kept: list[str]) -> None:
-    http, token, backup = free_port(), tmp_path / "follow-token", tmp_path / "backup.sqlite"
+    http = free_port()
+    token = tmp_path / "follow-token"
+    backup = tmp_path / "backup.sqlite"
     follow = "--place", "ns2", "--follow", f"http://127.0.0.1:{http}", "--follow-token-file", str(token)
     with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as primary:
         eventually(primary.is_ready)

@@ -44,8 +44,10 @@ class ContinuousWrites(threading.Thread):
 
     def __init__(self, node: Node, first: int) -> None:
         super().__init__(daemon=True)
-        self.sender, self.first = Sender(node), first
-        self.sent, self.revisions = first - 1, dict[int, int]()
+        self.sender = Sender(node)
+        self.first = first
+        self.sent = first - 1
+        self.revisions: dict[int, int] = {}
 
     def run(self) -> None:
         try:
@@ -64,7 +66,8 @@ def made(node: Node) -> Counter[str]:
 
 @pytest.mark.parametrize("seed", [1, 2])
 def test_write_in_progress_at_a_kill_is_made_once(tmp_path: Path, seed: int) -> None:
-    chance, first = random.Random(seed), 1
+    chance = random.Random(seed)
+    first = 1
     for _ in range(2):
         with running_node(tmp_path) as node:
             eventually(node.is_fresh)

@@ -24,7 +24,8 @@ def test_a_secondary_server_follows_each_change(tmp_path: Path, program: str, by
     zone = given.zone("example.com", *HOSTS, secondaries=[f"127.0.0.1:{port}"], tsig=KEY)
     with running_node(tmp_path / "state") as node, running_secondary(program, port, node.dns, by) as secondary:
         eventually(node.is_fresh)
-        client, answer = node.client(), partial(secondary.answer, SHOP)
+        client = node.client()
+        answer = partial(secondary.answer, SHOP)
         client.apply(
             [zone, given.address("server"), given.pool("Servers", ["server"]), given.domain(SHOP, ["Servers"])]
         )

@@ -23,7 +23,10 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.results.status import AddressStatus
 
-HEADER, REMOTE, VARIABLE, CHANNEL = "header-Vq81x", "remote-Jt72m", "variable-Ld93k", "channel-Rn46c"
+HEADER = "header-Vq81x"
+REMOTE = "remote-Jt72m"
+VARIABLE = "variable-Ld93k"
+CHANNEL = "channel-Rn46c"
 
 DOCUMENTS = {"store.sqlite", "store.sqlite-wal", "documents.jsonl", "backup.sqlite"}
 """Files that contain all documents."""
@@ -33,7 +36,8 @@ class Site(ThreadingHTTPServer):
     """A server that wants credentials and sends back what it receives, and a webhook for alerts."""
 
     def __init__(self) -> None:
-        self.up, self.alerts = True, queue.Queue[str]()
+        self.up = True
+        self.alerts = queue.Queue[str]()
         super().__init__(("127.0.0.1", 0), Exchange)
 
 
@@ -142,7 +146,8 @@ def use_everything(node: Program, client: Client, site: Site) -> dict[str, str]:
 
 
 def test_secrets_are_only_where_the_docs_say(tmp_path: Path, site: Site) -> None:
-    state, backup = tmp_path / "state", tmp_path / "backup.sqlite"
+    state = tmp_path / "state"
+    backup = tmp_path / "backup.sqlite"
     variables = {"TRUNKLINE_HEADER_SHOP": VARIABLE}
     with running_program(state, "--console", "127.0.0.1:0", variables=variables) as node:
         eventually(node.is_ready)

@@ -37,7 +37,10 @@ def write(node: Node, endpoint: str, secondary: str) -> int:
 
 
 def test_a_secondary_server_follows_rollbacks_deletions_and_a_restored_backup(tmp_path: Path) -> None:
-    port, dns, file, backup = free_port(), free_port(), tmp_path / "example.com.zone", tmp_path / "backup.sqlite"
+    port = free_port()
+    dns = free_port()
+    file = tmp_path / "example.com.zone"
+    backup = tmp_path / "backup.sqlite"
     copied = partial(write, secondary=f"127.0.0.1:{port}")
     with running_secondary("Knot DNS", port, dns) as secondary:
         with running_node(tmp_path / "state", dns=dns) as node:
@@ -68,7 +71,10 @@ def test_a_secondary_server_follows_rollbacks_deletions_and_a_restored_backup(tm
 
 @pytest.mark.parametrize("later", [1, 3], ids=["one write is lost", "several are"])
 def test_a_secondary_server_gives_up_the_records_of_a_lost_primary(tmp_path: Path, later: int) -> None:
-    port, dns, http, token = free_port(), free_port(), free_port(), tmp_path / "follow-token"
+    port = free_port()
+    dns = free_port()
+    http = free_port()
+    token = tmp_path / "follow-token"
     copied = partial(write, secondary=f"127.0.0.1:{port}")
     follow = "--place", "ns2", "--follow", f"http://127.0.0.1:{http}", "--follow-token-file", str(token)
     with running_secondary("Knot DNS", port, dns) as secondary:

@@ -37,7 +37,8 @@ def follow(primary: Node, token: Path) -> tuple[str, ...]:
 
 
 def test_replica_answers_like_its_primary_forwards_writes_and_fails_over_alone(tmp_path: Path, token: Path) -> None:
-    port, http = free_port(), free_port()
+    port = free_port()
+    http = free_port()
     with running_servers(port) as servers, running_node(tmp_path / "ns1", http=http) as primary:
         documents = tmp_path / "gtm.yaml"
         documents.write_text(example(port))
@@ -79,7 +80,8 @@ def test_replica_answers_like_its_primary_forwards_writes_and_fails_over_alone(t
 
 
 def test_equal_nodes_over_etcd_answer_alike_and_fail_over_without_it(tmp_path: Path) -> None:
-    port, etcd = free_port(), free_port()
+    port = free_port()
+    etcd = free_port()
     documents = tmp_path / "gtm.yaml"
     documents.write_text(example(port))
     options = "--store", f"etcd://127.0.0.1:{etcd}/test"
@@ -117,7 +119,8 @@ def test_equal_nodes_over_etcd_answer_alike_and_fail_over_without_it(tmp_path: P
 
 
 def test_single_node_moves_its_documents_to_etcd_and_another_joins(tmp_path: Path) -> None:
-    port, state = free_port(), tmp_path / "ns1"
+    port = free_port()
+    state = tmp_path / "ns1"
     documents = tmp_path / "gtm.yaml"
     documents.write_text(example(port))
     with running_servers(port), running_etcd(tmp_path / "etcd") as etcd:

@@ -88,7 +88,8 @@ def running_agent(folder: Path, token: Path, url: str, other: str) -> Iterator[P
 def requests_under_way(client: Client, url: str, folder: Path) -> Iterator[None]:
     """Writes at the replica over one connection, and reads at the primary over new ones, all the time. Fails if one of
     them does."""
-    over, trusting = Event(), trusted(folder)
+    over = Event()
+    trusting = trusted(folder)
 
     def send() -> None:
         for number in count():

@@ -18,7 +18,8 @@ def follow(http: int, token: Path) -> tuple[str, ...]:
 
 def test_node_that_would_follow_itself_says_so(tmp_path: Path) -> None:
     """A new node ends, because it would wait for its own documents; one that has documents answers by them."""
-    http, token = free_port(), tmp_path / "token"
+    http = free_port()
+    token = tmp_path / "token"
     token.write_text("a token")
     itself = follow(http, token)
     with running_node(tmp_path / "ns2", *itself, http=http) as node:
@@ -35,7 +36,8 @@ def test_node_that_would_follow_itself_says_so(tmp_path: Path) -> None:
 
 def test_replica_of_a_primary_that_lost_its_disk_keeps_the_documents(tmp_path: Path) -> None:
     """A new token would make it follow an empty store. It says how to restore the primary from the replica."""
-    http, token = free_port(), tmp_path / "token"
+    http = free_port()
+    token = tmp_path / "token"
     with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as primary:
         eventually(primary.is_ready)
         with primary.client() as client:

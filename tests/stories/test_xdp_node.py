@@ -28,7 +28,8 @@ import through_xdp
 
 pytestmark = pytest.mark.needs_root
 
-CAP_NET_BIND_SERVICE, CAP_NET_RAW = 10, 13
+CAP_NET_BIND_SERVICE = 10
+CAP_NET_RAW = 13
 DROP_IN = Path(__file__).parents[2] / "packaging" / "trunkline-xdp.conf"
 
 

@@ -58,7 +58,8 @@ class Gdnsd(Server):
 
     def change_methods(self) -> list[ChangeMethod]:
         """A forced state, as monitoring would set it, and an edit of the configuration."""
-        config, states = self.etc / "config", self.folder / "state" / "admin_state"
+        config = self.etc / "config"
+        states = self.folder / "state" / "admin_state"
 
         def force(changed: bool) -> None:
             states.write_text(f"geoip/{label_of(0)}/{LINES[1]} => {'DOWN' if changed else 'UP'}\n")

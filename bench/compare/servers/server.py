@@ -65,7 +65,8 @@ class Server(ABC):
     """The address that it listens on."""
 
     def __init__(self, workload: Workload, folder: Path) -> None:
-        self.workload, self.folder = workload, folder
+        self.workload = workload
+        self.folder = folder
         self.port = free_port()
         self.process: Process | None = None
         self.prepared_in = 0.0

@@ -85,7 +85,8 @@ class Agent:
     """The loops of one location. One node assigns the checks: the next one, if it cannot be reached."""
 
     def __init__(self, place: str, nodes: Sequence[NodeLink], prober: Prober, checks_at_once: int = AT_ONCE) -> None:
-        self._place, self._nodes = place, deque(nodes)
+        self._place = place
+        self._nodes = deque(nodes)
         self._scheduler = CheckScheduler(prober, place, self._put, at_once=checks_at_once)
         self._known = ""  # the ETag of the assignments in use
 
@@ -166,14 +167,16 @@ class Outbox:
     the node knows that field."""
 
     def __init__(self) -> None:
-        self.due, self.with_reasons = asyncio.Event(), False
+        self.due = asyncio.Event()
+        self.with_reasons = False
         self._assignments: Mapping[Task, Assignment] = {}
         self._present: dict[Task, Report] = {}
         self._unsent: set[Task] = set()
 
     def keep(self, assignments: Mapping[Task, Assignment]) -> None:
         """From now on holds only reports on these, and none on a previous endpoint."""
-        former, self._assignments = self._assignments, assignments
+        former = self._assignments
+        self._assignments = assignments
         same = {task for task in former.keys() & assignments if former[task].endpoint == assignments[task].endpoint}
         self._present = {task: report for task, report in self._present.items() if task in same}
         self._unsent &= self._present.keys()

@@ -74,7 +74,8 @@ async def send_test(group: ContactGroup, *, limit: float = TIMEOUT, send: Send =
         return fitted("a test", limit, lambda fits: cut(text, fits))
 
     async def result(channel: Channel) -> DeliveryResult:
-        url, title = url_of(channel), title_of(channel)
+        url = url_of(channel)
+        title = title_of(channel)
         if url is None:
             return DeliveryResult(0, group.name, title, False, 0, missing_url(channel))
         error = await error_within(limit, begin(send, url, write, None))

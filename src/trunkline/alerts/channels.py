@@ -145,7 +145,8 @@ def _cut_off(authority: str, following: str, plugin: Any) -> str:
 def _before_host(authority: str, plugin: Any) -> str:
     """What is misread in USER:PASSWORD@HOST."""
     user, _, password = authority.rpartition("@")[0].partition(":")
-    used, meant = getattr(plugin, "password", None), unquote(password)
+    used = getattr(plugin, "password", None)
+    meant = unquote(password)
     if _BROKEN in meant:
         return "%"
     is_used = plugin is not None and (not isinstance(used, str) or used == meant)
@@ -154,7 +155,8 @@ def _before_host(authority: str, plugin: Any) -> str:
 
 def _misread_in_query(rest: str, plugin: Any) -> Iterator[str]:
     for name, value in _IN_QUERY.findall(rest) if plugin is not None else ():
-        used, meant = getattr(plugin, "user" if name == "user" else "password", None), unquote(value)
+        used = getattr(plugin, "user" if name == "user" else "password", None)
+        meant = unquote(value)
         if isinstance(used, str) and (used != meant or _BROKEN in meant):
             yield value
 

@@ -98,8 +98,11 @@ Events = Mapping[SubjectKey, Event]
 
 
 def _alert(change: StatusChange, users: Users, events: Events, situation: Situation, gate: Gate) -> Alert:
-    config, event, (kind, key) = situation.config, change.event, change.subject
-    impact, window = _impact(change, users, events, situation), config.settings.alerts.flapping_seconds
+    config = situation.config
+    event = change.event
+    (kind, key) = change.subject
+    impact = _impact(change, users, events, situation)
+    window = config.settings.alerts.flapping_seconds
     is_critical = impact.without_server or (change.status.held and event in BAD)
     decision = gate.decide(change, Severity.CRITICAL if is_critical else Severity.WARNING, window)
     message = alert_message(
@@ -120,8 +123,11 @@ def _members(change: StatusChange, config: Config) -> list[str]:
 
 
 def _impact(change: StatusChange, users: Users, events: Events, situation: Situation) -> Impact:
-    config, pools, (kind, key) = situation.config, situation.availability.pools, change.subject
-    is_problem, was_split = change.event in BAD, change.before is not None and bool(change.before.lines)
+    config = situation.config
+    pools = situation.availability.pools
+    (kind, key) = change.subject
+    is_problem = change.event in BAD
+    was_split = change.before is not None and bool(change.before.lines)
     if is_problem and is_degraded(kind, change.status):
         return Impact()
     if was_split and not is_problem:

@@ -48,11 +48,16 @@ class Delivery:
         monotonic: Callable[[], float] = time.monotonic,
         send: Send = send,
     ) -> None:
-        self._report, self._gaps, self._limit, self._sleep, self._send = report, tuple(gaps), limit, sleep, send
+        self._report = report
+        self._gaps = tuple(gaps)
+        self._limit = limit
+        self._sleep = sleep
+        self._send = send
         self._monotonic = monotonic
         self._pace = Pace()
         self._boxes: dict[str, Outbox] = {}
-        self._due, self._next_to_start = asyncio.Event(), asyncio.Lock()
+        self._due = asyncio.Event()
+        self._next_to_start = asyncio.Lock()
 
     def take(self, alert: Alert, groups: Iterable[ContactGroup]) -> None:
         """Queues an alert for every channel of these groups that wants it, once per URL. Never waits."""
@@ -153,7 +158,9 @@ class PendingAlert:
 
     def outcomes(self, error: str | None) -> list[DeliveryResult]:
         """The results, one for each group."""
-        number, tries, ok = self.alert.number, self.tries, error is None
+        number = self.alert.number
+        tries = self.tries
+        ok = error is None
         return [
             DeliveryResult(number, group, title, ok, tries, error or "sent") for group, title in self.receivers.items()
         ]
@@ -163,7 +170,9 @@ class Outbox:
     """Alerts in the order in which they came, and the running attempt with the alerts in it."""
 
     def __init__(self, channel: Channel) -> None:
-        self.channel, self.url, self.title = channel, url_of(channel), title_of(channel)
+        self.channel = channel
+        self.url = url_of(channel)
+        self.title = title_of(channel)
         self.attempt: tuple[asyncio.Future[str | None], list[PendingAlert]] | None = None
         self.critical_added = asyncio.Event()
         self._waiting: dict[int, PendingAlert] = {}
@@ -184,12 +193,14 @@ class Outbox:
 
     def take_all(self) -> list[PendingAlert]:
         """Removes and returns all alerts that wait."""
-        pending, self._waiting = list(self._waiting.values()), {}
+        pending = list(self._waiting.values())
+        self._waiting = {}
         return pending
 
     def take_given_up(self) -> list[PendingAlert]:
         """Removes and returns the alerts that were dropped because too many waited."""
-        given_up, self._given_up = self._given_up, []
+        given_up = self._given_up
+        self._given_up = []
         return given_up
 
     @property

@@ -134,11 +134,14 @@ class Gate:
     def decide(self, change: StatusChange, severity: Severity, window: float) -> Decision:
         """A recovery has the severity of its failure, so that it reaches the same channels. A subject flaps if it fails
         within `window` seconds after a recovery, and until it has not changed for as long."""
-        sent, at = self._sent.setdefault(change.subject, _Sent()), change.status.at
-        is_problem, is_critical = change.event in BAD, severity is Severity.CRITICAL
+        sent = self._sent.setdefault(change.subject, _Sent())
+        at = change.status.at
+        is_problem = change.event in BAD
+        is_critical = severity is Severity.CRITICAL
         if change.is_stable or not window:
             self._flapping.pop(change.subject, None)
-            sent.is_flapping, sent.recovered = False, -math.inf
+            sent.is_flapping = False
+            sent.recovered = -math.inf
         if change.is_planned and not is_critical and (is_problem or sent.severity is None):
             self._flapping.pop(change.subject, None)
             sent.is_flapping = False
@@ -163,16 +166,19 @@ class Gate:
         for alert in alerts:
             of_subject.setdefault((alert.kind, alert.key), []).append(alert)
         for subject, status in statuses.items():
-            logged, sent = of_subject.get(subject, ()), _Sent()
+            logged = of_subject.get(subject, ())
+            sent = _Sent()
             may_wait = bool(status.lines) or is_degraded(subject[0], status)
             if subject in self._sent or subject in self._degraded or not (logged or may_wait):
                 continue
             for alert in logged:
-                self._sent[subject], sent.is_flapping = sent, alert.is_flapping
+                self._sent[subject] = sent
+                sent.is_flapping = alert.is_flapping
                 if not alert.not_sent:
                     sent.note(alert.event in BAD, alert.severity, alert.at)
             well = replace(status, health=Health.OK, available=True, lines=())
-            problem, last = alert_event(subject[0], well, status), logged[-1].at if logged else since
+            problem = alert_event(subject[0], well, status)
+            last = logged[-1].at if logged else since
             if sent.is_flapping:
                 change = StatusChange(problem or _RECOVERIES[subject[0]], subject, status)
                 self._flapping[subject] = last + config.settings.alerts.flapping_seconds, change

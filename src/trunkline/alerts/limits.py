@@ -104,7 +104,8 @@ def limit_of(plugin: NotifyBase) -> TextLimit:
     As the text always fits, it is never split.
     """
     name = type(plugin).__name__.removeprefix("Notify")
-    title, body = max(0, plugin.title_maxlen or 0), plugin.body_maxlen
+    title = max(0, plugin.title_maxlen or 0)
+    body = plugin.body_maxlen
     if not title and body <= ONE_SMS:
         as_declared = plugin.overflow_mode.value != "upstream"
         return TextLimit(0, body if as_declared else _JOINED_SMS.get(name, body), sms_size)

@@ -123,7 +123,8 @@ def _send_and_capture(
     return response
 
 
-logger.handlers, logger.propagate = [_LogCapture(logging.DEBUG)], False
+logger.handlers = [_LogCapture(logging.DEBUG)]
+logger.propagate = False
 logger.setLevel(logging.DEBUG)
 _session_send = requests.Session.send
 requests.Session.send = _send_and_capture  # type: ignore[method-assign, assignment]  # only Apprise uses requests here

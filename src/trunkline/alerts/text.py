@@ -65,7 +65,8 @@ class Alert:
         severity: Severity,
     ) -> Self:
         """With the sentences for these reasons."""
-        title, body = _FOR_PEOPLE(reasons.title), _FOR_PEOPLE(reasons.body)
+        title = _FOR_PEOPLE(reasons.title)
+        body = _FOR_PEOPLE(reasons.body)
         return cls(number, at, event, kind, key, title, body, groups, reasons, severity)
 
     def in_zone(self, zone: ZoneInfo | None) -> Self:

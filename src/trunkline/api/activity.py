@@ -53,7 +53,8 @@ async def read_changes(
 ) -> Response:
     """The ETag covers all objects and their status. With it in `If-None-Match`, the response waits until one of
     them changes, or is 304 after `wait` seconds."""
-    count, etag = node.changes, _etag(request, node.changes)
+    count = node.changes
+    etag = _etag(request, node.changes)
     if matches_etag(request, etag) and not await until_shutdown(request, node.wait_for_change(count, wait)):
         return not_modified(etag)
     touched = _changed_rows(request, node) if rows else None

@@ -46,7 +46,8 @@ async def read_assignments(
     deadline = clock() + wait
     while True:
         note_contact(node, place)
-        config, found = node.applied, assignments_for(node, place)
+        config = node.applied
+        found = assignments_for(node, place)
         etag = sha256(await _json(found)).hexdigest()[:32]
         if not matches_etag(request, etag):
             return json_response(await _json(with_reports(node, found)), etag)

@@ -92,13 +92,19 @@ def create_app(node: Node, process: str = "", destinations: Destinations = DEFAU
         routes=[route for router in ROUTERS for route in router.routes],
     )
     members = Members(node, process)
-    app.state.node, app.state.members = node, members
-    app.state.access_log, app.state.metrics_need_token = AccessLog(), False
+    app.state.node = node
+    app.state.members = members
+    app.state.access_log = AccessLog()
+    app.state.metrics_need_token = False
     app.state.metrics = Metrics(node, members, app.state.access_log)
-    app.state.announcements, app.state.destinations = Announcements(node, destinations), destinations
+    app.state.announcements = Announcements(node, destinations)
+    app.state.destinations = destinations
     app.state.stopping = asyncio.Event()
-    app.state.process_id, app.state.rows = token_hex(4), RowCache()
-    app.state.incidents, app.state.selected_keys, app.state.domains_by_zone = IncidentReader(), SelectedKeys(), Latest()
+    app.state.process_id = token_hex(4)
+    app.state.rows = RowCache()
+    app.state.incidents = IncidentReader()
+    app.state.selected_keys = SelectedKeys()
+    app.state.domains_by_zone = Latest()
     app.add_route(OPENAPI, read_description, include_in_schema=False)
     translate_errors(app)
     return app

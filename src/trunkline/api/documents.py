@@ -176,7 +176,8 @@ async def plan_taking_back(node: ThisNode, caller: Caller, revision: Undone) -> 
 @router.add("POST /undo", OPERATORS, "Take back the changes of one revision, all or none", response_model=ApplyResult)
 async def take_back(sent: Sent, revision: Undone, expected: Expected = None) -> Response:
     """Makes a new write. Later changes stay; it is refused if they changed the same fields, or need what it deletes."""
-    why, derive = sent.why or f"undo of revision {revision}", partial(undone, sent.node, revision, sent.caller.name)
+    why = sent.why or f"undo of revision {revision}"
+    derive = partial(undone, sent.node, revision, sent.caller.name)
     done = await change_to(sent.node, derive, by=sent.caller, why=why, expected=expected, token=sent.token, of_all=True)
     return respond(done, etag=done.revision)
 

@@ -118,7 +118,8 @@ async def _routing_error(request: Request, error: Exception) -> Response:
     headers = error.headers
     if status is HTTPStatus.METHOD_NOT_ALLOWED:
         allowed = ", ".join(_methods_at(request))
-        headers, sentence = {"Allow": allowed}, f"{sentence}: use {allowed}"
+        headers = {"Allow": allowed}
+        sentence = f"{sentence}: use {allowed}"
     return _response(status, error_body("BadRequest", sentence), headers)
 
 

@@ -135,7 +135,8 @@ FILTERS: Mapping[type[Document], type[Filter]] = {
 
 def matching_keys(config: Config, kind: str, matching: Filter) -> Iterator[str]:
     """The keys of the documents that match, in order."""
-    documents, keys = config.documents, config.sorted_keys(kind)
+    documents = config.documents
+    keys = config.sorted_keys(kind)
     used = {one: name for one in USED if (name := getattr(matching, one, None)) is not None}
     if used:
         found = set.intersection(*(_users(config, kind, *one) for one in used.items()))
@@ -145,7 +146,8 @@ def matching_keys(config: Config, kind: str, matching: Filter) -> Iterator[str]:
         keys = [key for key in keys if getattr(documents[kind, key], field) == value]
     if isinstance(matching, AccessDomainFilter):
         if matching.zone is not None:
-            zone, zone_of = _normal_zone(matching.zone), zone_finder(config)
+            zone = _normal_zone(matching.zone)
+            zone_of = zone_finder(config)
             keys = [key for key in keys if zone_of(key.rpartition("/")[0]) == zone]
         if matching.line is not None:
             keys = _with_line(config, keys, canonical(code_of_line(matching.line)))
@@ -157,7 +159,8 @@ def matching_keys(config: Config, kind: str, matching: Filter) -> Iterator[str]:
 
 def _with_line(config: Config, keys: Sequence[str], line: str) -> list[str]:
     """Each line is a part of the default line, so that one counts only where it is named."""
-    domains, known = config.access_domains, dict[SharedSettings, bool]()
+    domains = config.access_domains
+    known: dict[SharedSettings, bool] = {}
 
     def has_line(domain: AccessDomain) -> bool:
         settings = domain.settings

@@ -78,7 +78,8 @@ def expected_revision(request: Request, present: int, what: str) -> int | None:
     `present` is its current revision, 0 if it does not exist. If-Match takes one ETag from a GET, or `*`; If-None-Match
     only `*`. Raises BadRequest for other values, Conflict if `*` is not met.
     """
-    match, none_match = request.headers.get("if-match"), request.headers.get("if-none-match")
+    match = request.headers.get("if-match")
+    none_match = request.headers.get("if-none-match")
     if match is not None and none_match is not None:
         raise BadRequest("If-Match and If-None-Match exclude each other: send one")
     if none_match is not None:

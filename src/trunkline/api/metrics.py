@@ -40,13 +40,16 @@ class Metrics:
     """Writes the metrics of a node, and of those who use its API."""
 
     def __init__(self, node: Node, members: Members, access_log: AccessLog) -> None:
-        self._node, self._members, self._access_log = node, members, access_log
+        self._node = node
+        self._members = members
+        self._access_log = access_log
         self._status = Latest[StatusText]()
 
     def text(self, *, all_domains: bool = False) -> bytes:
         """The current values in the text format of Prometheus. `all_domains`: see MAX_DOMAINS. Thread-safe."""
         published = self._node.publisher.published
-        statuses, config = published.availability, published.compiled.config
+        statuses = published.availability
+        config = published.compiled.config
         basis = (
             *(statuses.addresses, statuses.pools, config.access_domains),
             *(config.addresses, config.pools, config.overrides or None),
@@ -134,14 +137,16 @@ class _CurrentMetrics(Collector):
 
     def _loads(self) -> Iterator[Metric]:
         """Of very many addresses or pools, only those with queries have a series."""
-        loads, config = present_loads(self.node.recorder.meter, self.published, (), ()), self.published.compiled.config
+        loads = present_loads(self.node.recorder.meter, self.published, (), ())
+        config = self.published.compiled.config
         for kind, names, found in (("address", config.addresses, loads.addresses), ("pool", config.pools, loads.pools)):
             rates = dict.fromkeys(names if len(names) <= MAX_NAMES else (), 0.0) | {one.name: one.now for one in found}
             help_text = f"Queries per second of the last minute whose answer begins with the {kind}."
             yield gauge(f"{kind}_query_rate", help_text, rates, kind)
 
     def _state(self) -> Iterator[Metric]:
-        node, compiled = self.node, self.published.compiled
+        node = self.node
+        compiled = self.published.compiled
         yield gauge("ready", "1 if the node answers queries.", node.ready)
         yield gauge("stale", "1 if its answers may be outdated.", node.stale)
         problems = {one.code: 1.0 for one in node.problems.present}
@@ -167,7 +172,8 @@ class _CurrentMetrics(Collector):
         yield gauge("node_info", "The role and version of each node.", roles, "node", "role", "version")
 
     def _line_table(self) -> Iterator[Metric]:
-        node, today = self.node, datetime.now(UTC).date()
+        node = self.node
+        today = datetime.now(UTC).date()
         yield InfoMetricFamily("trunkline_line_table", "The line table in use.", {"version": node.table.version})
         days = {name: age_in_days(source, today) for name, source in node.table.sources.items()}
         ages = {name: 86400.0 * age for name, age in days.items() if age is not None}
@@ -176,7 +182,8 @@ class _CurrentMetrics(Collector):
         yield gauge("line_table_layer_age_seconds", "Age of the data of each layer.", ages, "layer")
 
     def _access_domains(self, counts: Traffic) -> Iterator[Metric]:
-        config, statuses = self.published.compiled.config, self.status.domains
+        config = self.published.compiled.config
+        statuses = self.status.domains
         keys: Iterable[str] = config.access_domains
         if len(config.access_domains) > MAX_DOMAINS and not self.all_domains:
             busiest = (f"{one.name}/{one.type}" for one in counts.access_domains if one.queries)
@@ -240,7 +247,8 @@ class _StatusMetrics(Collector):
     counts: Mapping[str, StatusCount]
 
     def collect(self) -> Iterator[Metric]:
-        statuses, config = self.published.availability, self.published.compiled.config
+        statuses = self.published.availability
+        config = self.published.compiled.config
         up = {name: status.available for name, status in statuses.addresses.items()}
         yield gauge("address_up", "1 if the address is available.", up, "address")
         by_line = {
@@ -256,14 +264,16 @@ class _StatusMetrics(Collector):
         enabled_pools = {name: one.enabled for name, one in config.pools.items()}
         yield gauge("pool_enabled", "1 if the pool is enabled.", enabled_pools, "pool")
         for section, count in self.counts.items():
-            unavailable, disabled = count.enabled - count.available, count.total - count.enabled
+            unavailable = count.enabled - count.available
+            disabled = count.total - count.enabled
             states = {"available": count.available, "unavailable": unavailable, "disabled": disabled}
             yield gauge(section, f"The number of {section.replace('_', ' ')} by state.", states, "state")
 
 
 def _in_service(name: str, config: Config) -> bool:
     """Whether operators want this address to answer: an alert is for those that are down by themselves."""
-    address, override = config.addresses[name], config.overrides.get(name)
+    address = config.addresses[name]
+    override = config.overrides.get(name)
     if address.mode == "manual" and override is None:
         return address.enabled and address.manual_status == "available"
     return address.enabled and (override is None or override.state == "up")

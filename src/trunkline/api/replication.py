@@ -120,7 +120,8 @@ async def read_promotions(node: ThisNode) -> tuple[Write, ...]:
 @router.add("POST /replication/promotion", REPLICAS, "Send the last promotion, and read the last that this node knows")
 async def exchange_promotion(request: Request, node: ThisNode) -> Promotion | None:
     """Null if there was none. A primary that learns of a later promotion stops accepting writes."""
-    promotion, roles = await _read(request, PROMOTION), roles_of(node)
+    promotion = await _read(request, PROMOTION)
+    roles = roles_of(node)
     if promotion and promotion.node != node.place and promotion.replaces(roles.promotion):
         async with node.writing:
             await roles.learn(promotion)
@@ -133,7 +134,8 @@ async def exchange_promotion(request: Request, node: ThisNode) -> Promotion | No
 async def note_replica(request: Request, node: ThisNode) -> tuple[Member, ...]:
     """This node comes first in the list. From the first message on, the locations of both nodes count for the health
     of servers."""
-    replica, members = await _read(request, MEMBER), members_of(request)
+    replica = await _read(request, MEMBER)
+    members = members_of(request)
     if replica.name == node.place:
         members.note_running(replica)
         raise Conflict(f"both nodes are named {node.place}: start the replica with another --place")

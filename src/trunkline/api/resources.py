@@ -75,7 +75,8 @@ class Resource:
 
     async def patch(self, sent: Sent) -> Response:
         """The body is a JSON merge patch (RFC 7396); null restores a default."""
-        key, patch = self.key(sent.request), await bodies.read_json(sent.request)
+        key = self.key(sent.request)
+        patch = await bodies.read_json(sent.request)
 
         async def write(expected: int | None) -> ApplyResult:
             present, revision = self.find(sent.node, key)
@@ -180,7 +181,8 @@ def name_in_path(text: str) -> str:
 
 
 def _add_list(section: str, model: type[Document]) -> None:
-    kind, selected_filter = model.kind, Depends(FILTERS.get(model, Filter))
+    kind = model.kind
+    selected_filter = Depends(FILTERS.get(model, Filter))
     summary = f"List all objects of the kind {kind.replace('_', ' ')}"
 
     @router.add(f"GET /{section}", readers(kind), summary, tags=[section], **list_of(model))
@@ -207,7 +209,8 @@ def _add_list(section: str, model: type[Document]) -> None:
 
 
 def _add_resource(section: str, model: type[Document]) -> None:
-    resource, title = Resource(model), model.kind.replace("_", " ")
+    resource = Resource(model)
+    title = model.kind.replace("_", " ")
     name = "{name:path}" if model in (Zone, AccessDomain) else "{name}"  # domain names may contain a slash (RFC 2317)
     one = f"/{section}/{name}" + ("/{type}" if model is AccessDomain else "")
 

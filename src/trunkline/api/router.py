@@ -100,7 +100,9 @@ class LateRoute(APIRoute):
     def __init__(self, path: str, endpoint: Callable[..., Any], **options: Any) -> None:
         self._options = options
         # What lists of routes and `matches` read. `__getattr__` finds everything else.
-        self.path, self.endpoint, self.methods = path, endpoint, set(options["methods"] or ["GET"])
+        self.path = path
+        self.endpoint = endpoint
+        self.methods = set(options["methods"] or ["GET"])
         self.include_in_schema: bool = options["include_in_schema"]
         self.path_regex, self.path_format, self.param_convertors = compile_path(path)
 

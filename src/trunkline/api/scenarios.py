@@ -43,7 +43,8 @@ async def read_scenarios() -> list[Preset]:
 
 def _add_scenario(code: str, model: type[Scenario]) -> None:
     """Viewers may make a dry run; writing needs more."""
-    route, summary = f"POST /scenarios/{code}", f"Set up a scenario: {model.summary}"
+    route = f"POST /scenarios/{code}"
+    summary = f"Set up a scenario: {model.summary}"
 
     @router.add(route, VIEWERS, summary, lambda: {JSON: schema_of(model)}, response_model=ScenarioSetUp)
     async def set_up_scenario(sent: Sent, dry_run: DryRun = False) -> Response:

@@ -94,7 +94,8 @@ async def read_zones(
 
 def _add_list(model: type[Document]) -> None:
     """Adds the list of statuses of one kind of documents."""
-    kind, selected_filter = model.kind, Depends(FILTERS[model])
+    kind = model.kind
+    selected_filter = Depends(FILTERS[model])
     shape, read_one = STATUSES[kind]
     summary = f"The status of every {kind.replace('_', ' ')}"
     selected_page = Depends(DomainPage if model is AccessDomain else StatusPage)
@@ -129,7 +130,8 @@ for _model in (Monitor, Address, Pool, AccessDomain):
 
 async def _page_with_rates(request: Request, node: Node, selection: DomainPage, keys: Sequence[str]) -> Response:
     """Rates change all the time, so neither their order nor these rows are kept."""
-    config, counted = node.compiled_config, await asyncio.to_thread(node.recorder.meter.read)
+    config = node.compiled_config
+    counted = await asyncio.to_thread(node.recorder.meter.read)
 
     def count() -> tuple[Mapping[str, int], Sequence[str]]:
         queries = Counter[str]()
@@ -159,13 +161,15 @@ async def selected_keys(
 ) -> Sequence[str]:
     """The keys of the rows that match."""
     compiled = node.published.compiled
-    config, every = compiled.config, compiled.config.sorted_keys(kind)
+    config = compiled.config
+    every = compiled.config.sorted_keys(kind)
     filters = document_filter, status_filter, mentions
     if order == "key" and filters == (type(document_filter)(), StatusFilter(), ()):
         return every
 
     def search() -> Sequence[str]:
-        statuses, matching = status.statuses(node, kind), matching_keys(config, kind, document_filter)
+        statuses = status.statuses(node, kind)
+        matching = matching_keys(config, kind, document_filter)
         found = {key: one for key in matching if (one := statuses.get(key)) and status_filter.matches(one)}
         if mentions:
             words = Search(compiled, mentions)

@@ -171,7 +171,8 @@ def _render(drains: Mapping[str, OverrideStatus], now: float) -> Output:
     drained = {name: one for name, one in drains.items() if one.drained_at is not None}
     if not drained:
         return
-    names, end = [*drained], _drained_at(drained)
+    names = [*drained]
+    end = _drained_at(drained)
     are, expire = ("is", "it expires") if len(names) == 1 else ("are", "they expire")
     caches = f"{expire} from caches in {math.ceil(end - now)} s, at {format_time(end)}"
     yield Text(f"{_title(names)} {are} no longer in any answer; {caches if end > now else 'caches have expired'}")

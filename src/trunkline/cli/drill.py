@@ -130,7 +130,9 @@ def drill(
 
 def _run(client: Client, server: str, before: Situation, reason: str, duration: str) -> Report:
     """Takes the server out and puts it back, whatever happens in between."""
-    started, start, revision = time.time(), time.monotonic(), None
+    started = time.time()
+    start = time.monotonic()
+    revision = None
     moved = tuple[Moved, ...]()
     try:
         revision = put_overrides(client, [server], "down", reason, duration).revision
@@ -139,7 +141,9 @@ def _run(client: Client, server: str, before: Situation, reason: str, duration: 
         print_error(f"new answers after {published:.2f} s, in all caches at {format_time(time.time() + before.ttl)}")
         outcome, because, moved = _follow(client, server, before, start + read_duration(duration))
     except KeyboardInterrupt:
-        outcome, because, published = "interrupted", "Ctrl-C", time.monotonic() - start
+        outcome = "interrupted"
+        because = "Ctrl-C"
+        published = time.monotonic() - start
     finally:
         lasted = time.monotonic() - start
         with suppress(NotFound, Conflict):  # it has ended by itself, or somebody has replaced it
@@ -194,7 +198,8 @@ def _situations(client: Client, server: str, end: float) -> Iterator[Situation]:
 
 def _read(client: Client, server: str) -> Situation:
     """The addresses are read first, so that the answers are at least as new."""
-    addresses, pools = client.statuses(AddressStatus), client.statuses(PoolStatus)
+    addresses = client.statuses(AddressStatus)
+    pools = client.statuses(PoolStatus)
     with_server = [pool.name for pool in pools if server in pool.addresses]
     domains = [row for pool in with_server for row in client.statuses(DomainStatus, pool=pool)]
     return situation_of(server, addresses, pools, domains)
@@ -256,7 +261,8 @@ def _render(report: Report) -> Output:
     outcome = Text(report.outcome, STYLES[report.outcome])
     if report.because:
         outcome.append(f": {report.because}", "default")
-    new_answers, expired = f"published after {report.published_after:.2f} s", report.caches_expired_after
+    new_answers = f"published after {report.published_after:.2f} s"
+    expired = report.caches_expired_after
     if expired > report.seconds:
         new_answers += f"; the drill ended before all caches expired (after {expired:.0f} s)"
     else:

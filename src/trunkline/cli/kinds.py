@@ -78,7 +78,9 @@ def full_key(client: Client, kind: str, key: str) -> str:
         return key
     name, slash, type_ = key.rpartition("/")
     if kind == "zone" or type_.upper() not in ANSWERS_WITH:  # domain names can contain a slash (RFC 2317)
-        name, slash, type_ = key, "", ""
+        name = key
+        slash = ""
+        type_ = ""
     with suppress(ValueError):
         key = f"{normalize_name(name)}{slash}{type_.upper()}"
     if kind == "zone" or slash:

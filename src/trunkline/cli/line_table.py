@@ -104,7 +104,8 @@ def _read(file: Path) -> str:
 
 
 def _render_address(result: ClientLines) -> Output:
-    lines, same = " › ".join(result.lines), f"{result.first} to {result.last}"
+    lines = " › ".join(result.lines)
+    same = f"{result.first} to {result.last}"
     yield grid([("address", Text(result.address, "bold")), ("lines", lines), ("same lines", same)])
     yield Text("")
     if not result.layers:
@@ -135,7 +136,8 @@ def _render_coverage(result: TableCoverage, line: str | None) -> Output:
     yield from more(len(lines) - MAX_ROWS, "lines; --json has all of them")
     if not line:
         yield Text(f"{count(len(result.lines) - len(lines), 'line')} below these: name a line to see them", "dim")
-    v4, v6 = 100 * result.unknown_v4 / result.v4, 100 * result.unknown_v6 / result.v6
+    v4 = 100 * result.unknown_v4 / result.v4
+    v6 = 100 * result.unknown_v6 / result.v6
     yield Text(f"unknown: {v4:.2f} % of the public IPv4 addresses, {v6:.2f} % of IPv6, most of it unallocated")
 
 

@@ -22,7 +22,8 @@ from trunkline.errors import Unauthorized, Unreachable
 from trunkline.reasons.shell import shell_word
 from trunkline.runtime.destinations import is_local, shown_url
 
-DEFAULT_URL, DEFAULT_STATE = "http://127.0.0.1:8300", Path(".trunkline")
+DEFAULT_URL = "http://127.0.0.1:8300"
+DEFAULT_STATE = Path(".trunkline")
 
 URL_FILE = "url"
 

@@ -34,7 +34,8 @@ def brake(
 
 
 def _render_brake(status: BrakeStatus) -> Output:
-    per_cent, window = status.per_cent, format_seconds(status.window)
+    per_cent = status.per_cent
+    window = format_seconds(status.window)
     limit = "there is no limit" if per_cent is None else f"{per_cent} % of all answers may change within {window}"
     if not status.held:
         yield Text(f"the brake holds nothing; {limit}")

@@ -161,7 +161,8 @@ def _open_session(
     from trunkline.cli.kinds import with_suggestion
     from trunkline.cli.node_client import NodeClient, with_origin
 
-    token, node = node_address.given_token(context, token, token_file), node_address.find_node(context, url, state)
+    token = node_address.given_token(context, token, token_file)
+    node = node_address.find_node(context, url, state)
     token = node_address.token_for(node, token, state)
     if token and not insecure:
         print_error(plain_http_warning([node.url]))

@@ -162,7 +162,9 @@ def _render_table(kind: str, page: StatusPage[object], limit: int) -> Output:
 
 
 def _show_one(session: Session, kind: str, key: str) -> None:
-    client, status, failover = session.client, None, None
+    client = session.client
+    status = None
+    failover = None
     fetched = client.get(kind, key)
     result = {"document": fetched.body, "revision": fetched.revision}
     if kind in WITH_HEALTH:

@@ -51,7 +51,8 @@ def _show(session: Session, *, show_all: bool) -> None:
         found = session.client.incidents(limit=MOST)
     except NotReady:
         found = Incidents(0, ())
-    now, terminal = time.time(), session.terminal
+    now = time.time()
+    terminal = session.terminal
     body = session.client.json_of(found) | {"node": node}
     session.print(body, render(node, found, terminal, now, show_all=show_all))
 
@@ -59,13 +60,15 @@ def _show(session: Session, *, show_all: bool) -> None:
 def render(node: NodeStatus, found: Incidents, terminal: Console, now: float, *, show_all: bool) -> Iterator[Text]:
     """What is wrong, then the state of the node: at most MAX_LINES in this terminal, unless `show_all`."""
     incidents = [incident_text(one, now) for one in found.incidents]
-    problems, state = [*_problems(node, now)], _node_state(node)
+    problems = [*_problems(node, now)]
+    state = _node_state(node)
     if not show_all:
         room = MAX_LINES - 1 - _lines([state], terminal)  # one line says how many more there are
         shown_problems = _fitting(problems, room // 2 if incidents else room, terminal)
         shown = _fitting(incidents, room - _lines(shown_problems, terminal), terminal)
     else:
-        shown_problems, shown = problems, incidents
+        shown_problems = problems
+        shown = incidents
     yield from (*shown, *shown_problems)
     if more := found.count - len(shown) + len(problems) - len(shown_problems):
         yield Text(f"… and {count(more, 'more problem')}: trunkline status --all", "dim")

@@ -21,13 +21,16 @@ from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus
 def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
     result = output.table("access domain", "state", "line", "answer", "reason")
     for row in rows:
-        name, state = f"{row.name}/{row.type}", _state(row, otherwise="fallback")
+        name = f"{row.name}/{row.type}"
+        state = _state(row, otherwise="fallback")
         if not row.answers:
             result.add_row(name, state, "", Text("records of the zone", "dim"), row.because)
         above = ""
         for answer in row.answers:
             result.add_row(name, state, answer.line, ", ".join(answer.answer), output.ditto(answer.because, above))
-            name, state, above = "", Text(), answer.because
+            name = ""
+            state = Text()
+            above = answer.because
     return result
 
 
@@ -48,7 +51,8 @@ def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
             "differs by line" if row.lines and not row.held else output.reason_beside(row.health, row.because),
             *(_override_details(row.override) if row.override else ()),
         ]
-        time, reason = output.format_time(since) if since else "", "; ".join(filter(None, reasons))
+        time = output.format_time(since) if since else ""
+        reason = "; ".join(filter(None, reasons))
         health = "unchecked" if row.unchecked and row.health == "ok" else row.health
         result.add_row(row.name, row.endpoint, _state(row), output.health_text(health), time, reason)
         for one in row.lines:
@@ -87,14 +91,16 @@ def results_by_location(address: AddressStatus) -> RenderableType:
     """The last result of each check of an address at each location."""
     result = output.table("monitor", "port", "location", "state", "since", "result")
     for task in address.tasks:
-        monitor, port = task.monitor, str(task.port or "")
+        monitor = task.monitor
+        port = str(task.port or "")
         if not task.places:
             result.add_row(monitor, port, "", output.health_text(task.state), "", task.detail)
         for report in task.places:
             since = output.format_time(report.since) if report.since else ""
             detail = report.detail if report.counts else f"{report.detail}; does not count now"
             result.add_row(monitor, port, report.place, output.health_text(report.state), since, detail)
-            monitor, port = "", ""
+            monitor = ""
+            port = ""
     return result
 
 

@@ -56,7 +56,8 @@ def list_tokens(session: Session) -> None:
 
     For example: trunkline token list --json
     """
-    tokens, rows = session.client.tokens(), table("token", "role", "created", "expires", "last used", "state")
+    tokens = session.client.tokens()
+    rows = table("token", "role", "created", "expires", "last used", "state")
     for one in tokens:
         created, expires, last = map(format_time, (one.created, one.expires, one.last_used))
         last += f" from {one.last_address}" if one.last_address else ""

@@ -49,7 +49,8 @@ def watch(session: Session, show: Callable[[], None], *, is_repeated: bool) -> N
 
 def _outputs(client: Client, show: Callable[[], None]) -> Iterator[str]:
     """Each different output."""
-    known, last = "", ""
+    known = ""
+    last = ""
     while True:
         try:
             if change := client.changes(known=known, wait=LONGEST_WAIT if known else 0.0):

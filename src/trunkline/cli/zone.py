@@ -59,7 +59,8 @@ def dnssec(
     elif reason:
         raise typer.BadParameter(f"--reason needs an action: trunkline dnssec roll {shell_word(zone)} --reason '…'")
     else:
-        found, at_parent = session.client.dnssec(zone), session.client.parent_ds(zone, **servers)
+        found = session.client.dnssec(zone)
+        at_parent = session.client.parent_ds(zone, **servers)
         body = session.client.json_of(found) | {"parent": at_parent}
         session.print(body, _render_signing(found, at_parent))
         if at_parent.ds and not at_parent.in_order:

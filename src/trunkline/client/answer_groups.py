@@ -39,7 +39,8 @@ def group_answers(rows: Iterable[R], most: int | None = None) -> GroupedAnswers[
     found: list[tuple[R, list[str]]] = []
     newest: dict[Hashable, int] = {}
     for row in rows:
-        key, index = _key(row), len(found)
+        key = _key(row)
+        index = len(found)
         known = newest.get(key)
         if known is not None and abs(_time(row) - _time(found[known][0])) <= MOMENT:
             index = known

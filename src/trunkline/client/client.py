@@ -293,7 +293,8 @@ class Client(DocumentClient):
     def test_resolvers(self, rows: str | None = None) -> Sequence[TestedResolver]:
         """Whether resolvers are on the lines of their carriers: well-known ones, or those in a CSV text with the
         columns address, line and name."""
-        shape, path = tuple[TestedResolver, ...], "/v1/line_table/test"
+        shape = tuple[TestedResolver, ...]
+        path = "/v1/line_table/test"
         if rows is None:
             return self.read(shape, "GET", path)
         return self.read(shape, "POST", path, content=rows.encode(), headers={"Content-Type": "text/csv"})

@@ -61,7 +61,8 @@ class _Schemas:
 
     def of(self, shape: Any) -> CoreSchema:
         """The schema of a type."""
-        origin, arguments = get_origin(shape), get_args(shape)
+        origin = get_origin(shape)
+        arguments = get_args(shape)
         if is_dataclass(shape):
             return self._reference(shape)
         if origin is UnionType and NoneType in arguments:
@@ -84,7 +85,8 @@ class _Schemas:
 
     def _of_dataclass(self, shape: Any, name: str) -> CoreSchema:
         """Derived fields come first, because `warnings` are read together with `warning_reasons`."""
-        hints, own = get_type_hints(shape), sorted(fields(shape), key=lambda field: field.init)
+        hints = get_type_hints(shape)
+        own = sorted(fields(shape), key=lambda field: field.init)
         read = [core_schema.dataclass_field(field.name, self._of_field(field, hints)) for field in own]
         return core_schema.dataclass_schema(
             shape,

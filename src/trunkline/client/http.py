@@ -70,7 +70,8 @@ class HttpConnection:
         self._base = url.rstrip("/")
         self.url = shown_url(self._base)
         if url.startswith(UNIX):
-            self._base, transport = "http://localhost", transport or httpx.HTTPTransport(uds=url.removeprefix(UNIX))
+            self._base = "http://localhost"
+            transport = transport or httpx.HTTPTransport(uds=url.removeprefix(UNIX))
         self._http = httpx.Client(
             timeout=httpx.Timeout(timeout, connect=min(timeout, 5.0)),
             transport=transport,
@@ -204,7 +205,9 @@ def error_of(response: httpx.Response) -> TrunklineError:
     """The exception that the node raised, recreated from the body."""
     try:
         body = response.json()
-        name, message, reasons = body["error"], body["message"], body.get("reasons", ())
+        name = body["error"]
+        message = body["message"]
+        reasons = body.get("reasons", ())
         problems = read_problems(body["problems"], reasons)
     except (ValueError, KeyError, TypeError):
         status = f"{response.status_code} {response.reason_phrase}"

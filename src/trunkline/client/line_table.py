@@ -51,7 +51,8 @@ def _upload(http: HttpConnection, path: str, file: Path, query: dict[str, Json],
 
 
 def _chunks(file: Path, progress: Progress) -> Iterator[bytes]:
-    size, sent = file.stat().st_size, 0
+    size = file.stat().st_size
+    sent = 0
     with file.open("rb") as content:
         while chunk := content.read(CHUNK):
             sent += len(chunk)

@@ -19,7 +19,8 @@ CLIENT_CERTIFICATE = "TRUNKLINE_CLIENT_CERT"
 
 def tls_context() -> ssl.SSLContext:
     """Raises Unreachable if one of the files cannot be used."""
-    authorities, certificate = os.environ.get(AUTHORITIES), os.environ.get(CLIENT_CERTIFICATE)
+    authorities = os.environ.get(AUTHORITIES)
+    certificate = os.environ.get(CLIENT_CERTIFICATE)
     try:
         context = _private(authorities) if authorities else httpx.create_ssl_context(trust_env=True)
     except OSError as error:

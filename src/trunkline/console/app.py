@@ -39,7 +39,8 @@ def create_console(url: str, cookie_secret: str) -> ASGIApp:
     """`url` is the node's API. There can be only one console in a process, because the framework registers pages
     globally."""
     allow_framework_scripts()
-    app, feeds = FastAPI(openapi_url=None, docs_url=None, redoc_url=None), Feeds(url)
+    app = FastAPI(openapi_url=None, docs_url=None, redoc_url=None)
+    feeds = Feeds(url)
     pages = all_pages()
     pages_app.colors(primary="#0b5cad", positive="#17703a", negative="#b42318")
     ui.button.default_props("no-caps unelevated")
@@ -121,7 +122,8 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
             _redirect_to_login(request)
             return
         except TrunklineError as error:
-            me, login_error = Holder("?", Role.VIEWER), error
+            me = Holder("?", Role.VIEWER)
+            login_error = error
         t = replace(translator_for(request), lines=feed.lines)
         parameters = dict(request.path_params), dict(request.query_params)
         ctx = PageContext(t, feed, me.name, me.role, *parameters)
@@ -148,7 +150,8 @@ def _add_search(pages: tuple[Page, ...], feeds: Feeds) -> None:
         state = await feed.current_state() if feed else None
         if feed is None or state is None or state.is_unauthorized:
             return Response(status_code=401)
-        t, text = replace(translator_for(request), lines=feed.lines), text[: search.MAX_LENGTH]
+        t = replace(translator_for(request), lines=feed.lines)
+        text = text[: search.MAX_LENGTH]
         documents = list[Match]()
         with suppress(TrunklineError):  # the frame reports that the node does not respond
             documents = await asyncio.to_thread(matching_documents, feed.reader, state, text)

@@ -40,7 +40,8 @@ _open: defaultdict[str, set[Client]] = defaultdict(set)
 def store_login(cookie: Session, storage: Session, token: str) -> None:
     """Replaces the login of a browser. `cookie` is the content of its cookie, `storage` what is stored here for it."""
     key = Fernet.generate_key()
-    cookie[KEY], storage[LOGIN] = key.decode(), Fernet(key).encrypt(token.encode()).decode()
+    cookie[KEY] = key.decode()
+    storage[LOGIN] = Fernet(key).encrypt(token.encode()).decode()
 
 
 def stored_token(cookie: Session, storage: Session) -> str:
@@ -69,7 +70,8 @@ def remove_former_logins(folder: Path) -> None:
 
 def register_tab() -> None:
     """Adds the current page to those of its browser, until it is closed."""
-    browser, client = app.storage.browser["id"], context.client
+    browser = app.storage.browser["id"]
+    client = context.client
     _open[browser].add(client)
 
     def forget() -> None:

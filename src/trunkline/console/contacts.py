@@ -45,7 +45,9 @@ class Contacts:
     """Only for admins, because channels contain secrets."""
 
     def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t, t = ctx, ctx.t, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
+        t = ctx.t
         with ui.element("section").classes("panel contacts"):
             with title_row(t("Contacts")):
                 new = ui.button(t("New contact group"), on_click=lambda: edit_group(ctx)).props("flat")
@@ -121,7 +123,8 @@ class _Channels:
     """The inputs of all channels."""
 
     def __init__(self, t: Translator, fields: Fields, channels: Sequence[Channel]) -> None:
-        self._t, self._fields = t, fields
+        self._t = t
+        self._fields = fields
         self._channels: list[_Channel] = []
         self._list = ui.element("div").classes("wide")
         for channel in channels:
@@ -149,7 +152,8 @@ class _Channels:
                 where.props["hint"] = t("The saved URL is not shown. Enter a new one to replace it.")
                 where.props["placeholder"] = f"{saved.url.partition('://')[0]}://…"
                 where.props("stack-label")
-            severity, names = severity_select(t, saved.severity), {event: t(name) for event, name in EVENTS.items()}
+            severity = severity_select(t, saved.severity)
+            names = {event: t(name) for event, name in EVENTS.items()}
             events = ui.select(names, label=t("Only these events"), value=[*map(str, saved.events)], multiple=True)
             channel = _Channel(saved, box, title, way, where, severity, events.classes("wide"))
             self._channels.append(channel)

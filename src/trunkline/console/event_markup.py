@@ -79,7 +79,8 @@ def answers(row: LoggedMoment, t: Translator) -> Markup:
 
 def changed_answers(t: Translator, one: ChangedAnswers, moment: LoggedMoment) -> Markup:
     """The access domains, the line, and the answers before and after. Home shows the same."""
-    before, after = shorten_list(one.before) or "–", shorten_list(one.after) or "–"
+    before = shorten_list(one.before) or "–"
+    after = shorten_list(one.after) or "–"
     more = "" if moment.is_complete else t(" or more")
     return domain_list(t, one.access_domains, f"{more} · {t.line(one.line)}: {before} → {after}", one.count)
 
@@ -103,7 +104,8 @@ def write(row: HistoryEntry, t: Translator) -> Markup:
 
 
 def _change(t: Translator, change: RecordedChange) -> Markup:
-    kind, body = change_kind(change), change.after or change.before or {}
+    kind = change_kind(change)
+    body = change.after or change.before or {}
     state = OVERRIDES.get(body.get("state", "")) if change.kind == "override" else None
     title = " · ".join((document_title(t, change.kind, change.key), *([t(state.label)] if state else []), t(kind)))
     sign = html_tag("span", {"class": f"sign {kind}", "aria-hidden": "true"}, SIGNS[kind])

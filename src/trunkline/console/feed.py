@@ -83,7 +83,9 @@ class Feed:
     """A thread that polls the node. It calls the listeners in the event loop's thread."""
 
     def __init__(self, client: Client) -> None:
-        self.client, self.meter, self.recent = client, Meter(client), RecentActivityReader(client)
+        self.client = client
+        self.meter = Meter(client)
+        self.recent = RecentActivityReader(client)
         self.reader = NodeReader(client)
         self.state: ConsoleState | None = None
         self.lines: dict[str, CatalogueLine] = {}
@@ -159,7 +161,8 @@ class Feed:
             return False
 
     def _run(self) -> None:
-        version, state = "", self.state or ConsoleState()
+        version = ""
+        state = self.state or ConsoleState()
         while self._should_run():
             pause = MIN_PAUSE
             try:
@@ -172,16 +175,20 @@ class Feed:
                     if self.state is state:
                         continue
                     # _check_timeout reported an overdue response meanwhile: replace its state
-                    started, state = math.inf, replace(state, read_at=time.time())
+                    started = math.inf
+                    state = replace(state, read_at=time.time())
                 else:
                     started = time.monotonic() if version else math.inf  # the first read is slow, but happens only once
                     self._second_read_at = time.monotonic() + SECOND_READ if version else math.inf
-                    state, version = self._read(state, changes[0]), changes[1]
+                    state = self._read(state, changes[0])
+                    version = changes[1]
             except Exception as error:
                 if not isinstance(error, TrunklineError):
                     log.exception("internal error while reading the node's state; trying again")
                 state = self._with_error(state, reason_of(error), is_unauthorized=isinstance(error, Unauthorized))
-                version, started, pause = "", math.inf, RETRY_DELAY
+                version = ""
+                started = math.inf
+                pause = RETRY_DELAY
             self._timer.stop()
             self._publish_from_thread(state)
             spent = time.monotonic() - started + self.reader.take_duration()
@@ -210,7 +217,9 @@ class Feed:
 
     def _read(self, before: ConsoleState, changes: Changes) -> ConsoleState:
         """Reads documents only if there is a new revision of them."""
-        status, revision, documents = changes.status, changes.revision, before.documents
+        status = changes.status
+        revision = changes.revision
+        documents = before.documents
         if not status.ready:
             return replace(before, status=status, read_at=time.time(), error=None, is_unauthorized=False)
         if revision != before.revision or not revision:
@@ -246,7 +255,8 @@ class ResponseTimer:
     """
 
     def __init__(self) -> None:
-        self.last_response, self._deadline = time.time(), math.inf
+        self.last_response = time.time()
+        self._deadline = math.inf
 
     def __bool__(self) -> bool:
         return time.monotonic() > self._deadline
@@ -257,7 +267,8 @@ class ResponseTimer:
 
     def received(self, response: T) -> T:
         """Call it with each response; more requests may follow. Returns the response."""
-        self.last_response, self._deadline = time.time(), time.monotonic() + READ_TIMEOUT
+        self.last_response = time.time()
+        self._deadline = time.monotonic() + READ_TIMEOUT
         return response
 
     def stop(self) -> None:
@@ -269,7 +280,8 @@ class CpuIdle:
     """`share` refers to the time since its last call; the first call to the time since the machine started."""
 
     def __init__(self, stat: Path = STAT) -> None:
-        self._stat, self._before = stat, (0,) * KINDS
+        self._stat = stat
+        self._before = (0,) * KINDS
 
     def share(self) -> float:
         """The idle share of all cores, from 0 to 1."""

@@ -201,7 +201,8 @@ class Live:
     """The sign in the header and the notices."""
 
     def __init__(self, t: Translator) -> None:
-        self._t, self._storage = t, browser_storage()
+        self._t = t
+        self._storage = browser_storage()
         with ui.element("span").classes("live") as self._chip:
             ui.element("span").classes("dot").props("aria-hidden=true")
             self._label = Text("span", classes="label")
@@ -230,7 +231,8 @@ def notices(t: Translator, state: ConsoleState) -> tuple[Notice, ...]:
     if state.error:
         if not state.last_response:
             return (Notice(t("The node does not respond: {why}", why=t.reason(state.error))),)
-        when, why = format_time(t, state.last_response), t.reason(state.error)
+        when = format_time(t, state.last_response)
+        why = t.reason(state.error)
         message = t(
             "The node has not responded since {when}, and this page shows its state of that time: {why}",
             when=when,

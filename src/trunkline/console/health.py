@@ -136,7 +136,8 @@ def latencies(tasks: Iterable[CheckedTask]) -> Mapping[tuple[str, str], float]:
     count."""
     found: dict[tuple[str, str], float] = {}
     for task in tasks:
-        latency, key = task.checks[-1].latency if task.checks else None, (task.address, task.place)
+        latency = task.checks[-1].latency if task.checks else None
+        key = (task.address, task.place)
         if latency is not None:
             found[key] = max(latency, found.get(key, 0.0))
     return found
@@ -151,7 +152,8 @@ def milliseconds(latency: float | None) -> str:
 
 def draw_health_history(session: DraftSession, id: DocumentId) -> Update:
     """Periods in which the status did not change, as a strip and a list. They are read again when it changes."""
-    ctx, t = session.ctx, session.ctx.t
+    ctx = session.ctx
+    t = session.ctx.t
     Text("h2", t("Health history"))
     strip = MarkupElement("div", classes="strip").props("aria-hidden=true")
     listed = MarkupElement("ol", classes="periods")
@@ -196,7 +198,8 @@ def _period(t: Translator, one: Period) -> Markup:
 def draw_latencies(session: DraftSession, id: DocumentId) -> None:
     """A chart of the latencies of an address's last checks, and the same numbers as text. Checks without a response are
     gaps."""
-    ctx, t = session.ctx, session.ctx.t
+    ctx = session.ctx
+    t = session.ctx.t
     with ui.element("section"):
         Text("h3", t("Latency"))
         chart = ui.echart(_options()).classes("curve").props("aria-hidden=true")

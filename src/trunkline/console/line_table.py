@@ -55,8 +55,11 @@ class LineTablePanel:
     `changed` is called then."""
 
     def __init__(self, ctx: PageContext, found: TableStatus, changed: Callable[[], None]) -> None:
-        self._ctx, self._t, self._changed = ctx, ctx.t, changed
-        t, may = ctx.t, ctx.has_role("operator")
+        self._ctx = ctx
+        self._t = ctx.t
+        self._changed = changed
+        t = ctx.t
+        may = ctx.has_role("operator")
         self._can_remove = may and any(layer.imported for layer in found.layers)
         with ui.element("section").classes("panel"):
             with widgets.title_row(t("Line table")):
@@ -89,7 +92,8 @@ class LineTablePanel:
             self._changed()
 
     async def _test(self) -> None:
-        t, rows = self._t, await self._ctx.call(self._ctx.client.test_resolvers)
+        t = self._t
+        rows = await self._ctx.call(self._ctx.client.test_resolvers)
         wrong = [
             item(f"{row.address} · {row.name} · {line_title(t, row.line)}: {t.reason(row.reason)}")
             for row in rows
@@ -100,7 +104,8 @@ class LineTablePanel:
         self._tested.show(html_tag("p", {}, text), html_tag("ul", {}, *wrong) if wrong else "")
 
     def _draw_layer(self, layer: LayerStatus) -> None:
-        t, label = self._t, self._t("Remove layer {name}", name=layer.name)
+        t = self._t
+        label = self._t("Remove layer {name}", name=layer.name)
         contents = ", ".join(field_name(t, field) for field in layer.speaks_of) or t("special-purpose networks")
         source = with_note(layer.file or t("built in"), " · ".join([layer.licence, *layer.attribution]).strip(" ·"))
         ranges = Cell(f"{layer.v4_ranges + layer.v6_ranges:,}", "number")
@@ -133,7 +138,8 @@ def restore_previous(client: Client, parameters: Mapping[str, Json], report: Pro
 
 async def _ask(ctx: PageContext, path: Path) -> bool:
     """The form stays open until the file is imported or the user cancels, so that wrong inputs can be corrected."""
-    t, title = ctx.t, ctx.t("Import {file} into the line table", file=path.name)
+    t = ctx.t
+    title = ctx.t("Import {file} into the line table", file=path.name)
 
     def draw(fields: Fields) -> Callable[[], Awaitable[bool | None]]:
         note = t("The file becomes the top layer. You see which clients change lines before you apply it.")

@@ -35,7 +35,8 @@ def login_routes(url: str) -> APIRouter:
     async def log_in(
         request: Request, token: Annotated[str, Form()] = "", then: Annotated[str, Form()] = "/"
     ) -> RedirectResponse:
-        secret, then = token.strip()[:MAX_LENGTH], then if len(then) <= MAX_LENGTH else "/"
+        secret = token.strip()[:MAX_LENGTH]
+        then = then if len(then) <= MAX_LENGTH else "/"
         if reason := await asyncio.to_thread(_login_error, url, secret, client_host(request)):
             browser_storage()[REFUSED] = reason.as_json()
             return RedirectResponse(f"/login?then={quote(then, safe='')}", 303)
@@ -44,7 +45,8 @@ def login_routes(url: str) -> APIRouter:
 
     @ui.page("/login", title="trunkline")
     async def login(request: Request) -> None:
-        t, reason = translator_for(request), browser_storage().pop(REFUSED, None)
+        t = translator_for(request)
+        reason = browser_storage().pop(REFUSED, None)
         draw_login(
             t, local_path(request.query_params.get("then", "/")), t.reason(read_reason(reason, "")) if reason else ""
         )

@@ -49,7 +49,8 @@ def draw_planned(ctx: PageContext) -> None:
 
 async def plan_maintenance(ctx: PageContext) -> None:
     """Opens the form. Times are in the browser's time zone."""
-    t, names = ctx.t, [row.name for row in (await ctx.statuses(AddressStatus, OFFERED, order="key")).rows]
+    t = ctx.t
+    names = [row.name for row in (await ctx.statuses(AddressStatus, OFFERED, order="key")).rows]
 
     def moment(field: str, typed: str | None) -> datetime:
         try:

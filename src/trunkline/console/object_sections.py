@@ -53,7 +53,9 @@ class LinkList:
     has the reason."""
 
     def __init__(self, t: Translator, title: str, none: str, *, reasons: bool = False) -> None:
-        self._t, self._title, self._reasons = t, title, reasons
+        self._t = t
+        self._title = title
+        self._reasons = reasons
         self._heading = Text("h3", title)
         self._rows = Rows[DocumentId, Link](ui.element("ul").classes("object-links"), self._draw, none)
 
@@ -63,7 +65,8 @@ class LinkList:
         self._rows.show({one.id: one for one in links})
 
     def _draw(self, id: DocumentId) -> Callable[[Link], None]:
-        item, link = MarkupElement("li"), html_tag("a", {"href": object_path(*id)}, display_name(*id))
+        item = MarkupElement("li")
+        link = html_tag("a", {"href": object_path(*id)}, display_name(*id))
 
         def show(one: Link) -> None:
             present = state_of(one.row) if one.row else UNKNOWN
@@ -104,7 +107,8 @@ def _notes(t: Translator, document: Document) -> dict[str, str]:
 
 def draw_users(session: DraftSession, id: DocumentId) -> None:
     """What uses it, directly or not: for each kind a list, those with problems first."""
-    t, kind = session.ctx.t, id[0]
+    t = session.ctx.t
+    kind = id[0]
     texts = {
         "address": (t("Used by addresses"), t("No address uses it.")),
         "pool": (t("Used by pools"), t("No pool uses it.")),
@@ -124,15 +128,18 @@ def _draw_users(session: DraftSession, links: LinkList, kind: str, used: Documen
 
 def draw_settings(session: DraftSession, id: DocumentId) -> Update:
     """Its settings, and how soon it detects a failure."""
-    t, revision = session.ctx.t, -1
+    t = session.ctx.t
+    revision = -1
     Text("h3", t("Settings"))
-    listed, sentence = MarkupElement("dl", classes="facts"), Text("p", classes="failover")
+    listed = MarkupElement("dl", classes="facts")
+    sentence = Text("p", classes="failover")
 
     def show(state: ConsoleState) -> None:
         nonlocal revision
         if state.revision == revision:
             return
-        revision, body = state.revision, values_of(state.documents[id])
+        revision = state.revision
+        body = values_of(state.documents[id])
         listed.show(facts(dict(main_settings(t, id[0], body))))
         reason = failover_time(id[0], body, RelatedDocuments(state, Draft()))
         sentence.set_text(t.reason(reason) if reason else "")
@@ -159,7 +166,8 @@ def reason_text(t: Translator, row: ObjectStatus) -> str:
 
 def main_settings(t: Translator, kind: str, body: Values) -> Iterator[tuple[str, str]]:
     """Label and value of the main settings, and of others that are not the default or matter because of another one."""
-    layout, fields = LAYOUTS[kind], KINDS[kind].model_for(body).model_fields
+    layout = LAYOUTS[kind]
+    fields = KINDS[kind].model_for(body).model_fields
     for one in (*layout.head, *layout.first, *layout.others):
         value = body.get(one.name)
         if one.name in ("name", "enabled") or value in (None, "", [], {}) or not one.applies(body):
@@ -205,7 +213,8 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
     """`newest` is the latest revision of the document."""
     t = session.ctx.t
     change = next(one for one in row.changes if (one.kind, one.key) == id)
-    before, after = change.before, change.after
+    before = change.before
+    after = change.after
     names = past_fields(t, id[0], before, after) if before and after else t(change_kind(change))
     with ui.element("li"):
         MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {names}"))

@@ -188,7 +188,9 @@ class PageContext:
 
         A browser that reconnects, for example after sleep, gets the newest state then.
         """
-        client, feed, shown = page_context.client, self.feed, self.feed.state
+        client = page_context.client
+        feed = self.feed
+        shown = self.feed.state
 
         def update(state: ConsoleState) -> None:
             nonlocal shown
@@ -223,7 +225,8 @@ class PageContext:
     def run_every(self, seconds: float, work: Callable[[], Awaitable[None]]) -> None:
         """Runs `work` at this interval while a browser shows the page; updates for a disconnected browser would be
         lost. Errors are ignored: the frame reports that the node does not respond."""
-        client, element = page_context.client, page_context.slot.parent
+        client = page_context.client
+        element = page_context.slot.parent
 
         async def try_call() -> None:
             if client.has_socket_connection:

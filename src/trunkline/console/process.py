@@ -123,7 +123,8 @@ def _end_with_input() -> None:
 def _open_port(address: tuple[str, int], timeout: float) -> socket.socket:
     """Listens on the port, so that connections are accepted as soon as the log names the address. Tries again for
     `timeout` seconds, then raises AddressInUse."""
-    is_ipv6, until = ":" in address[0], time.monotonic() + timeout
+    is_ipv6 = ":" in address[0]
+    until = time.monotonic() + timeout
     while True:
         try:
             family = socket.AF_INET6 if is_ipv6 else socket.AF_INET

@@ -51,14 +51,17 @@ class NodeReader:
     state, has changed. The methods raise TrunklineError."""
 
     def __init__(self, client: Client) -> None:
-        self._client, self._lock = client, Lock()
-        self._read_at, self._known = -1.0, dict[object, Future[Any]]()
+        self._client = client
+        self._lock = Lock()
+        self._read_at = -1.0
+        self._known: dict[object, Future[Any]] = {}
         self._duration = 0.0
 
     def take_duration(self) -> float:
         """Seconds that reading has taken since the last call."""
         with self._lock:
-            duration, self._duration = self._duration, 0.0
+            duration = self._duration
+            self._duration = 0.0
         return duration
 
     def result(self, read_at: float, method: Callable[[Client], T]) -> T:
@@ -89,7 +92,9 @@ class NodeReader:
         for kind, key in ids:
             # An override is read with its address.
             by_kind.setdefault("address" if kind == "override" else kind, []).append(key)
-        documents, rows, revision = dict(state.documents), dict[DocumentId, ObjectStatus](), state.revision
+        documents = dict(state.documents)
+        rows: dict[DocumentId, ObjectStatus] = {}
+        revision = state.revision
         for kind, keys in by_kind.items():
             for first in range(0, len(keys), MAX_KEYS):
                 found = self._client.dependencies(kind, keys[first : first + MAX_KEYS])
@@ -102,8 +107,10 @@ class NodeReader:
         """The result of `read`, which is called once for all pages that ask for the same."""
         with self._lock:
             if read_at != self._read_at:
-                self._read_at, self._known = read_at, {}
-            known, is_first = self._known, what not in self._known
+                self._read_at = read_at
+                self._known = {}
+            known = self._known
+            is_first = what not in self._known
             result: Future[T] = known.setdefault(what, Future())
             while len(known) > MAX_RESULTS:
                 del known[next(iter(known))]
@@ -133,9 +140,11 @@ class Meter:
     """Reads the node's counters. `read` can be called from any thread."""
 
     def __init__(self, client: Client) -> None:
-        self._client, self._lock = client, Lock()
+        self._client = client
+        self._lock = Lock()
         self._last: Traffic | None = None
-        self._at, self._rates = 0.0, Rates()
+        self._at = 0.0
+        self._rates = Rates()
 
     def read(self) -> Rates:
         """The rates since the last call; unknown if that was long ago. Raises TrunklineError."""
@@ -143,7 +152,8 @@ class Meter:
             if (age := time.monotonic() - self._at) >= FRESH:
                 counters = self._client.traffic()
                 self._rates = rates(self._last, counters) if self._last and age < OUTDATED else Rates()
-                self._last, self._at = counters, time.monotonic()
+                self._last = counters
+                self._at = time.monotonic()
             return self._rates
 
 
@@ -193,8 +203,10 @@ class RecentActivityReader:
     """`read` can be called from any thread."""
 
     def __init__(self, client: Client) -> None:
-        self._client, self._lock = client, Lock()
-        self._seen, self._revision = -1.0, -1
+        self._client = client
+        self._lock = Lock()
+        self._seen = -1.0
+        self._revision = -1
         self._recent = RecentActivity()
 
     def read(self, seen: float, revision: int) -> RecentActivity:
@@ -207,12 +219,14 @@ class RecentActivityReader:
             is_logged = time.time() - seen >= LOG_DELAY
             if self._revision >= 0 and not is_logged:
                 return self._recent
-            switches, writes = self._recent.switches, self._recent.writes
+            switches = self._recent.switches
+            writes = self._recent.writes
             if revision != self._revision:
                 writes = tuple(self._client.history(limit=MAX_ENTRIES, changes=MAX_CHANGES))
             if seen != self._seen:
                 switches = tuple(self._client.log(LoggedMoment, limit=MAX_ENTRIES))
-            self._revision, self._seen = revision, seen if is_logged else -1.0
+            self._revision = revision
+            self._seen = seen if is_logged else -1.0
             if (switches, writes) != (self._recent.switches, self._recent.writes):
                 self._recent = RecentActivity(switches, writes)
             return self._recent

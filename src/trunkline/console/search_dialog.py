@@ -155,7 +155,8 @@ Match = tuple[str, ObjectStatus | ZoneStatus]
 def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> list[Match]:
     """Documents of the node with that text in their name, endpoint or remark, those that begin with it among them.
     If there are none, those whose rows in lists show it. Raises TrunklineError."""
-    text, found = text.strip(), list[Match]()
+    text = text.strip()
+    found: list[Match] = []
     for kind, shape in TYPES.items() if text else ():
         order = "" if kind == "zone" else "key"
         page = reader.statuses(state.read_at, shape, limit=LIMIT, order=order, contains=text)
@@ -198,7 +199,8 @@ def _rank(name: str, text: str) -> tuple[int, int]:
 
 
 def _document(t: Translator, kind: str, row: ObjectStatus | ZoneStatus) -> Result:
-    key, endpoint = row_key(row), row.endpoint if isinstance(row, AddressStatus) else ""
+    key = row_key(row)
+    endpoint = row.endpoint if isinstance(row, AddressStatus) else ""
     return Result(display_name(kind, key), kind_name(t, kind), endpoint, object_path(kind, key))
 
 

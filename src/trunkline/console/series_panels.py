@@ -48,7 +48,9 @@ class RangedChart:
     nothing if there is no data."""
 
     def __init__(self, ctx: PageContext, head: ui.element, read: Callable[[str], Markup], nothing: str = "") -> None:
-        self._ctx, self._read, t = ctx, read, ctx.t
+        self._ctx = ctx
+        self._read = read
+        t = ctx.t
         self._range: str = DEFAULT_RANGE
         titles = t("1 h"), t("24 h"), t("7 d"), t("30 d")
         with head, named(ui.element("div"), t("Time range")).classes("ranges").props("role=group"):
@@ -111,7 +113,8 @@ def draw_queries_of(ctx: PageContext, key: str) -> None:
 
 def draw_traffic(session: DraftSession, id: DocumentId) -> None:
     """The queries that an address or a pool gets, now and over time."""
-    ctx, t = session.ctx, session.ctx.t
+    ctx = session.ctx
+    t = session.ctx.t
     RangedChart(ctx, _heading(t("Traffic")), partial(queries_to, ctx.client, t, id))
     draw_present_traffic(ctx, id)
 
@@ -129,7 +132,8 @@ def draw_present_traffic(ctx: PageContext, id: DocumentId) -> None:
 
 def draw_uptime(session: DraftSession, id: DocumentId) -> None:
     """Latency and uptime of an address, of all monitors and locations together."""
-    ctx, t = session.ctx, session.ctx.t
+    ctx = session.ctx
+    t = session.ctx.t
     read = partial(checks_of, ctx.client, t, id[1])
     RangedChart(ctx, _heading(t("Latency and uptime")), read, t("No checks were counted yet."))
 
@@ -176,7 +180,8 @@ def checks_of(client: Client, t: Translator, address: str, within: str) -> Marku
     day = client.series([SeriesKind.ADDRESS_LATENCY, SeriesKind.ADDRESS_UPTIME], [address], within=within)
     series = {one.kind: one.values for one in day.series}
     latency = [None if one is None else 1000 * one for one in series.get(SeriesKind.ADDRESS_LATENCY, ())]
-    chart, uptime = Markup(), series.get(SeriesKind.ADDRESS_UPTIME)
+    chart = Markup()
+    uptime = series.get(SeriesKind.ADDRESS_UPTIME)
     if any(one is not None for one in latency):
         chart = time_chart(t, day, [Curve(t("Latency"), latency)], [], lambda ms: t("{value} ms", value=rate_text(ms)))
     return join_markup(chart, *uptime_strip(t, day, uptime) if uptime else ())

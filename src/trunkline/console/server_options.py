@@ -32,7 +32,8 @@ async def draw_server_options(ctx: PageContext) -> None:
     except TrunklineError as error:
         Text("p", ctx.t.refusal(error), "refused")
         return
-    t, may = ctx.t, ctx.has_role("admin")
+    t = ctx.t
+    may = ctx.has_role("admin")
     Text("p", t("These settings apply to all nodes. Empty fields have their default."), "quiet")
     if not may:
         Text("p", t("Only admins can change them."), "quiet")
@@ -54,7 +55,8 @@ class _Form:
     """An input for each field, and a panel for each section of the document."""
 
     def __init__(self, ctx: PageContext, body: Json, *, may: bool) -> None:
-        self._ctx, self._t = ctx, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
         self.fields = Fields(ctx.t)
         self._readers: dict[str, Callable[[], Json]] = {}
         schemas = setting_fields()
@@ -69,11 +71,10 @@ class _Form:
 
     def _draw(self, path: str, schema: Schema, value: Json) -> ui.select | ui.input:
         """A new field without a label is called by its name, so that the page works all the same."""
-        t, default = self._t, input_text(schema.default)
-        label, hint = (
-            t(LABELS[path]) if path in LABELS else field_label(t, path.rpartition(".")[2]),
-            t(schema.description),
-        )
+        t = self._t
+        default = input_text(schema.default)
+        label = t(LABELS[path]) if path in LABELS else field_label(t, path.rpartition(".")[2])
+        hint = t(schema.description)
         if schema.type in ("integer", "number") and default:
             hint = t("{hint}; default: {value}", hint=hint, value=default)
         if (choices := self._choices(path, schema, value)) is not None:

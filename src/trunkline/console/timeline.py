@@ -64,7 +64,8 @@ def read_timeline(
     """The newest entries that match, each as it is shown. Stops early if no longer wanted. Raises TrunklineError."""
     logs = {"alerts": _alerts, "switches": _answers, "standings": _health, "writes": _writes}
     entries = merge(*(logs[log](client, query) for log in query.logs), key=lambda one: one.at, reverse=True)
-    others, sought = [replace(t, language=one) for one in LANGUAGES if one != t.language], _folded(query.text)
+    others = [replace(t, language=one) for one in LANGUAGES if one != t.language]
+    sought = _folded(query.text)
 
     def matches(entry: Entry, shown: Markup) -> bool:
         return not sought or sought in _text(shown) or any(sought in _text(entry.draw(one)) for one in others)
@@ -83,7 +84,8 @@ def _folded(text: str) -> str:
 
 
 def _batches(read: Callable[..., Sequence[T]], query: Query) -> Iterator[Sequence[T]]:
-    before, limit = None, FIRST_BATCH
+    before = None
+    limit = FIRST_BATCH
     while found := read(limit=limit, before=before, since=query.since, until=query.until):
         yield found
         if len(found) < limit:
@@ -120,7 +122,8 @@ def _writes(client: Client, query: Query) -> Iterator[Entry]:
     """Of a write with more documents than are listed, a search lists those that have the text in their name."""
     read = partial(client.history, changes=MAX_LISTED)
     for writes in _batches(read, query):
-        large, named = [one for one in writes if one.left_out], dict[int, HistoryEntry]()
+        large = [one for one in writes if one.left_out]
+        named: dict[int, HistoryEntry] = {}
         if large and (text := query.text.strip()):
             found = read(contains=text, before=large[0].revision + 1, since=large[-1].at, limit=len(writes))
             named = {one.revision: one for one in found}

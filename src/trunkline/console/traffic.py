@@ -65,7 +65,8 @@ def _row(t: Translator, kind: str, load: Load, top: float) -> Markup:
     rates = join_markup(
         "" if load.then is None else f"{rate_text(load.now)} → ", html_tag("b", {}, rate_text(load.rate))
     )
-    kept, moved = min(load.now, load.rate), abs(load.rate - load.now)
+    kept = min(load.now, load.rate)
+    moved = abs(load.rate - load.now)
     parts = ("load-kept", kept), ("load-gained" if load.rate > load.now else "load-lost", moved)
     bars = (
         html_tag("span", {"class": name, "style": f"width: {100 * rate / top:.1f}%"}) for name, rate in parts if rate

@@ -29,13 +29,15 @@ DS_CACHED = 86_400
 
 def signing_status(node: Node, name: str) -> ZoneSigningStatus:
     """According to the newest documents; raises NotFound."""
-    config, now = node.config, time.time()
+    config = node.config
+    now = time.time()
     zone = parent_zone.hosted_zone(config, name)
     keys = parent_zone.keys_in_use(config, zone)
     reason = parent_zone.signing_step(zone, keys, config, now)
     if keys is None:
         return ZoneSigningStatus(name, False, None, None, (), str(reason), reason)
-    origin, usable = text_to_wire(name), ds_from(keys, zone, config)
+    origin = text_to_wire(name)
+    usable = ds_from(keys, zone, config)
     found = tuple(
         KeyStatus(key.tag, key.made, ds_text(key.ds(origin) or b""), key.dnskey_text, key.ends) for key in keys.keys
     )

@@ -89,7 +89,8 @@ def _summed_up(switches: Sequence[LogEntry]) -> LogEntry:
 
 def _moment(entry: LogEntry, first: str) -> LoggedMoment:
     def changed(group: Mapping[str, Any]) -> ChangedAnswers:
-        names, reason = group["access_domains"], read_reason(group["reason"], group["because"])
+        names = group["access_domains"]
+        reason = read_reason(group["reason"], group["because"])
         listed = sorted(names, key=lambda name: first not in name) if first else names
         answers = group["line"], tuple(group["before"]), tuple(group["after"])
         return ChangedAnswers(*answers, group["because"], reason, len(names), tuple(listed[:most]))
@@ -120,7 +121,8 @@ async def history(node: Node, *, reader: Role, changes: int | None = None, **wan
 def _shortened(change: RecordedChange) -> RecordedChange:
     """The change without the fields that are the same before and after. Required ones stay, so that the documents are
     valid, and the defaults of missing fields are known."""
-    before, after = change.before, change.after
+    before = change.before
+    after = change.after
     if before is None or after is None:
         return change
     kept = {name for name in {**before, **after} if before.get(name) != after.get(name)}

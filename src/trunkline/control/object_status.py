@@ -46,7 +46,8 @@ _REASON = Reason("not_checked")
 def monitor(node: Node, name: str) -> MonitorStatus:
     """A monitor with the results of its checks."""
     config = node.published.compiled.config
-    one, results = config.monitors[name], _results(node, config, name)
+    one = config.monitors[name]
+    results = _results(node, config, name)
     return MonitorStatus(
         name=name,
         protocol=one.protocol,
@@ -65,7 +66,8 @@ def address(node: Node, name: str) -> AddressStatus:
     published = node.published
     config = published.compiled.config
     status = published.dead_ends.addresses.get(name) or published.availability.addresses[name]
-    one, held = config.addresses[name], _held(node, name)
+    one = config.addresses[name]
+    held = _held(node, name)
     reason = several([status.reason, held]) if held else status.reason
     tasks = tuple(_task(node, task) for task in tasks_of(one, config))
     return AddressStatus(
@@ -115,7 +117,8 @@ def domain_dependencies(node: Node, key: str) -> tuple[object, ...] | None:
     a failover takes, and zones whether a CNAME record leads somewhere.
     """
     compiled = node.published.compiled
-    choices, config = compiled.choices.get(key), compiled.config
+    choices = compiled.choices.get(key)
+    config = compiled.config
     dead_end = node.published.dead_ends.access_domains.get(key)
     return None if choices is None else (choices, config.access_domains[key], config.monitors, dead_end)
 
@@ -178,7 +181,8 @@ STATUSES: Mapping[str, tuple[type, Callable[[Node, str], object]]] = {
 
 def monitor_statuses(node: Node) -> Mapping[str, Status]:
     """The health of every monitor. Thread-safe."""
-    config, by_health = node.published.compiled.config, {one: Status(one, True, _REASON) for one in Health}
+    config = node.published.compiled.config
+    by_health = {one: Status(one, True, _REASON) for one in Health}
     by_health[Health.EXCEPTIONAL] = Status(Health.EXCEPTIONAL, False, _REASON)
     return {name: by_health[_health(_results(node, config, name))] for name in config.monitors}
 
@@ -222,7 +226,8 @@ def _lines(status: Status) -> tuple[LineHealth, ...]:
 
 def _held(node: Node, name: str) -> Reason | None:
     """What the checks of an address find now, if the brake keeps its earlier status in answers; otherwise None."""
-    held, judged = node.publisher.held, node.publisher.current.addresses.get(name)
+    held = node.publisher.held
+    judged = node.publisher.current.addresses.get(name)
     if held is None or judged is None or name not in held.statuses:
         return None
     return Reason("held_failing" if judged.health is Health.EXCEPTIONAL else "held_passing", cause=judged.reason)
@@ -242,7 +247,8 @@ def _task(node: Node, task: Task) -> TaskStatus:
 
 
 def _results(node: Node, config: Config, name: str) -> Counter[TaskState]:
-    verdicts, one = node.health.verdicts, config.monitors[name]
+    verdicts = node.health.verdicts
+    one = config.monitors[name]
     return Counter(
         verdicts.get(Task(address, name, one.port_for(ref.port)), UNKNOWN).state
         for address in config.addresses_of_monitor.get(name, ())

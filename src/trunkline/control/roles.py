@@ -51,7 +51,8 @@ def refusal(holder: Holder, wanted: Set[Role], changes: Parameter | None = None)
     """The error for a holder whose role is not sufficient, with the least role that is. Only admins create tokens.
     `changes` names the documents that it may not change."""
     least = next(role for role in Role if role in wanted)
-    cause, role = _reason(holder.role, least, changes), Reason(f"role_{holder.role}")
+    cause = _reason(holder.role, least, changes)
+    role = Reason(f"role_{holder.role}")
     advice = Reason("ask_admin") if least is Role.ADMIN else Reason("ask_for_token", wanted=least.value)
     return Forbidden(Reason("role_refused", name=holder.name, role=role, cause=cause, advice=advice))
 

@@ -67,7 +67,8 @@ def problems(node: Node) -> tuple[ProblemStatus, ...]:
 
 def brake_status(node: Node) -> BrakeStatus:
     """What the brake holds, and its settings."""
-    held, brake = node.publisher.held, node.config.settings.brake
+    held = node.publisher.held
+    brake = node.config.settings.brake
     if held is None:
         return BrakeStatus(False, None, "", None, (), brake.per_cent, brake.window)
     return BrakeStatus(
@@ -118,7 +119,8 @@ def status_counts(node: Node) -> dict[str, StatusCount]:
         published = node.published
     except NotReady:
         return {}
-    addresses, pools = published.availability.addresses, published.availability.pools
+    addresses = published.availability.addresses
+    pools = published.availability.pools
     return {
         SECTION_OF[Address.kind]: _status_count((one, 1) for one in addresses.values()),
         SECTION_OF[Pool.kind]: _status_count((one, 1) for one in pools.values()),
@@ -171,7 +173,8 @@ class IncidentReader:
     """Finds the incidents once for each published state, however many clients read them."""
 
     def __init__(self) -> None:
-        self._lock, self._found = asyncio.Lock(), Latest[tuple[Incident, ...]]()
+        self._lock = asyncio.Lock()
+        self._found = Latest[tuple[Incident, ...]]()
 
     async def read(self, node: Node, most: int) -> Incidents:
         """The worst incidents, at most so many. Raises NotReady before the first publication."""

@@ -23,11 +23,13 @@ def present_loads(
             if (kind, name) not in published.compiled.config.documents:
                 raise NotFound(Reason("not_found", kind=kind, name=name))
     counted = meter.read()
-    config, now = published.compiled.config, divide(counted.counts, published.compiled, published.compiler.table)
+    config = published.compiled.config
+    now = divide(counted.counts, published.compiled, published.compiler.table)
     if addresses or pools:
         addresses = [*addresses, *(ref.address for pool in pools for ref in config.pools[pool].addresses)]
     else:
-        addresses, pools = now.addresses, now.pools
+        addresses = now.addresses
+        pools = now.pools
     return Loads(
         round(counted.seconds, 1),
         _largest_first(

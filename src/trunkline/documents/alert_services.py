@@ -73,8 +73,10 @@ def channel_url(typed: str, secret: str = "") -> str:
 
     Apprise URLs stay as they are. Raises ValueError with a Reason if the URL is not complete.
     """
-    typed, secret = typed.strip(), secret.strip()
-    url, service = _split(typed), service_of(typed)
+    typed = typed.strip()
+    secret = secret.strip()
+    url = _split(typed)
+    service = service_of(typed)
     if not service or "://" not in typed:
         raise ValueError(Reason("no_service_url"))
     if url.scheme not in ("http", "https"):
@@ -95,7 +97,8 @@ def mail_url(recipients: str, through: MailServer) -> str:
     The sender is the user if that is an address, otherwise the first recipient. Raises ValueError with a Reason.
     """
     addresses = [one for one in re.split(r"[\s,;，；]+", recipients) if one]
-    user, server = through.user.strip(), _split(f"//{through.server.strip()}")
+    user = through.user.strip()
+    server = _split(f"//{through.server.strip()}")
     if not addresses or not all(re.fullmatch(r"[^@/?&]+@[^@/?&]+", one) for one in addresses):
         raise ValueError(Reason("no_mail_address"))
     if not server.hostname or server.path:
@@ -111,7 +114,8 @@ def mail_url(recipients: str, through: MailServer) -> str:
 def describe(stored: str) -> tuple[str, str]:
     """The service of a stored channel, as `service_of` returns it, and its URL as the service shows it, without
     secrets."""
-    url, service = _split(stored), service_of(stored)
+    url = _split(stored)
+    service = service_of(stored)
     host = url.netloc.rpartition("@")[2]
     if service in CHATS:
         return service, _without_token(stored, service)

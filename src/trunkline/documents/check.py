@@ -212,7 +212,8 @@ def _of_mixed_types(domain: SteeringSettings, config: Config) -> FieldProblems:
     of_names = [(index, pool.name) for index, pool in pools if pool.type == "domain"]
     of_addresses = [(index, pool.name) for index, pool in pools if pool.type != "domain"]
     if of_names and of_addresses:
-        (index, name), (other_index, other) = of_addresses[0], of_names[0]
+        (index, name) = of_addresses[0]
+        (other_index, other) = of_names[0]
         policies = tuple(name for name, policy in all_policies().items() if not policy.several)
         reason = Reason("pools_of_two_types", policy=domain.policy, name=name, other=other, policies=policies)
         yield FieldProblem(f"pools.{max(index, other_index)}.pool", reason)

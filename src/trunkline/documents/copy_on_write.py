@@ -64,7 +64,8 @@ def is_copy(before: Mapping[K, V], after: Mapping[K, V]) -> bool:
 
 
 def _merged(base: Mapping[K, V], changes: Mapping[K, V | _Mark]) -> dict[K, V]:
-    found, removed = {**base, **changes}, _Mark.REMOVED
+    found = {**base, **changes}
+    removed = _Mark.REMOVED
     for key in [key for key, value in changes.items() if value is removed]:
         del found[key]
     return cast(dict[K, V], found)
@@ -76,7 +77,9 @@ class _ChangedMapping(Mapping[K, V]):
     __slots__ = ("_base", "_changes", "_length")
 
     def __init__(self, base: Mapping[K, V], changes: Mapping[K, V | _Mark], length: int) -> None:
-        self._base, self._changes, self._length = base, changes, length
+        self._base = base
+        self._changes = changes
+        self._length = length
 
     def __getitem__(self, key: K) -> V:
         found = self._changes.get(key, _Mark.UNCHANGED)

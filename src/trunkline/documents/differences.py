@@ -48,7 +48,8 @@ def body_changes(kind: str, before: Mapping[str, Any] | None, after: Mapping[str
             return [*field_changes(*(KINDS[kind].model_validate(body) for body in (before, after)))]
         except ValidationError:
             pass
-    old, new = before or {}, after or {}
+    old = before or {}
+    new = after or {}
     names = [name for name in {**old, **new} if old.get(name) != new.get(name)]
     return [FieldChange(name, *(hidden_field(name, side.get(name)) for side in (old, new))) for name in names]
 
@@ -96,8 +97,10 @@ def _details(value: Mapping[str, Any] | Sequence[Any]) -> str:
 
 
 def _entries(before: Sequence[Any], after: Sequence[Any]) -> str:
-    old, new = set(map(str, before)), set(map(str, after))
-    added, removed = [one for one in after if str(one) not in old], [one for one in before if str(one) not in new]
+    old = set(map(str, before))
+    new = set(map(str, after))
+    added = [one for one in after if str(one) not in old]
+    removed = [one for one in before if str(one) not in new]
     parts = [f"{sign} {value_text(some)}" for sign, some in (("+", added), ("-", removed)) if some]
     return "; ".join(parts) or "order changed"
 
@@ -105,7 +108,8 @@ def _entries(before: Sequence[Any], after: Sequence[Any]) -> str:
 def _of_parts(prefix: str, before: Part, after: Part) -> Iterator[FieldChange]:
     fields = {**type(before).model_fields, **type(after).model_fields}
     for name in [name for name, field in fields.items() if not field.exclude]:
-        old, new = getattr(before, name, None), getattr(after, name, None)
+        old = getattr(before, name, None)
+        new = getattr(after, name, None)
         if old == new:
             continue
         if name in RECORD_FIELDS and isinstance(before, Zone) and isinstance(after, Zone):
@@ -134,11 +138,13 @@ def _of_values(field: str, old: Any, new: Any) -> Iterator[FieldChange]:
 
 def _of_members(field: str, old: Sequence[Part], new: Sequence[Part]) -> Iterator[FieldChange]:
     """Leaves out serials that only repeat the position in the list, unless the order of remaining members changes."""
-    before, after = _by_name(old), _by_name(new)
+    before = _by_name(old)
+    after = _by_name(new)
     same_order = [name for name in before if name in after] == [name for name in after if name in before]
     unnumbered = same_order and _are_numbered(old) and _are_numbered(new)
     for name in {**before, **after}:
-        one, other = before.get(name), after.get(name)
+        one = before.get(name)
+        other = after.get(name)
         if one is None or other is None:
             yield FieldChange(f"{field}.{name}", _body(one, len(old)), _body(other, len(new)))
         elif one != other:
@@ -174,9 +180,11 @@ def _body(member: Part | None, last: int) -> Any:
 def _of_records(before: Zone, after: Zone, field: str) -> Iterator[FieldChange]:
     sides = getattr(before, field), getattr(after, field)
     removed, added = changed_records(*sides) if before.ttl == after.ttl else sides
-    old, new = _record_sets(before, removed), _record_sets(after, added)
+    old = _record_sets(before, removed)
+    new = _record_sets(after, added)
     for name in sorted(old.keys() | new.keys()):
-        (ttl, data), (new_ttl, new_data) = old.get(name, (None, None)), new.get(name, (None, None))
+        (ttl, data) = old.get(name, (None, None))
+        (new_ttl, new_data) = new.get(name, (None, None))
         if data != new_data:
             yield FieldChange(name, data, new_data)
         if data and new_data and ttl != new_ttl:

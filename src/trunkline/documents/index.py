@@ -62,7 +62,8 @@ class Index:
             by_kind.setdefault(kind, {})[key] = document
         for kind, key in removed:
             by_kind.setdefault(kind, {})[key] = None
-        kinds, referrers = dict(self.kinds), dict(self.referrers)
+        kinds = dict(self.kinds)
+        referrers = dict(self.referrers)
         for kind, changes in by_kind.items():
             before = self.kinds.get(kind, {})
             written = {key: document for key, document in changes.items() if document is not None}
@@ -79,7 +80,8 @@ class Index:
 
 def _update_referrers(before: Referrers, updates: Iterable[tuple[Collection[str], Collection[str], str]]) -> Referrers:
     """Applies updates: the names in the old and in the new references of a document, and its key."""
-    removed, added = defaultdict[str, set[str]](set), defaultdict[str, list[str]](list)
+    removed = defaultdict[str, set[str]](set)
+    added = defaultdict[str, list[str]](list)
     for old, new, referrer in updates:
         if old is new:  # the same settings
             continue
@@ -91,7 +93,8 @@ def _update_referrers(before: Referrers, updates: Iterable[tuple[Collection[str]
                 added[target].append(referrer)
     found: dict[str, tuple[str, ...]] = {}
     for target in {**removed, **added}:
-        kept, gone = before.get(target, ()), removed.get(target)
+        kept = before.get(target, ())
+        gone = removed.get(target)
         found[target] = (*([one for one in kept if one not in gone] if gone else kept), *added.get(target, ()))
     put = {target: referrers for target, referrers in found.items() if referrers}
     return with_changes(before, put, found.keys() - put.keys())

@@ -130,7 +130,8 @@ class Availability:
 
         `keys` must contain all documents that changed, and all that refer to them.
         """
-        changed, kept = {name for kind, name in keys if kind == Address.kind}, config.addresses
+        changed = {name for kind, name in keys if kind == Address.kind}
+        kept = config.addresses
         found = {name: address_status(kept[name], config, verdicts) for name in changed if name in kept}
         addresses = with_changes(self.addresses, found, changed - found.keys())
         concerned = {name for kind, name in keys if kind == Pool.kind}
@@ -151,7 +152,8 @@ class _Seen(Mapping[str, Status]):
     """Statuses after a function, which is applied when someone asks."""
 
     def __init__(self, statuses: Mapping[str, Status], see: Callable[[Status], Status]) -> None:
-        self._statuses, self._see = statuses, see
+        self._statuses = statuses
+        self._see = see
 
     def __getitem__(self, name: str) -> Status:
         return self._see(self._statuses[name])
@@ -165,7 +167,8 @@ class _Seen(Mapping[str, Status]):
 
 def tasks_of(address: Address, config: Config) -> tuple[Task, ...]:
     """The health tasks of an address: one for each of its monitors and ports."""
-    name, monitors = address.name, config.monitors
+    name = address.name
+    monitors = config.monitors
     return tuple([Task(name, ref.monitor, monitors[ref.monitor].port_for(ref.port)) for ref in address.monitors])
 
 
@@ -230,7 +233,8 @@ def _address_status(
 
 
 def _forced(override: Override, failing: Reason | None) -> Reason:
-    by, why = override.by or None, override.reason
+    by = override.by or None
+    why = override.reason
     if override.state != "drain":
         return Reason("forced", state=override.state, by=by, why=why, cause=failing)
     return Reason("draining", at=override.since or None, by=by, why=why, cause=failing)
@@ -341,7 +345,8 @@ class DomainStatuses(Mapping[str, Status]):
     settings. Some have a `given` one."""
 
     def __init__(self, config: Config, pools: Mapping[str, Status], given: Mapping[str, Status] | None = None) -> None:
-        self._domains, self._given = config.access_domains, given or {}
+        self._domains = config.access_domains
+        self._given = given or {}
         self._status_of = cache(lambda settings: domain_status(settings, config, pools))
 
     def __getitem__(self, key: str) -> Status:

@@ -17,7 +17,8 @@ ByLine = tuple[tuple[str, T], ...]
 
 def lines_of_location(name: str, config: Config) -> tuple[str, ...]:
     """The lines that a location is on, without `default`: those in its document, or else those of its address."""
-    declared, found = config.location_documents.get(name), config.found_lines.get(name)
+    declared = config.location_documents.get(name)
+    found = config.found_lines.get(name)
     return chain(*declared.lines)[:-1] if declared and declared.lines else found.lines if found else ()
 
 

@@ -127,11 +127,13 @@ def alert_event(kind: Subject, before: StatusRecord | None, after: StatusRecord 
     """
     if before is None or after is None or not (before.enabled and after.enabled):
         return None
-    was, now = _rank(kind, before), _rank(kind, after)
+    was = _rank(kind, before)
+    now = _rank(kind, after)
     if now and before.planned and not after.planned:
         was = 0
     if was == now == _SOME_LINES:
-        was, now = _newly_down(after, before), _newly_down(before, after)
+        was = _newly_down(after, before)
+        now = _newly_down(before, after)
         was = was and not now
         if _only_wider_lines_differ(before, after) and (not now or _is_stale(before) != _is_stale(after)):
             return None
@@ -202,7 +204,9 @@ def alert_message(
 ) -> AlertReasons:
     """The most important first, because short messages lose the end. `flapping` is the number of seconds for which no
     alert follows."""
-    (kind, key), is_problem, count = change.subject, change.event in BAD, impact.without_server
+    (kind, key) = change.subject
+    is_problem = change.event in BAD
+    count = impact.without_server
     title = _flapping_title(change) if flapping else _title(change, impact)
     lines = (
         impact.effect,
@@ -273,7 +277,8 @@ _TITLES = {
 }
 
 
-_SOME_LINES, _DOWN = 2, 3
+_SOME_LINES = 2
+_DOWN = 3
 
 
 def _rank(kind: Subject, status: StatusRecord) -> int:

@@ -134,7 +134,8 @@ class HealthState:
     def unconfirmed(self, expected: Mapping[Task, ExpectedTask]) -> frozenset[Task]:
         """Those of these tasks that would be down only because the present ones are, which send another request or have
         another endpoint; may be called from another thread."""
-        known, before = dict(self.verdicts), dict(self._expected)
+        known = dict(self.verdicts)
+        before = dict(self._expected)
         origin = {**{task: task for task in expected if task in before}, **self._predecessors(expected)}
         return frozenset(
             task
@@ -157,7 +158,8 @@ class HealthState:
 
     def verdict_at(self, task: Task, now: float) -> Verdict:
         """The verdict at a time. It can differ from that in `verdicts` because reports have expired since."""
-        reports, expected = self.reports.get(task), self._expected.get(task)
+        reports = self.reports.get(task)
+        expected = self._expected.get(task)
         if not (reports and expected):
             return UNKNOWN
         return expected.verdict(tuple(reports.values()), self.verdicts.get(task, UNKNOWN), now)
@@ -178,7 +180,8 @@ class HealthState:
 
     def reports_on(self, task: Task, now: float) -> tuple[tuple[Report, bool], ...]:
         """The latest report of each location on that task, ordered by location, and whether it still counts."""
-        expected, reports = self._expected.get(task), self.reports.get(task, {})
+        expected = self._expected.get(task)
+        reports = self.reports.get(task, {})
         places = expected.places if expected else frozenset[str]()
         return tuple((one, counts(one, now, places)) for _, one in sorted(reports.copy().items()))
 

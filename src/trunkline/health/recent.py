@@ -82,12 +82,15 @@ class _Checks:
     __slots__ = ("at", "counts", "latencies", "states")
 
     def __init__(self) -> None:
-        self.at, self.latencies, self.states = array("d"), array("f"), array("b")
+        self.at = array("d")
+        self.latencies = array("f")
+        self.states = array("b")
         self.counts = CheckCounts()
 
     def add(self, at: float, latency: float | None, state: TaskState) -> None:
         checks, up, answered, total = self.counts
-        is_up, is_answered = state is not TaskState.ALERT, latency is not None
+        is_up = state is not TaskState.ALERT
+        is_answered = latency is not None
         self.counts = CheckCounts(checks + 1, up + is_up, answered + is_answered, total + (latency or 0.0))
         if len(self.at) == KEPT:
             del self.at[0], self.latencies[0], self.states[0]

@@ -133,7 +133,8 @@ def judge(
     judged = [report for report in reports if report.state is not TaskState.NO_DATA]
     chosen = [report for report in judged if report.place in places]
     fresh = [report for report in chosen if counts(report, now, places)]
-    counted, stale = fresh or chosen or judged, not fresh
+    counted = fresh or chosen or judged
+    stale = not fresh
     if not counted:
         return next((Verdict(TaskState.NO_DATA, report.reason) for report in reports if report.unable), UNKNOWN)
     failed = [report for report in counted if report.state is TaskState.ALERT]

@@ -51,7 +51,8 @@ def read_cidr(path: Path, options: ImportOptions, progress: Progress) -> Iterato
         default = facts_of_line(options.line) if options.line else NO_FACTS
     except ValueError as error:
         raise LayerRefused(path.name, str(error)) from error
-    rows, header = _Rows(default), _header(path)
+    rows = _Rows(default)
+    header = _header(path)
     read = read_lines(path, progress, lambda line: [] if header and line.strip() == header else rows.of_line(line))
     yield from chain.from_iterable(read)
     options.notices.extend(rows.notices())
@@ -92,8 +93,11 @@ class _Rows:
     """Converts the lines of a file to rows, and counts what it had to interpret."""
 
     def __init__(self, default: Facts) -> None:
-        self._default, self._syntax = default, ListSyntax()
-        self._corrected, self._first, self._ranges = 0, "", 0
+        self._default = default
+        self._syntax = ListSyntax()
+        self._corrected = 0
+        self._first = ""
+        self._ranges = 0
 
     def of_line(self, line: str) -> list[Row]:
         """The networks in a line, with what the line says about them."""
@@ -104,7 +108,8 @@ class _Rows:
         if not all(map(is_network, words[1:])):
             raise ValueError("this has more than a network and a line code")
         if code.isdecimal() and _is_prefix(words, code):
-            words, code = [f"{words[0]}/{code}"], ""
+            words = [f"{words[0]}/{code}"]
+            code = ""
         networks = self._networks(words)
         is_flag = code in _FLAGS and self._default is not NO_FACTS
         facts = facts_of_line(code) if code and not is_flag else self._default
@@ -239,7 +244,8 @@ class ListSyntax:
 
     def __init__(self) -> None:
         self._in_comment = False
-        self._present, self._list = "", ""
+        self._present = ""
+        self._list = ""
 
     def words(self, line: str) -> list[str]:
         """The networks in a line, with a code after them if there is one. Raises ValueError if they are excluded."""

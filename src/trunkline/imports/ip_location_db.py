@@ -27,7 +27,8 @@ def _row(text: str) -> Row | None:
     last, _, rest = more.partition(",")
     if not rest:
         raise ValueError("this row has fewer than three fields")
-    first, last = first.strip('" '), last.strip('" ')
+    first = first.strip('" ')
+    last = last.strip('" ')
     range_of = parse_numbers(first, last) if first.isdecimal() else parse_range(first, last)
     facts = _facts(rest)
     return (*range_of, facts) if facts else None

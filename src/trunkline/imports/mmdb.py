@@ -111,7 +111,8 @@ class _Records:
 def facts_of_record(record: Mapping[str, Any]) -> Facts:
     """The facts in the known fields of a record; raises ValueError for an invalid AS number."""
     asn = record.get("autonomous_system_number", record.get("asn"))
-    country, parts = record.get("country"), record.get("subdivisions")
+    country = record.get("country")
+    parts = record.get("subdivisions")
     part = parts[0] if isinstance(parts, list) and parts else record
     where = record.get("country_code") or _inner(country, "iso_code") or country
     province = _inner(part, "iso_code") or _inner(_inner(part, "names"), "en") or _inner(part, "state1")
@@ -184,7 +185,9 @@ def leaves(tree: Tree, progress: Progress) -> Iterator[tuple[int, int, int, int]
 
     In an IPv6 tree the network ::/96 has the data of IPv4. Raises ValueError for a tree with loops.
     """
-    content, nodes, width = tree.content, tree.nodes, tree.record_size // 4
+    content = tree.content
+    nodes = tree.nodes
+    width = tree.record_size // 4
     split = _SPLIT[tree.record_size]
     data = tree.size - nodes
     visited = 0
@@ -199,7 +202,8 @@ def leaves(tree: Tree, progress: Progress) -> Iterator[tuple[int, int, int, int]
                 raise ValueError("its search tree has loops")
             if visited % _PROGRESS_STEP == 0:
                 progress(visited * width, len(content))
-            at, free = record * width, free - 1
+            at = record * width
+            free = free - 1
             left, right = split(int.from_bytes(content[at : at + width], "big"))
             if right != nodes:
                 pending.append((right, first | 1 << free, free))

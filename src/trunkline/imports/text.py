@@ -209,7 +209,8 @@ def parse_numbers(first_text: str, last_text: str) -> tuple[int, int, int]:
         raise ValueError("these are not addresses")
     if max(len(first_text), len(last_text)) > 39:
         raise ValueError("this is not an address: the number is too large")
-    first, last = int(first_text), int(last_text)
+    first = int(first_text)
+    last = int(last_text)
     bits = 32 if max(first, last) <= _V4_LAST else 128
     if max(first, last) >> bits:
         raise ValueError("this is not an address: the number is too large")

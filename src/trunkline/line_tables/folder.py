@@ -41,7 +41,8 @@ class WaitingTable:
     since: float
 
 
-_IN_USE, _WAITING = TypeAdapter(InUse), TypeAdapter(WaitingTable)
+_IN_USE = TypeAdapter(InUse)
+_WAITING = TypeAdapter(WaitingTable)
 
 
 class Folder:

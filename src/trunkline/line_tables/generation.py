@@ -78,7 +78,8 @@ def write_generation(
         folder.mkdir(parents=True)
         write_file(folder / "table", table_to_bytes(table))
         for layer in layers:
-            content, name = layer_to_bytes(layer), f"{layer.name}.layer"
+            content = layer_to_bytes(layer)
+            name = f"{layer.name}.layer"
             if before is None or not _link_if_same(before / name, folder / name, content):
                 write_file(folder / name, content)
         write_file(folder / "made.json", [_INFO.dump_json(info)])

@@ -125,7 +125,8 @@ class LineTables:
         kept = tuple(number for number in self._in_use.kept if number != chosen.number)
         numbers = InUse(chosen.number, self.current.number, kept)
         self._folder.use(numbers)
-        self._in_use, self.current = numbers, chosen
+        self._in_use = numbers
+        self.current = chosen
         self._since = self._folder.in_use_since  # after `current`, because readers of both read the time first
         self._wait_with(None)
 
@@ -176,7 +177,9 @@ class LineTables:
 
     def begin_with_provinces(self) -> None:
         """Uses the embedded layer of provinces too. For new installations: elsewhere the operator decides about it."""
-        number, table, layers = self._folder.next_number(), with_provinces(), (provinces(),)
+        number = self._folder.next_number()
+        table = with_provinces()
+        layers = (provinces(),)
         info = new_info("first start", "trunkline", "", time.time(), table, layers)
         try:
             write_generation(self._folder.of(number), info, table, layers, None)
@@ -233,7 +236,8 @@ class LineTables:
 
 
 def _warn_if_outdated(loaded: LoadedTable) -> LoadedTable:
-    info, now = loaded.info, str(manifest()["version"])
+    info = loaded.info
+    now = str(manifest()["version"])
     if info and info.embedded != now:
         log.warning(
             f"the line table is based on the built-in table of {info.embedded}; this version has the table of {now}: "

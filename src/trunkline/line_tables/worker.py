@@ -55,7 +55,8 @@ def main() -> None:
     _end_with_the_node()
     resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY, MAX_MEMORY))
     os.nice(10)  # health checks of the node go first
-    folder, job_folder = Folder(Path(sys.argv[1])), Path(sys.argv[2])
+    folder = Folder(Path(sys.argv[1]))
+    job_folder = Path(sys.argv[2])
     request = REQUEST_JSON.validate_json((job_folder / "request.json").read_bytes())
     result = _run_or_explain(request, folder, job_folder)
     try:
@@ -145,7 +146,8 @@ def _build_table(request: JobRequest, folder: Folder, imported: Sequence[Layer])
     if request.dry_run or (found and not request.force) or _is_unchanged(table, imported, current, folder):
         return result
     _report("writing")
-    number, before = folder.next_number(), folder.in_use().current
+    number = folder.next_number()
+    before = folder.in_use().current
     info = generation.new_info(request.kind, request.by, request.why, request.at, table, imported)
     generation.write_generation(
         folder.of(number), info, table, imported, folder.of(before) if before != EMBEDDED else None

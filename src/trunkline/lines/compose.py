@@ -30,7 +30,10 @@ from trunkline.lines.networks import IPAddress
 from trunkline.lines.ranges import ClientClasses, Labels, Ranges, ranges_of
 from trunkline.lines.table import LineTable
 
-SPECIAL, SUPERNETS, ASN, COUNTRY = "special", "supernets", "asn", "country"
+SPECIAL = "special"
+SUPERNETS = "supernets"
+ASN = "asn"
+COUNTRY = "country"
 
 FactRanges = tuple[Sequence[int], "array[int]"]
 """The ranges of one address family: first addresses, and an index into a list of facts for each."""
@@ -111,11 +114,14 @@ def merge_layers(layers: Sequence[Layer]) -> Layer:
 def explain_layers(layers: Sequence[Layer], address: IPAddress) -> tuple[tuple[LayerMatch, ...], Facts]:
     """The layers that have facts about an address, the highest first, and the combined facts."""
     found = [(layer.name, layer.find(address)) for layer in layers]
-    known, decided_by = NO_FACTS, dict.fromkeys(LINE_FIELDS, "")
+    known = NO_FACTS
+    decided_by = dict.fromkeys(LINE_FIELDS, "")
     for name, statement in found:
-        before, known = known, combine_facts(name, statement.facts, known)
+        before = known
+        known = combine_facts(name, statement.facts, known)
         for field in LINE_FIELDS:
-            value, now = getattr(statement.facts, field), getattr(known, field)
+            value = getattr(statement.facts, field)
+            now = getattr(known, field)
             if now != getattr(before, field) or (value == now and name != SUPERNETS):
                 decided_by[field] = name
     filled = [field for field in LINE_FIELDS if getattr(known, field)]
@@ -139,7 +145,8 @@ def _add_supernet(supernet: Facts, below: Facts) -> Facts:
 
 def _overlay_all(layers: Sequence[Layer], half: int, below: FactRanges, known: dict[Facts, int]) -> FactRanges:
     """Puts layers on top of `below`, for IPv4 (`half` 0) or IPv6 (1). Adds new combinations of facts to `known`."""
-    result, facts = below, [*known]
+    result = below
+    facts = [*known]
     for layer in layers:
 
         def combined(above: int, below: int, layer: Layer = layer) -> int:
@@ -164,7 +171,8 @@ def _overlay(above: Ranges, below: FactRanges, combined: Callable[[int, int], in
     classes = array("I")
     results: dict[int, dict[int, int]] = {}
     above_starts = above.numbers()
-    at, end = 0, len(below_classes)
+    at = 0
+    end = len(below_classes)
     for index, first in enumerate(above_starts):
         after = above_starts[index + 1] if index + 1 < len(above_starts) else 1 << above.bits
         until = bisect_left(below_starts, after, at, end)

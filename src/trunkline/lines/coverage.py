@@ -61,12 +61,15 @@ class _Half:
     """One address family: addresses and prefixes per line, and the number of public and of unknown addresses."""
 
     def __init__(self, ranges: Ranges, classes: Sequence[Labels]) -> None:
-        sizes, prefixes, first = [0] * len(classes), [0] * len(classes), 0
+        sizes = [0] * len(classes)
+        prefixes = [0] * len(classes)
+        first = 0
         for after, client_class in zip(ranges.ends(), ranges.classes, strict=True):
             sizes[client_class] += after - first
             prefixes[client_class] += _prefixes(first, after)
             first = after
-        self.sizes, self.prefixes = Counter[str](), Counter[str]()
+        self.sizes = Counter[str]()
+        self.prefixes = Counter[str]()
         for lines, size, count in zip(classes, sizes, prefixes, strict=True):
             if size:
                 self.sizes.update(dict.fromkeys(lines, size))

@@ -91,7 +91,8 @@ def line_ranges(own: Mapping[str, Sequence[str]]) -> list[LineRange]:
 
     Raises DocumentError for an invalid prefix, and for the code of a system line.
     """
-    ranges, problems = list[LineRange](), list[Problem]()
+    ranges: list[LineRange] = []
+    problems: list[Problem] = []
     for code, cidrs in own.items():
         if find_line(code):
             problems.append(Problem(f"line {code}", "", Reason("system_line", name=code)))

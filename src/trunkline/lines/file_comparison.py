@@ -29,7 +29,8 @@ def compare_layer(ours: Sequence[Layer], theirs: Layer) -> FileComparison:
     the differences. A source that assigns Hong Kong, Macao and Taiwan to CN differs here, because they have lines of
     their own.
     """
-    known, claimed = merge_layers(ours), merge_layers((theirs, special()))
+    known = merge_layers(ours)
+    claimed = merge_layers((theirs, special()))
     fields: list[FieldAgreement] = []
     differences: list[Difference] = []
     for family, one, other in ((4, known.v4, claimed.v4), (6, known.v6, claimed.v6)):
@@ -51,7 +52,8 @@ def _compared(
             totals[both] += size
             if both not in largest_ranges or size > largest_ranges[both][0]:
                 largest_ranges[both] = size, first + size - 1
-    sizes, largest = Counter[Pair](), dict[Pair, tuple[int, int]]()
+    sizes = Counter[Pair]()
+    largest: dict[Pair, tuple[int, int]] = {}
     for (our_class, their_class), size in totals.items():
         for pair in _pairs(our_facts[our_class], their_facts[their_class]):
             sizes[pair] += size

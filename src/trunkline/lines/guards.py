@@ -58,9 +58,11 @@ def carriers() -> frozenset[str]:
 def _lost(diff: LineTableDiff) -> Iterator[tuple[float, str]]:
     """Each carrier that would lose too many addresses, and its share of all carriers' addresses; for the lines in
     WORLD, which are always checked, that share is 1."""
-    by_line, had = diff.by_line(), _had(diff)
+    by_line = diff.by_line()
+    had = _had(diff)
     for line in sorted((carriers() | WORLD) & by_line.keys()):
-        now, moved = diff.had.get(line, (0, 0)), by_line[line]
+        now = diff.had.get(line, (0, 0))
+        moved = by_line[line]
         for all_, own, lost, unit in zip(had, now, (moved.lost_v4, moved.lost_v6), _UNITS, strict=True):
             if own and (own - lost) < MIN_KEPT * own:
                 share = f"{_percent(own - lost, own)} of its {own:,} {unit}"

@@ -48,7 +48,8 @@ def read_resolvers(text: str, location: str) -> tuple[KnownResolver, ...]:
     `location` is the name of the file in error messages. Raises DocumentError with all invalid rows, and for a file
     without rows.
     """
-    found, problems = [], []
+    found = []
+    problems = []
     for number, row in _rows(text, location):
         resolver = KnownResolver(*((row.get(field) or "").strip() for field in ("address", "line", "name")))
         try:

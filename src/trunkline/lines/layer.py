@@ -147,7 +147,8 @@ class _Rows:
 
     def __init__(self, bits: int) -> None:
         self.bits = bits
-        self.firsts, self.lasts = _Addresses(bits), _Addresses(bits)
+        self.firsts = _Addresses(bits)
+        self.lasts = _Addresses(bits)
         self.classes = array("I")
         self.ascending = True
         self._after = 0
@@ -185,8 +186,10 @@ class _Rows:
 
 def _fill_gaps(bits: int, ranges: Iterable[tuple[int, int, int]]) -> Ranges:
     """Ranges without gaps from ascending ones (first, last, class). Gaps get class 0; equal neighbours are joined."""
-    starts, classes = _Addresses(bits), array("I")
-    after, before = 0, -1
+    starts = _Addresses(bits)
+    classes = array("I")
+    after = 0
+    before = -1
     for first, last, number in ranges:
         if first > after and before != 0:
             starts.append(after)

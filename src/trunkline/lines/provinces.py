@@ -56,4 +56,5 @@ def _within_carriers(rows: Iterable[Row], table: LineTable) -> Iterator[Row]:
             carrier = carriers[v4.classes[position]]
             if carrier and facts.evidence.partition(" (")[0] not in SEATS[carrier]:
                 yield 32, first, until, Facts(province=facts.province)
-            first, position = until + 1, position + 1
+            first = until + 1
+            position = position + 1

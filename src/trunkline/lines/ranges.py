@@ -30,7 +30,9 @@ def flatten(ranges: Iterable[tuple[int, int, str]]) -> list[Interval]:
     events = []
     for first, last, label in set(ranges):
         events += [(first, True, (last - first, label)), (last + 1, False, (last - first, label))]
-    found, active, since = list[Interval](), list[tuple[int, str]](), 0
+    found: list[Interval] = []
+    active: list[tuple[int, str]] = []
+    since = 0
     for address, opens, one_range in sorted(events):
         if active and address > since:
             labels = tuple(dict.fromkeys(label for _, label in active))
@@ -116,7 +118,8 @@ class Ranges:
     def cut(self, borders: Iterable[int]) -> Ranges:
         """Splits ranges so that one begins at each of `borders`, which are ascending addresses."""
         width = WORDS[self.bits]
-        starts, classes = array(self.starts.typecode), array(self.classes.typecode)
+        starts = array(self.starts.typecode)
+        classes = array(self.classes.typecode)
         copied = 0
         for border in borders:
             position = self.position(border)
@@ -175,7 +178,8 @@ def differing_ranges(one: Ranges, other: Ranges, chunk: int = CHUNK) -> Iterator
     """The same without equal chunks. If one division was derived from the other, that skips nearly all ranges."""
     for at in range(0, len(one), chunk):
         ours = one.part(at, at + chunk)
-        first, after = ours.first(0), one.last(at + len(ours) - 1) + 1
+        first = ours.first(0)
+        after = one.last(at + len(ours) - 1) + 1
         theirs = other.part(other.position(first), other.position(after - 1) + 1)
         if ours != theirs:
             yield from _pieces(ours, theirs, first, after)

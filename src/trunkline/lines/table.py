@@ -53,7 +53,8 @@ class LineTable:
         ranges = self.client_classes.v4 if parsed.version == 4 else self.client_classes.v6
         position = ranges.position(int(parsed))
         client_class = ranges.classes[position]
-        first, last = ranges.first(position), ranges.last(position)
+        first = ranges.first(position)
+        last = ranges.last(position)
         lines = self.classes[client_class]
         return Match(client_class, lines, to_address(ranges.bits, first), to_address(ranges.bits, last))
 
@@ -99,7 +100,8 @@ class LineTable:
     @cached_property
     def matched(self) -> Mapping[str, int]:
         """The number of IPv4 addresses of each line that has any addresses; 0 if it has only IPv6 addresses."""
-        sizes, of_v6 = self.class_sizes, set(self.client_classes.v6.classes)
+        sizes = self.class_sizes
+        of_v6 = set(self.client_classes.v6.classes)
         found: dict[str, int] = {}
         for number, (size, lines) in enumerate(zip(sizes, self.classes, strict=True)):
             for line in lines if size or number in of_v6 else ():

@@ -51,7 +51,8 @@ class LineTableDiff:
 
     def share(self) -> tuple[float, float]:
         """The share of known addresses that change, from 0 to 1: IPv4, IPv6."""
-        moved_v4, moved_v6 = sum(change.v4 for change in self.changes), sum(change.v6 for change in self.changes)
+        moved_v4 = sum(change.v4 for change in self.changes)
+        moved_v6 = sum(change.v6 for change in self.changes)
         return moved_v4 / max(self.v4, 1), moved_v6 / max(self.v6, 1)
 
     def by_line(self) -> Mapping[str, LineTotals]:

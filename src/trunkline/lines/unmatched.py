@@ -37,7 +37,8 @@ def _is_sparse(code: str, count: int) -> bool:
 
 def warn_of_unmatched(config: Config, unmatched: Unmatched, changed: Iterable[Key] | None = None) -> list[Problem]:
     """A warning for each reference that uses such lines; with `changed`, only in these documents."""
-    known, once = config.documents, OncePerSettings()
+    known = config.documents
+    once = OncePerSettings()
     documents = known.values() if changed is None else [known[key] for key in changed if key in known]
     return [
         problem.at(f"{document.kind} {document.key}")

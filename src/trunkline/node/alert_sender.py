@@ -55,11 +55,13 @@ class AlertSender:
     """
 
     def __init__(self, delivery: AlertDelivery, config: Callable[[], Config]) -> None:
-        self._delivery, self._config = delivery, config
+        self._delivery = delivery
+        self._config = config
         self._sent: dict[AlertId, None] = {}
         self._held: deque[tuple[Alert, Sequence[ContactGroup]]] = deque(maxlen=MOST_HELD)
         self.is_sender: Callable[[], bool] = lambda: True
-        self.last, self.console_url = 0.0, ""
+        self.last = 0.0
+        self.console_url = ""
 
     def send(self, alerts: Iterable[Alert]) -> None:
         """Sends alerts to their contact groups."""
@@ -81,7 +83,8 @@ class AlertSender:
         """Called when this node becomes the sender. Sends the kept alerts for events later than `after`, the last event
         that the former sender sent an alert for."""
         since = max(after, time.time() - HELD)
-        held, self._held = list(self._held), deque(maxlen=MOST_HELD)
+        held = list(self._held)
+        self._held = deque(maxlen=MOST_HELD)
         for alert, groups in held:
             if alert.at > since + (NOTICED_WITHIN if alert.key == ALL_NODES else 0.0):
                 self._hand_over(alert, groups)

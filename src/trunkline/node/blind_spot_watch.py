@@ -65,7 +65,8 @@ class BlindSpotWatch:
         expected = self._health.expected
         config = self._config()
         spots = await off_loop(lambda: find_blind_spots(expected, self._health.reports, config, now), len(expected))
-        self._first_seen, self._seen = self._seen, {}
+        self._first_seen = self._seen
+        self._seen = {}
 
         def has_lasted(key: Hashable, seconds: float) -> bool:
             self._seen[key] = self._first_seen.get(key, monotonic)

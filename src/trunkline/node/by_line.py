@@ -43,7 +43,8 @@ class LocationLines:
     """
 
     def __init__(self, node: NodeStatus, write: Write) -> None:
-        self._node, self._write = node, write
+        self._node = node
+        self._write = write
         self._addresses: dict[str, str] = {}
         self._moved: dict[str, float] = {}
         self._found: Mapping[str, tuple[str, ...]] = {}
@@ -51,7 +52,8 @@ class LocationLines:
 
     def note(self, place: str, address: str) -> None:
         """A location has sent reports from that address."""
-        before, now = self._addresses.get(place), time.monotonic()
+        before = self._addresses.get(place)
+        now = time.monotonic()
         if address and address != before and now >= self._moved.get(place, -inf) + MOVE_AFTER:
             self._moved[place] = now if before else -inf
             self._addresses[place] = address
@@ -72,7 +74,8 @@ class LocationLines:
         if known:
             addresses[here] = self._own_addresses()
         found = {place: shared_lines(addresses[place], table) for place in known & addresses.keys()}
-        put, deleted = list[FoundLines](), [name for name in config.found_lines if name not in known]
+        put: list[FoundLines] = []
+        deleted = [name for name in config.found_lines if name not in known]
         for place, lines in found.items():
             stored = config.found_lines.get(place)
             if stored and lines in (stored.lines, self._found.get(place)):
@@ -100,7 +103,9 @@ class Rankings:
     """Keeps the rankings of the policy `fastest` up to date."""
 
     def __init__(self, node: NodeStatus, health: HealthState, write: Write) -> None:
-        self._node, self._health, self._write = node, health, write
+        self._node = node
+        self._health = health
+        self._write = write
         self._gains: Mapping[Gain, float] = {}
         self._lists: tuple[object, object, Sequence[Owner]] = None, None, ()
 

@@ -44,7 +44,9 @@ class CheckProblems:
         scheduler: CheckScheduler,
         unanswered: Callable[[], Collection[str]] = lambda: resolver().unanswered.names,
     ) -> None:
-        self._problems, self._scheduler, self._unanswered = problems, scheduler, unanswered
+        self._problems = problems
+        self._scheduler = scheduler
+        self._unanswered = unanswered
         self._since: dict[LocalCause, float] = {}
         self._last: dict[LocalCause, float] = {}
 
@@ -71,7 +73,8 @@ class CheckProblems:
         return bool(self._since or self._affected())
 
     def _affected(self) -> Mapping[LocalCause, int]:
-        unable, unanswered = self._scheduler.unable, self._unanswered()
+        unable = self._scheduler.unable
+        unanswered = self._unanswered()
         return affected(unable, self._scheduler.endpoints, unanswered) if unable or unanswered else {}
 
     def _is_reported(self, cause: LocalCause) -> bool:

@@ -41,7 +41,8 @@ class DocumentsFile:
     thread."""
 
     def __init__(self, path: Path, problems: Problems) -> None:
-        self._journal, self._problems = Journal(path), problems
+        self._journal = Journal(path)
+        self._problems = problems
         self._is_outdated = False
         self._seen: int | None = None
 
@@ -53,7 +54,8 @@ class DocumentsFile:
             except StoreReplaced:
                 self._is_outdated = True
             except OSError as error:
-                path, text = str(self._journal.path), str(error.strerror)
+                path = str(self._journal.path)
+                text = str(error.strerror)
                 self._problems.report(PROBLEM, Reason("documents_not_saved", path=path, error=text))
                 await asyncio.sleep(RETRY)
 
@@ -94,7 +96,8 @@ class DocumentsFile:
         """The documents in the file; None if it is missing or damaged, or has not changed since the last call."""
         path = self._journal.path
         try:
-            before, self._seen = self._seen, path.stat().st_mtime_ns
+            before = self._seen
+            self._seen = path.stat().st_mtime_ns
             if self._seen == before:
                 return None
             found, revision = self._journal.read()
@@ -115,7 +118,8 @@ def _row(change: StoredChange, revision: Revision) -> Row:
 
 def _documents(rows: Iterable[Row]) -> Iterator[StoredDocument]:
     """The documents in these rows. Those with the kind REPLACED are in the order in which they were written."""
-    documents, replaced = list[StoredDocument](), defaultdict[Key, list[tuple[Revision, list[Replaced]]]](list)
+    documents: list[StoredDocument] = []
+    replaced = defaultdict[Key, list[tuple[Revision, list[Replaced]]]](list)
     for kind, key, at, body in rows:
         if kind == REPLACED and body:
             replaced[body["kind"], body["key"]].append((at, [Replaced(*one) for one in body["replaced"]]))

@@ -111,7 +111,8 @@ def statuses_of(entries: Sequence[LogEntry]) -> Statuses:
 
 
 def _status(entry: LogEntry) -> StatusRecord:
-    body, status = entry.body, read_status(entry.body)
+    body = entry.body
+    status = read_status(entry.body)
     return StatusRecord(
         status.health,
         status.available,
@@ -168,7 +169,8 @@ def alert_entry(alert: Alert) -> LogEntry:
 def alert_of(entry: LogEntry) -> Alert:
     """The alert in a log entry, with its number in the log."""
     body = entry.body
-    event, groups = Event(body["event"]), tuple(body["groups"])
+    event = Event(body["event"])
+    groups = tuple(body["groups"])
     alert = Alert(entry.number, entry.at, event, entry.kind, entry.key, body["title"], body["body"], groups)
     return replace(
         alert,

@@ -60,17 +60,22 @@ class EventLog:
         problem_delay: float = PROBLEM_DELAY,
         situation: Situation | None = None,
     ) -> None:
-        self._config, self._problems, self._node = config, problems or Problems(), node
-        self._alerts, self._statuses = AlertSender(delivery, config), StatusTracker()
+        self._config = config
+        self._problems = problems or Problems()
+        self._node = node
+        self._alerts = AlertSender(delivery, config)
+        self._statuses = StatusTracker()
         self._left_out = set[str]()
         """Problems without an alert."""
         self._node_alerts = NodeAlerts(self._alert_of_node, problem_delay)
         self._without_alerts: deque[tuple[PendingEvents, Sequence[StatusChange], Situation]] = deque()
-        self._gate, self._using_gate = Gate(), asyncio.Lock()
+        self._gate = Gate()
+        self._using_gate = asyncio.Lock()
         self._gate_timer: asyncio.TimerHandle | None = None
         self._situation = situation or Situation()
         self._creating_alerts: asyncio.Task[None] | None = None
-        self._pending, self._due = PendingQueue(), asyncio.Event()
+        self._pending = PendingQueue()
+        self._due = asyncio.Event()
         self._delivered: deque[tuple[float, DeliveryResult]] = deque(maxlen=MOST_ROWS)
         self._numbers: dict[int, int] = {}
         """The log numbers of alerts that were sent before they were logged, by their temporary numbers."""
@@ -104,7 +109,8 @@ class EventLog:
         First sends the alerts that an earlier process missed or did not deliver. Raises StoreUnreadable only if the
         store cannot be read.
         """
-        logged, since = statuses_of(await store.last_per_subject(STATUS)), time.time() - RESEND_WINDOW
+        logged = statuses_of(await store.last_per_subject(STATUS))
+        since = time.time() - RESEND_WINDOW
         alerts = await logged_alerts(store, since)
         if not self._statuses.knows_log:
             async with self._using_gate:
@@ -151,7 +157,8 @@ class EventLog:
         self._due.set()
 
     def _alert_of_node(self, event: Event, problem: NodeProblem) -> None:
-        config, now = self._config(), time.time()
+        config = self._config()
+        now = time.time()
         newest = next((one for one in self._problems.present if one.code == problem.code), problem)
         if self._is_left_out(event, newest):
             return
@@ -220,7 +227,8 @@ class NodeAlerts:
     """Calls `alert` when a problem has lasted for `delay` seconds, and again when it has ended."""
 
     def __init__(self, alert: Callable[[Event, NodeProblem], None], delay: float) -> None:
-        self._alert, self._delay = alert, delay
+        self._alert = alert
+        self._delay = delay
         self._new: dict[str, asyncio.TimerHandle] = {}
         self._alerted = set[str]()
 

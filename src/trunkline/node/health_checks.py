@@ -43,7 +43,8 @@ class HealthChecks:
     """
 
     def __init__(self, prober: Prober, place: str, reported: Callable[[], None], at_once: int = AT_ONCE) -> None:
-        self.health, self.changed = HealthState(), set[str]()
+        self.health = HealthState()
+        self.changed: set[str] = set()
         self.scheduler = CheckScheduler(prober, place, self._take_own, at_once=at_once)
         self.listeners: list[Callable[[Collection[Report]], None]] = []
         self._reported = reported
@@ -102,7 +103,8 @@ class HealthChecks:
 
     def take_changed(self) -> set[str]:
         """Returns and clears `changed`."""
-        changed, self.changed = self.changed, set()
+        changed = self.changed
+        self.changed = set()
         return changed
 
     def state_of(self, names: Collection[str]) -> tuple[Tallies, tuple[Report, ...]]:
@@ -133,7 +135,8 @@ class HealthChecks:
         Without them the location that reports first after a start would decide alone. A report that had expired before
         the last check of its task stays expired: its location was silent.
         """
-        loaded, self._earlier = self._earlier, ()
+        loaded = self._earlier
+        self._earlier = ()
         own_checks = ((task, tally.checked) for (task, _), tally in self.scheduler.tallies.items())
         last_check: dict[Task, float] = {}
         for task, checked in (*own_checks, *((report.task, report.checked) for report in loaded)):

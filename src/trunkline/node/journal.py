@@ -58,7 +58,8 @@ class Journal:
         with self._lock:
             if self._later:
                 append(new, b"".join(self._later), sync=False)
-            self._later, self._written = None, new.stat().st_size
+            self._later = None
+            self._written = new.stat().st_size
             new.replace(self.path)
 
     def append(self, rows: Iterable[Row], end: object, *, sync: bool = True) -> None:
@@ -75,7 +76,9 @@ class Journal:
     def read(self) -> tuple[dict[tuple[str, str], Row], Any]:
         """The rows by kind and key, and the last line of a group. What follows a damaged line is ignored, and the last
         line is None then."""
-        found, group, end = dict[tuple[str, str], Row](), list[Row](), None
+        found: dict[tuple[str, str], Row] = {}
+        group: list[Row] = []
+        end = None
         for line in self.path.read_bytes().split(b"\n")[:-1]:
             try:
                 row = json.loads(line)
@@ -85,7 +88,8 @@ class Journal:
                 group.append(cast(Row, row))
             else:
                 found.update(((kind, key), (kind, key, revision, body)) for kind, key, revision, body in group)
-                group, end = [], row
+                group = []
+                end = row
         return found, end
 
     def last(self) -> Any:

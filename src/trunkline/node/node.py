@@ -102,13 +102,17 @@ class Node(NodeStatus):
         is_restored: bool = False,
         send_alert: Send = send,
     ) -> None:
-        self.engine, self.line_tables, self.place, self.send_alert = engine, line_tables, place, send_alert
+        self.engine = engine
+        self.line_tables = line_tables
+        self.place = place
+        self.send_alert = send_alert
         self.problems = Problems(self._problem_changed)
         self.publisher = Publisher(engine, line_tables.current.table, self._engine_updated, identity, self._record)
         self.dns: tuple[tuple[str, int], ...] = ()
         self.known_addresses: Sequence[str] = ()
         self.writing = WriteLock(self.problems)
-        self._answering, self._saved_last = answering, False
+        self._answering = answering
+        self._saved_last = False
         self._opened: Store | None = None
         self._newest = self.publisher.compiled.snapshot, SavedState(0, {})
         self.documents = StoreSession(
@@ -116,7 +120,8 @@ class Node(NodeStatus):
         )
         self._state_file = StateFile(saved, self._state, lambda: not self.documents.is_used_elsewhere, self.problems)
         self._checks = HealthChecks(prober, place, lambda: self._loop.report_came(), checks_at_once)
-        self.health, self.scheduler = self._checks.health, self._checks.scheduler
+        self.health = self._checks.health
+        self.scheduler = self._checks.scheduler
         self.report_listeners = self._checks.listeners
         self.recorder = SeriesRecorder(
             engine,
@@ -152,7 +157,8 @@ class Node(NodeStatus):
         name = platform.node() if place == "here" else place
         situation = Situation(incidents=self._incidents, overloads=self.overload.overloads, is_reached=self._is_reached)
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
-        self._upkeep, self._own_changes = Upkeep(self, lacks_writes=is_restored), OwnChanges(self)
+        self._upkeep = Upkeep(self, lacks_writes=is_restored)
+        self._own_changes = OwnChanges(self)
         self.location_lines = LocationLines(self, self._own_changes.store)
         self.rankings = Rankings(self, self.health, self._own_changes.store)
         self.documents.loops = self._event_log.keep, *self._upkeep.loops
@@ -248,7 +254,9 @@ class Node(NodeStatus):
         An older snapshot would undo writes that were acknowledged. It is still used if no state of the health checks
         is saved, because nothing else can answer then.
         """
-        state, self._saved_last, self._opened = self._state_file.state, False, store
+        state = self._state_file.state
+        self._saved_last = False
+        self._opened = store
         current = await store.revision(), self._table_number()
         self._upkeep.lacks_writes |= state is not None and state.revision > current[0]
         if state is None or (self._state_file.is_current and (state.revision, state.table) == current):
@@ -296,7 +304,8 @@ class Node(NodeStatus):
 
     async def _restore_answered_documents(self) -> None:
         """Reads the documents that the last process answered with: newer ones may have to wait for other nodes."""
-        state, store = self._state_file.state, self._opened
+        state = self._state_file.state
+        store = self._opened
         if not (state and store and 0 < state.revision <= self.config.revision):
             return
         try:

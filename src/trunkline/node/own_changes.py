@@ -35,7 +35,9 @@ class OwnChanges:
         self._node = node
         self.override_ends = OverrideEnds()
         self._recompiled: set[str] = set()
-        self._due, self._changed, self._planned = asyncio.Event(), asyncio.Event(), asyncio.Event()
+        self._due = asyncio.Event()
+        self._changed = asyncio.Event()
+        self._planned = asyncio.Event()
 
     def domains_recompiled(self, keys: Collection[str]) -> None:
         """Called with the access domains that a publication recompiled."""
@@ -53,7 +55,8 @@ class OwnChanges:
         while True:
             await self._due.wait()
             self._due.clear()
-            keys, self._recompiled = self._recompiled, set()
+            keys = self._recompiled
+            self._recompiled = set()
             published = self._node.publisher.published
             config = published.compiled.config
             tidy = config is not tidied
@@ -88,7 +91,8 @@ class OwnChanges:
         """Replaces each maintenance by its drain when it starts, by the clock that is furthest behind."""
         while True:
             self._planned.clear()
-            config, now = self._node.config, self.override_ends.earliest() or time.time()
+            config = self._node.config
+            now = self.override_ends.earliest() or time.time()
             remaining = {one.name: one.starts.timestamp() - now for one in config.maintenance.values()}
             due = [config.maintenance[name] for name, seconds in remaining.items() if seconds <= 0]
             drains = [one.drain(config.overrides.get(one.name), now) for one in due if one.name in config.addresses]
@@ -129,7 +133,8 @@ class OverrideEnds:
     def __init__(
         self, earliest: Callable[[], float | None] = time.time, monotonic: Callable[[], float] = time.monotonic
     ) -> None:
-        self.earliest, self._monotonic = earliest, monotonic
+        self.earliest = earliest
+        self._monotonic = monotonic
         self._known: dict[float, _Known] = {}
         self._has_begun = False
 
@@ -143,7 +148,8 @@ class OverrideEnds:
         return {override.name: self._remaining(override, now) for override in overrides if override.expires is not None}
 
     def _remaining(self, override: Override, now: float) -> float:
-        known, expires = self._known[override.since], override.expires or 0.0
+        known = self._known[override.since]
+        expires = override.expires or 0.0
         duration = expires - override.since - (now - known.at) if override.since else math.inf
         if known.is_new and override.since:
             return duration

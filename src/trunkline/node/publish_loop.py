@@ -69,12 +69,19 @@ class PublishLoop:
         *,
         takes_over: bool,
     ) -> None:
-        self.ready, self.published, self.awaits_first_round = False, False, False
+        self.ready = False
+        self.published = False
+        self.awaits_first_round = False
         self.status_changed = asyncio.Event()
         self.reason = Reason("store_not_open")
-        self._publisher, self._documents, self._checks = publisher, documents, checks
-        self._state_file, self._problems, self._changes = state_file, problems, changes
-        self._takes_over, self._ended = takes_over, False
+        self._publisher = publisher
+        self._documents = documents
+        self._checks = checks
+        self._state_file = state_file
+        self._problems = problems
+        self._changes = changes
+        self._takes_over = takes_over
+        self._ended = False
         self._work = asyncio.Event()
         self._touched: set[Key] | None = set()
         self._rejected: Config | None = None
@@ -104,7 +111,8 @@ class PublishLoop:
     @property
     def followed(self) -> int:
         """The newest revision whose overrides are published. Its other documents may be delayed or rejected."""
-        published, (with_overrides, revision) = self._publisher.compiled.config, self._with_overrides
+        published = self._publisher.compiled.config
+        (with_overrides, revision) = self._with_overrides
         return max(self._documents.followed_by(published), revision if published is with_overrides else 0)
 
     @property
@@ -220,7 +228,9 @@ class PublishLoop:
         try:
             await self._send(config)
         except Exception as error:
-            self._replace_all, self._rejected, self._error = True, config, str(error)
+            self._replace_all = True
+            self._rejected = config
+            self._error = str(error)
             asyncio.get_running_loop().call_later(supervise.RESTART_DELAY, self._try_again)
             if self.needs_store:
                 raise
@@ -240,7 +250,8 @@ class PublishLoop:
             self._with_overrides = with_overrides, rejected.revision
 
     async def _send(self, config: Config) -> None:
-        verdicts, changed = dict(self._checks.health.verdicts), frozenset(self._checks.changed)
+        verdicts = dict(self._checks.health.verdicts)
+        changed = frozenset(self._checks.changed)
         await uninterrupted(self._publisher.publish_documents(config, verdicts, changed, replace_all=self._replace_all))
         self._replace_all = False
 
@@ -279,13 +290,15 @@ class PublishLoop:
 
     async def _notify_published(self) -> None:
         pending = len(self._checks.health.pending) if self.awaits_first_round else 0
-        revision, rejected = self._publisher.compiled.config.revision, self._rejected
+        revision = self._publisher.compiled.config.revision
+        rejected = self._rejected
         self.reason = Reason(
             "answering", revision=revision, count=pending or None, rejected=rejected.revision if rejected else None
         )
         self._report_failures()
         self._state_file.due.set()
-        touched, self._touched = self._touched, set()
+        touched = self._touched
+        self._touched = set()
         if touched is None:
             ignore_present_objects()
         await self._changes.notify(touched)
@@ -305,7 +318,8 @@ class PublishLoop:
     def _begin(self) -> None:
         self._publisher.engine.start()
         self.awaits_first_round = not self.published
-        self.ready, self.published = True, True
+        self.ready = True
+        self.published = True
         if self._checks.health.pending:
             log.info(f"answering: {self._counted()}, by the health of before until the first round is over")
 

@@ -109,7 +109,10 @@ class Publisher:
     ) -> None:
         nothing = Compiled(Config(), Snapshot(table.client_classes))
         self.published = EngineState(Compiler(table, identity), Availability(), nothing)
-        self.engine, self.table, self._notify, self._record = engine, table, notify, record
+        self.engine = engine
+        self.table = table
+        self._notify = notify
+        self._record = record
         self._recent_changes = RecentChanges()
 
     @property
@@ -154,7 +157,9 @@ class Publisher:
 
     async def publish_health(self, verdicts: Verdicts, names: Collection[str]) -> None:
         """Publishes the new verdicts on these addresses, unless they change more answers than the brake allows."""
-        before, config, brake = self.published, self.compiled.config, self.compiled.config.settings.brake
+        before = self.published
+        config = self.compiled.config
+        brake = self.compiled.config.settings.brake
         known = [name for name in names if name in config.addresses]
         current = await off_loop(lambda: before.current.with_new_verdicts(config, verdicts, known), len(known))
         names = {*known, *(before.held.statuses if before.held else ())}
@@ -195,7 +200,9 @@ class Publisher:
 
     async def _hold_back(self, reason: Reason, current: Availability, names: Collection[str]) -> None:
         """Keeps the published status of these addresses."""
-        config, held, statuses = self.compiled.config, self.held, self.published.availability.addresses
+        config = self.compiled.config
+        held = self.held
+        statuses = self.published.availability.addresses
         if not held:
             log.warning(f"the brake holds: {reason}; `trunkline brake release` applies the changes")
         since, revision = (held.since, held.revision) if held else (time.time(), config.revision)
@@ -226,7 +233,8 @@ class Publisher:
         return EngineState(compiler, availability, compiled, current, self._held_after(config, kept)), keys, reevaluated
 
     def _publish_with_table(self, table: LineTable) -> EngineState:
-        before, config = self.published, self.compiled.config
+        before = self.published
+        config = self.compiled.config
         compiler = self.compiler.with_table(apply_custom_lines(table, config.lines.values()))
         compiled = compiler.recompile(before.compiled, config, before.availability, config.access_domains)
         self.engine.publish(difference(before.compiled.snapshot, compiled.snapshot))
@@ -263,7 +271,8 @@ class Publisher:
 
     async def _answer_changes(self, after: EngineState, keys: Collection[str]) -> FirstChanges:
         before = self.published
-        old, new = before.compiled.choices, after.compiled.choices
+        old = before.compiled.choices
+        new = after.compiled.choices
 
         def find() -> FirstChanges:
             changed = [key for key in keys if old.get(key) is not new.get(key)]

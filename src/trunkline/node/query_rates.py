@@ -58,7 +58,8 @@ class QueryMeter:
     """Only access domains with new queries are read. Thread-safe; with many of them its methods block."""
 
     def __init__(self, engine: Engine) -> None:
-        self._engine, self._lock = engine, Lock()
+        self._engine = engine
+        self._lock = Lock()
         self._at = time.monotonic()
         self._names: dict[SteeredKey, _Counters] = {}
         self._total = self._others = 0
@@ -78,7 +79,8 @@ class QueryMeter:
         """The queries since the last call."""
         with self._lock:
             self._sample(time.monotonic())
-            taken, self._untaken = self._untaken, NO_QUERIES
+            taken = self._untaken
+            self._untaken = NO_QUERIES
             return taken
 
     def sample(self, now: float | None = None) -> None:
@@ -88,15 +90,19 @@ class QueryMeter:
 
     def _sample(self, now: float) -> None:
         now = max(now, self._at)
-        step, steps = self._gained(now - self._at), self._steps
-        self._at, self._sum, self._untaken = now, None, _added([self._untaken, step])
+        step = self._gained(now - self._at)
+        steps = self._steps
+        self._at = now
+        self._sum = None
+        self._untaken = _added([self._untaken, step])
         steps.append(_added([steps.pop(), step]) if steps and steps[-1].seconds < EVERY else step)
         while sum(one.seconds for one in steps) - steps[0].seconds >= WINDOW:
             steps.popleft()
 
     def _gained(self, seconds: float) -> Counted:
         named, others = self._engine.top_names(MOST_NAMES)
-        names, counts = dict[SteeredKey, _Counters](), dict[tuple[str, Lines], Sequence[int]]()
+        names: dict[SteeredKey, _Counters] = {}
+        counts: dict[tuple[str, Lines], Sequence[int]] = {}
         for wire, type_, times in named:
             if not times:
                 continue
@@ -110,7 +116,9 @@ class QueryMeter:
                     counts[key, now.lines] = _difference(known, now)
         total = others + sum(one.times for one in named)
         left_out = total - self._total - sum(map(sum, counts.values())) if others else 0
-        self._names, self._total, self._others = names, total, others
+        self._names = names
+        self._total = total
+        self._others = others
         return Counted(seconds if named else 0.0, counts, max(left_out, 0))  # the time of a start does not count
 
 
@@ -123,9 +131,12 @@ def _difference(before: _Counters | None, now: _Counters) -> Sequence[int]:
 
 
 def _added(steps: Iterable[Counted]) -> Counted:
-    seconds, counts, left_out = 0.0, dict[tuple[str, Lines], Sequence[int]](), 0
+    seconds = 0.0
+    counts: dict[tuple[str, Lines], Sequence[int]] = {}
+    left_out = 0
     for step in steps:
-        seconds, left_out = seconds + step.seconds, left_out + step.left_out
+        seconds = seconds + step.seconds
+        left_out = left_out + step.left_out
         for key, queries in step.counts.items():
             counts[key] = (*map(add, counts[key], queries),) if key in counts else queries
     return Counted(seconds, counts, left_out)

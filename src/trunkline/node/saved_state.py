@@ -83,7 +83,8 @@ def state_of(rows: Iterable[Row]) -> SavedState:
     found: dict[str, dict[str, Any]] = {kind: {} for kind in ("answers", "held", "tally", "report", "token_use")}
     for kind, key, _, body in rows:
         found[kind][key] = body
-    answers, held = found["answers"][""], found["held"].get("")
+    answers = found["answers"][""]
+    held = found["held"].get("")
     return SavedState(
         int(answers["revision"]),
         dict(map(_read_tally, found["tally"].values())),
@@ -147,7 +148,8 @@ RELEASED = ("health.json", "health_changes.jsonl", "token_uses.json")
 def read_released(folder: Path) -> tuple[list[Row], bool]:
     """The state that version 0.1.0 saved, and whether the snapshot includes the last changes of health."""
     saved, changes, uses = (folder / name for name in RELEASED)
-    state, lines = json.loads(saved.read_bytes()), list[dict[str, Any]]()
+    state = json.loads(saved.read_bytes())
+    lines: list[dict[str, Any]] = []
     if changes.exists():
         with suppress(ValueError):
             lines = [*map(json.loads, changes.read_bytes().split(b"\n")[:-1])]

@@ -42,7 +42,8 @@ class _Steps:
     __slots__ = ("amounts", "parts")
 
     def __init__(self, amounts: bytes, parts: bytes) -> None:
-        self.amounts, self.parts = array("f", amounts), array("f", parts)
+        self.amounts = array("f", amounts)
+        self.parts = array("f", parts)
 
     def move(self, steps: int) -> None:
         for values in (self.amounts, self.parts):
@@ -55,7 +56,9 @@ class SeriesTable:
     """All series of one range: so many `steps` of `step` seconds. Thread-safe."""
 
     def __init__(self, step: int = STEP, steps: int = STEPS) -> None:
-        self._lock, self._step, self._steps = Lock(), step, steps
+        self._lock = Lock()
+        self._step = step
+        self._steps = steps
         self._last = 0
         """The number of the newest step: seconds since the epoch divided by `step`."""
         self._kinds: dict[str, dict[str, _Steps]] = {kind: {} for kind in (*_FIRST, *_LATER)}
@@ -74,7 +77,8 @@ class SeriesTable:
     def fill_from(self, finer: SeriesTable) -> None:
         """Takes over the steps of which a table with shorter steps knows more, because it was saved later."""
         with self._lock, finer._lock:
-            ratio, begins = self._step // finer._step, finer._last - finer._steps + 1
+            ratio = self._step // finer._step
+            begins = finer._last - finer._steps + 1
             self._move_to(max(self._last, finer._last // ratio))
             numbers = range(max(begins // ratio, self._last - self._steps + 1), finer._last // ratio + 1)
             spans = {
@@ -85,7 +89,8 @@ class SeriesTable:
                     for index, span in spans.items():
                         parts = sum(source.parts[span])
                         if parts and (steps := self._series(kind, key)) and parts > steps.parts[index]:
-                            steps.amounts[index], steps.parts[index] = sum(source.amounts[span]), parts
+                            steps.amounts[index] = sum(source.amounts[span])
+                            steps.parts[index] = parts
 
     def read(self, kinds: Collection[SeriesKind], keys: Collection[str] = (), most: int = MOST) -> Day:
         """The series with these keys. Without keys, the `most` with the largest sums of each kind, in that order."""
@@ -116,7 +121,8 @@ class SeriesTable:
 
     def _move_to(self, step: int) -> bool:
         """Begins a new step. If the clock was set back, all steps are taken to be as much earlier."""
-        passed, self._last = step - self._last, step
+        passed = step - self._last
+        self._last = step
         if passed > 0:
             for kind, known in self._kinds.items():
                 for steps in known.values():
@@ -155,4 +161,5 @@ class SeriesTable:
             for kind, keys in (head["names"] | head.get("later", {})).items()
         }
         with self._lock:
-            self._last, self._kinds = head["last"], {kind: kinds.get(kind, {}) for kind in self._kinds}
+            self._last = head["last"]
+            self._kinds = {kind: kinds.get(kind, {}) for kind in self._kinds}

@@ -48,9 +48,13 @@ class SeriesRecorder:
         path: Path,
         may_write: Callable[[], bool],
     ) -> None:
-        self.tables, self.meter = {name: SeriesTable(*steps) for name, steps in RANGES.items()}, QueryMeter(engine)
+        self.tables = {name: SeriesTable(*steps) for name, steps in RANGES.items()}
+        self.meter = QueryMeter(engine)
         self._paths = {name: path.with_stem(f"{path.stem}-{name}") for name in RANGES} | {DEFAULT_RANGE: path}
-        self._engine, self._published, self._recent, self._may_write = engine, published, recent, may_write
+        self._engine = engine
+        self._published = published
+        self._recent = recent
+        self._may_write = may_write
         self._one_at_a_time = Lock()
         self._last: tuple[Traffic, Mapping[str, CheckCounts]] | None = None
 
@@ -85,9 +89,13 @@ class SeriesRecorder:
     def sample(self, now: float | None = None) -> list[str]:
         """Reads the counters. Returns the ranges in which a new step began."""
         at = time.time() if now is None else now
-        by_line, counted, checked = self.meter.take(), traffic(self._engine, at), self._recent.counts()
-        last, self._last = self._last, (counted, checked)
-        sums, passed = dict[SeriesKind, Sums](), 0.0
+        by_line = self.meter.take()
+        counted = traffic(self._engine, at)
+        checked = self._recent.counts()
+        last = self._last
+        self._last = (counted, checked)
+        sums: dict[SeriesKind, Sums] = {}
+        passed = 0.0
         if last and 0 < at - last[0].at < 2 * STEP:  # else the process or the clock was stopped, or set
             passed = at - last[0].at
             sums = query_sums(last[0], counted) | check_sums(last[1], checked)

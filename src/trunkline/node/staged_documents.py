@@ -72,11 +72,13 @@ class StagedDocuments:
     """
 
     def __init__(self, node: str, clock: Callable[[], float] = time.monotonic) -> None:
-        self.config, self.has_documents = Config(), False
+        self.config = Config()
+        self.has_documents = False
         self._reason: Reason | None = None
         self._table: tuple[float, Reason] | None = None
         self.first_nodes: FirstNodes | None = None
-        self._node, self._clock = node, clock
+        self._node = node
+        self._clock = clock
         self._newest = Config()
         self._waiting = deque[WaitingRevision](maxlen=MOST_WAITING)
         self._waits_since = 0.0
@@ -116,7 +118,8 @@ class StagedDocuments:
 
     def begin(self, config: Config) -> None:
         """Begins with the documents that an earlier process answered with."""
-        self.config, self.has_documents = config, True
+        self.config = config
+        self.has_documents = True
 
     async def announce(self, newest: Config) -> None:
         """Called before `take`. Returns at once unless this node is the first to apply changes in these documents."""
@@ -129,7 +132,8 @@ class StagedDocuments:
 
         `written` is when they were written, in seconds since the epoch; 0 if unknown.
         """
-        former, self._newest = self._newest, newest
+        former = self._newest
+        self._newest = newest
         is_urgent = self._note_urgent(former, newest)
         if not self._must_wait(newest):
             self._adopt(newest)
@@ -213,7 +217,9 @@ class StagedDocuments:
         return replace(revision, skipped=revision.skipped | names)
 
     def _adopt(self, newest: Config) -> None:
-        self.config, self.has_documents, self._reason = newest, True, None
+        self.config = newest
+        self.has_documents = True
+        self._reason = None
         self._waiting.clear()
 
     @property

@@ -91,9 +91,13 @@ class StateFile:
         self.saved_at: float | None = None
         self.state: SavedState | None = None
         self.is_current = True
-        self.due, self.urgent = asyncio.Event(), asyncio.Event()
-        self._file, self._journal = SnapshotFile(path), Journal(path.with_name(STATE))
-        self._current, self._may_write, self._problems = current, may_write, problems or Problems()
+        self.due = asyncio.Event()
+        self.urgent = asyncio.Event()
+        self._file = SnapshotFile(path)
+        self._journal = Journal(path.with_name(STATE))
+        self._current = current
+        self._may_write = may_write
+        self._problems = problems or Problems()
         self._one_at_a_time = threading.Lock()
         self._recorder = ThreadPoolExecutor(1, thread_name_prefix="state")
         self._waiting = deque[asyncio.Future[None]](maxlen=MOST_WAITING)
@@ -206,7 +210,8 @@ def load_state(journal: Journal) -> tuple[SavedState | None, bool]:
             rows, is_current = read_released(journal.path.parent)
         else:
             found, answered = journal.read()
-            rows, is_current = found.values(), answered is True
+            rows = found.values()
+            is_current = answered is True
         return state_of(rows), is_current
     except FileNotFoundError:
         return None, True
@@ -260,7 +265,8 @@ class SnapshotFile:
     def _change_to(self, snapshot: Snapshot, most: int) -> bytes | None:
         """The encoded change from the snapshot in the file, empty if that is the same. None if the whole snapshot has
         to be written: more than `most` names differ, or others have written the file."""
-        holds, mark = self._holds, self._mark()
+        holds = self._holds
+        mark = self._mark()
         if holds is None or mark is None or mark != self._left or holds.client_classes is not snapshot.client_classes:
             return None
         if holds is snapshot:
@@ -268,7 +274,8 @@ class SnapshotFile:
         found = difference(holds, snapshot)
         if len(found.steered) > most:
             return None
-        change, (_, size, _) = append_frame(encode(found)), mark
+        change = append_frame(encode(found))
+        (_, size, _) = mark
         return change if size + len(change) <= (1 + MOST) * self._whole else None
 
     def _mark(self) -> Mark | None:

@@ -30,7 +30,8 @@ class StatusTracker:
 
     def __init__(self) -> None:
         self.newest: Statuses = {}
-        self._judged, self._held = Availability(), frozenset[str]()
+        self._judged = Availability()
+        self._held = frozenset[str]()
         self._not_compared: set[SubjectKey] | None = set()
         """Subjects whose earlier status is only in the log; None after the log was read."""
 
@@ -42,7 +43,8 @@ class StatusTracker:
     def take(self, update: EngineUpdate) -> tuple[Statuses, list[StatusChange]]:
         """Returns the statuses that this update changed, and the changes that can cause alerts."""
         changed = changed_since(self._judged, self._held, update)
-        self._judged, self._held = update.current, frozenset(update.held)
+        self._judged = update.current
+        self._held = frozenset(update.held)
         for kind, name in update.reevaluated:
             if (kind, name) not in update.config.documents:
                 self.newest.pop((cast(Subject, kind), name), None)
@@ -73,7 +75,8 @@ class StatusTracker:
     def log_was_read(self, logged: Statuses) -> None:
         """Called with the last statuses in the log. It is not needed after this."""
         if self._not_compared is not None:
-            self._not_compared, self.newest = None, logged | self.newest
+            self._not_compared = None
+            self.newest = logged | self.newest
 
 
 def changed_since(before: Availability, held: Collection[str], update: EngineUpdate) -> Statuses:
@@ -81,13 +84,16 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
 
     `held` are the addresses that it held before.
     """
-    config, now, at = update.config, update.current, update.at
+    config = update.config
+    now = update.current
+    at = update.at
     hold_changed = set(held) ^ set(update.held)
     found: Statuses = {}
     for name in sorted({*(name for kind, name in update.reevaluated if kind == Address.kind), *hold_changed}):
         one = now.addresses.get(name)
         if one and (_differs(before.addresses.get(name), one) or name in hold_changed):
-            enabled, is_held = config.addresses[name].enabled, name in update.held
+            enabled = config.addresses[name].enabled
+            is_held = name in update.held
             planned = in_maintenance("address", name, config, now)
             found["address", name] = StatusRecord(
                 one.health, one.available, enabled, one.reason, is_held, at, planned, one.lines
@@ -95,7 +101,8 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
     for name in sorted(name for kind, name in update.reevaluated if kind == Pool.kind):
         one = now.pools.get(name)
         if one and _differs(before.pools.get(name), one):
-            enabled, planned = config.pools[name].enabled, in_maintenance("pool", name, config, now)
+            enabled = config.pools[name].enabled
+            planned = in_maintenance("pool", name, config, now)
             found["pool", name] = StatusRecord(
                 one.health, one.available, enabled, one.reason, at=at, planned=planned, lines=one.lines
             )

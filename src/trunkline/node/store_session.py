@@ -116,13 +116,19 @@ class StoreSession:
     def __init__(
         self, open_store: Callable[[], Awaitable[Store]], saved: DocumentsFile, follower: Follower, problems: Problems
     ) -> None:
-        self.config, self.written = Config(), 0.0
+        self.config = Config()
+        self.written = 0.0
         self.loops: Sequence[Callable[[Store], Awaitable[None]]] = ()
-        self.is_used_elsewhere, self.has_documents = False, False
-        self._open_store, self._saved, self._follower, self._problems = open_store, saved, follower, problems
+        self.is_used_elsewhere = False
+        self.has_documents = False
+        self._open_store = open_store
+        self._saved = saved
+        self._follower = follower
+        self._problems = problems
         self._store: Store | None = None
         self._failure = StoreUnreadable(Reason("store_not_open"))
-        self._store_lock, self._handover = asyncio.Lock(), asyncio.Event()
+        self._store_lock = asyncio.Lock()
+        self._handover = asyncio.Event()
         self._parsed: Parsed = {}
         self._candidate: Config | None = None
         self._unwritten: dict[Key, _UnwrittenChange] = {}
@@ -178,14 +184,16 @@ class StoreSession:
         """See Store.write. `candidate` has the documents after the edits, so that they need not be parsed again, and
         the revision that the store must be at."""
         self._parsed = await off_loop(lambda: _parsed(edits, candidate.documents), len(edits))
-        self._candidate, revision = candidate, 0
+        self._candidate = candidate
+        revision = 0
         try:
             revision = await self.store.write(
                 edits, by=by, why=why, at=time.time(), expected=candidate.revision, token=token, recheck=recheck
             )
         finally:
             if revision <= self.config.revision:  # nothing was written, or it is in `config` already
-                self._parsed, self._candidate = {}, None
+                self._parsed = {}
+                self._candidate = None
         return revision
 
     async def change_without_store(self, put: Iterable[Document], deleted: Iterable[Key]) -> None:
@@ -193,7 +201,8 @@ class StoreSession:
 
         The changes take effect on this node at once, and are written to the store when it works again.
         """
-        put, deleted = tuple(put), tuple(deleted)
+        put = tuple(put)
+        deleted = tuple(deleted)
         changes = {(document.kind, document.key): document for document in put} | dict.fromkeys(deleted)
         for key, document in changes.items():
             earlier = self._unwritten.get(key)
@@ -240,7 +249,8 @@ class StoreSession:
         try:
             yield store
         finally:
-            self._store, self.is_used_elsewhere = None, self._handover.is_set()
+            self._store = None
+            self.is_used_elsewhere = self._handover.is_set()
             try:
                 await self._follower.before_close()
             finally:
@@ -264,7 +274,9 @@ class StoreSession:
             with suppress(StoreReplaced):
                 async for write in store.watch(self.config.revision):
                     self.config = await self._config_after(write)
-                    self._parsed, self._candidate, self.written = {}, None, write.at
+                    self._parsed = {}
+                    self._candidate = None
+                    self.written = write.at
                     del write  # it may be large
                     await self._follower.documents_changed()
                 return
@@ -273,7 +285,9 @@ class StoreSession:
     async def _config_after(self, write: Write) -> Config:
         """The documents after a write. In a thread if many changed or some must be parsed, which would delay running
         health checks."""
-        config, parsed, candidate = self.config, self._parsed, self._candidate
+        config = self.config
+        parsed = self._parsed
+        candidate = self._candidate
         is_parsed = len(write.changes) <= MOST_IN_LOOP and all((one.kind, one.key) in parsed for one in write.changes)
         return await off_loop(
             lambda: config_after(config, write, parsed, candidate), 0 if is_parsed else MOST_IN_LOOP + 1
@@ -367,7 +381,9 @@ class StoreSession:
             put = [change.document for change in self._unwritten.values() if change.document]
             deleted = [key for key, change in self._unwritten.items() if change.document is None]
             config = config.changed(put, deleted, config.revision) if put or deleted else config
-        self.config, self.has_documents, self.written = config, True, 0.0
+        self.config = config
+        self.has_documents = True
+        self.written = 0.0
         await self._follower.documents_changed()
 
 

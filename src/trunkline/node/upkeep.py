@@ -45,10 +45,12 @@ class Upkeep:
     """
 
     def __init__(self, node: NodeStatus, *, lacks_writes: bool = False) -> None:
-        self._node, self.lacks_writes = node, lacks_writes
+        self._node = node
+        self.lacks_writes = lacks_writes
         self._write = partial(write_unless_changed, node)
         self.loops = self.trim, self.roll_cookie_secret, self.keep_keys, self.keep_serials
-        self._keys_due, self._serials_due = asyncio.Event(), asyncio.Event()
+        self._keys_due = asyncio.Event()
+        self._serials_due = asyncio.Event()
         self._compared: Config | None = None
         """The last documents whose serials were right. They stay known while the store cannot be used."""
 
@@ -65,7 +67,8 @@ class Upkeep:
         """Deletes history and log entries that are older than the settings say, and the oldest ones if the logs are too
         large."""
         while True:
-            kept, now = self._node.config.settings.retention, time.time()
+            kept = self._node.config.settings.retention
+            now = time.time()
             days = dict.fromkeys((ALERT, DELIVERY), kept.alert_days)
             days |= dict.fromkeys((SWITCH, MOMENT, STATUS), kept.switch_days)
             for name, most in (days | {TABLE: kept.history_days}).items():
@@ -77,8 +80,10 @@ class Upkeep:
     async def roll_cookie_secret(self, store: Store) -> None:
         """Creates a new cookie secret after SECRET_LASTS. Deletes the previous one when its cookies have expired."""
         while True:
-            config, now = self._node.config, time.time()
-            found, why = config.cookie_secret, "the secret of cookies"
+            config = self._node.config
+            now = time.time()
+            found = config.cookie_secret
+            why = "the secret of cookies"
             if found and found.made + SECRET_LASTS <= now:
                 await self._write(config, [found.rotated(new_cookie_secret(), now)], (), f"{why}: it served for long")
             elif found and found.former and found.made + COOKIES_LAST <= now:
@@ -93,11 +98,13 @@ class Upkeep:
         next_due: float | None = None
         while True:
             self._keys_due.clear()
-            config, now = self._node.config, time.time()
+            config = self._node.config
+            now = time.time()
             is_due = next_due is not None and next_due <= now
             if is_due or zones is not config.zones or keys is not config.zone_keys:
                 next_due = await self._write_keys(config, now)
-                zones, keys = config.zones, config.zone_keys
+                zones = config.zones
+                keys = config.zone_keys
             seconds = None if next_due is None else min(max(1.0, next_due - time.time()), CLOCK_INTERVAL)
             await is_set_within(self._keys_due, seconds)
 
@@ -120,7 +127,8 @@ class Upkeep:
         while True:
             await self._serials_due.wait()
             self._serials_due.clear()
-            before, after = self._compared or Config(), self._node.config
+            before = self._compared or Config()
+            after = self._node.config
             size = len(after.zones) if after.zones is not before.zones else 0
             put, deleted = await off_loop(partial(corrections, before, after), size)
             if not (put or deleted):

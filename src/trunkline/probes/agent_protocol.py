@@ -149,7 +149,8 @@ def encode_assignments(place: str, assignments: Mapping[Task, Assignment]) -> As
 
 def decode_assignments(found: Mapping[str, Any]) -> tuple[dict[Task, Assignment], list[str]]:
     """The assignments in a message, and a warning for each monitor that this version does not support."""
-    monitors, unknown = dict[str, Monitor](), list[str]()
+    monitors: dict[str, Monitor] = {}
+    unknown: list[str] = []
     for one in found["monitors"]:
         try:
             monitors[one["name"]] = Monitor.model_validate(one)

@@ -91,7 +91,8 @@ class CheckQueue(Generic[T]):
             self._repeated += 1
             is_late = now - self._waiting[Turn.REPEATS][0][0] > LATE
             if self._repeated >= (NEW_SHARE_IF_LATE if is_late else NEW_SHARE):
-                turn, self._repeated = Turn.NEW, 0
+                turn = Turn.NEW
+                self._repeated = 0
         return heappop(self._waiting[turn])[2]
 
     @property

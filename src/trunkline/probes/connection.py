@@ -44,7 +44,8 @@ class Connection(asyncio.Protocol):
 
     def __init__(self) -> None:
         self._came = bytearray()
-        self._over, self._paused = False, False
+        self._over = False
+        self._paused = False
         self._why: Exception | None = None
         self._waits: asyncio.Future[None] | None = None
 
@@ -83,7 +84,8 @@ class Connection(asyncio.Protocol):
         self._wake()
 
     def connection_lost(self, exc: Exception | None) -> None:
-        self._over, self._why = True, exc
+        self._over = True
+        self._why = exc
         self._wake()
 
     def _wake(self) -> None:

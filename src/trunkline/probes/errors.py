@@ -160,7 +160,8 @@ def _causes(error: BaseException) -> Iterator[BaseException]:
 def reason_of_tls_error(error: ssl.SSLError) -> Reason:
     """Why the handshake failed; OpenSSL's message if that is clear, or unknown here."""
     if isinstance(error, ssl.SSLCertVerificationError):
-        code, name = _CERTIFICATE.get(error.verify_code), re.search("'(.+)'", error.verify_message)
+        code = _CERTIFICATE.get(error.verify_code)
+        name = re.search("'(.+)'", error.verify_message)
         cause = Reason(code, name=name and name[1]) if code else error.verify_message
         return Reason("certificate_untrusted", error=cause)
     name_of_error = getattr(error, "reason", None) or error.strerror or str(error)

@@ -153,7 +153,8 @@ def _with_defaults(headers: Mapping[str, str], decode: bool) -> Mapping[str, str
 
 def _first(ask: HttpRequest, target: Target, address: str) -> _Hop:
     scheme = "https" if ask.tls else "http"
-    host, name = ask.host, target.endpoint
+    host = ask.host
+    name = target.endpoint
     if host is None:
         host = f"[{name}]" if ":" in name else name
         host += "" if target.port == DEFAULT_PORT[scheme] else f":{target.port}"

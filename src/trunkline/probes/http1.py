@@ -69,8 +69,11 @@ class _Reply:
 
     def __init__(self, method: str, read: int) -> None:
         self.head: Head | None = None
-        self._method, self._read, self._size = method, read, 0
-        self._data, self._content = bytearray(), bytearray()
+        self._method = method
+        self._read = read
+        self._size = 0
+        self._data = bytearray()
+        self._content = bytearray()
 
     @property
     def is_whole(self) -> bool:
@@ -99,7 +102,8 @@ class _Reply:
             self._require_short_head(end)
             head = read_head(self._data[:end])
             del self._data[:end]
-            self._size, searched = self._size + end, 0
+            self._size = self._size + end
+            searched = 0
             if head.status == SWITCHES:
                 raise BadReply(Reason("http_switches"))
             if head.status >= 200:
@@ -113,7 +117,8 @@ class _Reply:
             raise BadReply(Reason("http_long_head", kib=LONGEST_HEAD // 1024))
 
     def _begin_body(self, head: Head) -> None:
-        self.head, self._at = head, monotonic()
+        self.head = head
+        self._at = monotonic()
         if self._read:
             self._body = body_of(head, self._method)
             self._decode = decoder(head.headers.get("content-encoding", ""))
@@ -154,7 +159,8 @@ class _Inflate:
     """Decodes gzip or deflate. The first bytes show the format, because some servers declare a wrong one."""
 
     def __init__(self, coding: str) -> None:
-        self._coding, self._start = coding, b""
+        self._coding = coding
+        self._start = b""
         self._format = 0
         self._decode: Decode | None = None
 
@@ -187,7 +193,8 @@ class _Inflate:
                 found += self._stream.decompress(data, most - len(found))
                 if not self._stream.eof:
                     break
-                data, self._stream = self._stream.unused_data, zlib.decompressobj(self._format)
+                data = self._stream.unused_data
+                self._stream = zlib.decompressobj(self._format)
         except zlib.error:
             self._decode = lambda data, most: b""
         return found

@@ -75,18 +75,21 @@ def read_head(data: bytes | bytearray) -> Head:
     if not found:
         refuse_other_protocol(data)
         raise BadReply(Reason("not_http_start"))
-    status, headers = int(found[1]), _headers(lines)
+    status = int(found[1])
+    headers = _headers(lines)
     if "chunked" in headers.get("transfer-encoding", "").lower():
         return Head(status, headers, None, chunked=True)
     return Head(status, headers, _length(headers.get("content-length")), chunked=False)
 
 
 def _headers(lines: Iterable[str]) -> dict[str, str]:
-    headers, name = dict[str, str](), ""
+    headers: dict[str, str] = {}
+    name = ""
     for line in lines:
         before, colon, value = line.partition(":")
         if colon and before[:1] not in _FOLDED:
-            name, value = before.strip().lower(), value.strip()
+            name = before.strip().lower()
+            value = value.strip()
             headers[name] = f"{headers[name]}, {value}" if name in headers and name in _LISTS else value
         elif line[:1] in _FOLDED:
             if name:
@@ -126,7 +129,9 @@ class _Sized:
     """A body with a length, or one that ends with the connection (None)."""
 
     def __init__(self, length: int | None) -> None:
-        self._left, self.is_whole, self.needs_end = length, length == 0, length is not None
+        self._left = length
+        self.is_whole = length == 0
+        self.needs_end = length is not None
 
     def take(self, data: bytes) -> bytes:
         if self._left is None:
@@ -143,17 +148,21 @@ class _Chunked:
     def __init__(self) -> None:
         self._rest, self._left = b"", 0
         """The beginning of a line with a size; the bytes that are left of the present chunk."""
-        self.is_whole, self.needs_end = False, True
+        self.is_whole = False
+        self.needs_end = True
 
     def take(self, data: bytes) -> bytes:
-        data, at, found = self._rest + data, 0, list[bytes]()
+        data = self._rest + data
+        at = 0
+        found: list[bytes] = []
         while at < len(data) and not self.is_whole:
             if not self._left:
                 if not (line := _SIZE_LINE.match(data, at)):
                     if not found:  # otherwise what has arrived is judged first
                         _require_size_line(data[at:])
                     break
-                self._left, at = int(line[1], 16), line.end()
+                self._left = int(line[1], 16)
+                at = line.end()
                 self.is_whole = not self._left
             found.append(data[at : at + self._left])
             self._left -= len(found[-1])

@@ -44,7 +44,8 @@ async def exchange(connection: Connection, ask: HttpRequest, headers: list[tuple
     http.send_headers(STREAM, [(":method", ask.method), (":path", ask.target), *headers], end_stream=not ask.body)
     if ask.body:
         http.send_data(STREAM, ask.body, end_stream=True)
-    reply, frames = _Reply(ask.read, began), _Frames()
+    reply = _Reply(ask.read, began)
+    frames = _Frames()
     while not reply.complete:
         connection.write(http.data_to_send())
         if not (data := await connection.read()):
@@ -95,7 +96,8 @@ class _Frames:
     """Splits the received data into frames."""
 
     def __init__(self) -> None:
-        self._data, self._begun = bytearray(), False
+        self._data = bytearray()
+        self._begun = False
 
     def split(self, data: bytes) -> Iterator[bytes]:
         """Adds data, and returns the frames that are complete."""

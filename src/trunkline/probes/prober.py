@@ -97,7 +97,8 @@ class _Found(NamedTuple):
 async def _check_name(monitor: Monitor, target: Target, within: float) -> _Found:
     """Checks the addresses of a domain name until one passes. Each of them has an equal share of the first half of the
     time, before the next one is checked as well."""
-    limit, began = TimeLimit(within), monotonic()
+    limit = TimeLimit(within)
+    began = monotonic()
     try:
         async with limit:
             addresses = await target.addresses_of(target.endpoint)
@@ -181,17 +182,21 @@ async def _check(monitor: Monitor, target: Target, limit: TimeLimit, within: flo
     match ask := monitor.request(secrets.randbits(16)):
         case PingRequest():
             echoed = await echo(ask.packets, target, within)
-            finding, latency = ask.judge(echoed), echoed.latency
+            finding = ask.judge(echoed)
+            latency = echoed.latency
         case UdpRequest():
             datagram = await exchange(ask.payload, target, within)
-            finding, latency = ask.judge(datagram), datagram.latency
+            finding = ask.judge(datagram)
+            latency = datagram.latency
         case TcpRequest():
             async with limit:
                 connected = await connect(target)
-            finding, latency = ask.judge(connected), connected.latency
+            finding = ask.judge(connected)
+            latency = connected.latency
         case HttpRequest():
             reply = await _response(ask, target, limit)
-            finding, latency = ask.judge(reply), reply.latency
+            finding = ask.judge(reply)
+            latency = reply.latency
         case _:
             raise CannotProbe(Reason("no_transport", protocol=monitor.protocol, kind=type(ask).__name__))
     if latency is None and not finding.ok:
@@ -241,7 +246,8 @@ class References:
     def __init__(self, references: Sequence[Reference] = ()) -> None:
         self._references = tuple(references)
         self._next: asyncio.Task[bool] | None = None
-        self._last_test, self._unusable = float("-inf"), set[Reference]()
+        self._last_test = float("-inf")
+        self._unusable: set[Reference] = set()
 
     async def require_answer(self) -> None:
         """Raises CannotProbe if there are references and none of them responds.
@@ -259,7 +265,8 @@ class References:
         """Whether any reference responds."""
         clock = asyncio.get_running_loop().time
         await asyncio.sleep(self._last_test + GAP - clock())
-        self._next, self._last_test = None, clock()
+        self._next = None
+        self._last_test = clock()
         tests = [asyncio.create_task(self._responds(one)) for one in self._references]
         try:
             for test in asyncio.as_completed(tests):

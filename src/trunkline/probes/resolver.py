@@ -143,7 +143,9 @@ class Resolver:
     """The lookups of one event loop. Use it only in the thread of that loop."""
 
     def __init__(self, resolve: Resolve = all_addresses, threads: int = THREADS, reserved: int = RESERVED) -> None:
-        self._resolve, self._threads, self._reserved = resolve, threads, reserved
+        self._resolve = resolve
+        self._threads = threads
+        self._reserved = reserved
         self._lookups: dict[Key, _Lookup] = {}
         self._running = 0
         self._queues: dict[bool, deque[_Lookup]] = {True: deque(), False: deque()}
@@ -238,7 +240,8 @@ class Resolver:
                     del self._lookups[lookup.key]
 
     def _start(self, lookup: _Lookup) -> None:
-        loop, lookup.begun = asyncio.get_running_loop(), monotonic()
+        loop = asyncio.get_running_loop()
+        lookup.begun = monotonic()
 
         def run() -> None:
             result: Addresses | Exception

@@ -81,12 +81,16 @@ class CheckScheduler:
         late: Callable[[Task, float], object] = lambda task, seconds: None,
     ) -> None:
         self.late = late
-        self._prober, self._place, self._report, self._chance = prober, place, report, chance
+        self._prober = prober
+        self._place = place
+        self._report = report
+        self._chance = chance
         self._free = at_once  # how many more checks may run now
         self._assigned: dict[Task, _Check] = {}
         self._queue = CheckQueue[_Check]()
         self._next_start: asyncio.Handle | None = None
-        self._starts_at, self._planned_at = inf, 0.0
+        self._starts_at = inf
+        self._planned_at = 0.0
         self._tallies: dict[tuple[Task, str], Tally] = {}  # by task and endpoint
         self._remembered: set[tuple[Task, str]] = set()
         """Tasks whose state is from an earlier process, or from before this one was suspended, by task and endpoint."""
@@ -113,7 +117,8 @@ class CheckScheduler:
 
     def load(self, tallies: Tallies) -> None:
         """Continues with the state of an earlier process."""
-        self._tallies, self._remembered = dict(tallies), set(tallies)
+        self._tallies = dict(tallies)
+        self._remembered = set(tallies)
 
     def last_reports(self) -> list[Report]:
         """Reports with the loaded state of the assigned tasks. They have expired at their last check."""
@@ -177,7 +182,8 @@ class CheckScheduler:
         """Removes those of the replaced tasks that are changed or deleted, and their state if the endpoint differs."""
         changed = [task for task in replaced if assignments.get(task) != self._assigned[task].assignment]
         for task in changed:
-            endpoint, new = self._assigned[task].assignment.endpoint, assignments.get(task)
+            endpoint = self._assigned[task].assignment.endpoint
+            new = assignments.get(task)
             if new is None or new.endpoint != endpoint:
                 self._tallies.pop((task, endpoint), None)
         self._remove(changed)
@@ -204,9 +210,12 @@ class CheckScheduler:
     def _plan_start(self, at: float) -> None:
         if self._next_start:
             self._next_start.cancel()
-        self._next_start, self._starts_at, self._planned_at = None, at, time.monotonic()
+        self._next_start = None
+        self._starts_at = at
+        self._planned_at = time.monotonic()
         if at < inf:
-            loop, delay = asyncio.get_running_loop(), at - self._planned_at
+            loop = asyncio.get_running_loop()
+            delay = at - self._planned_at
             self._next_start = (
                 loop.call_later(delay + ROUNDING, self._start) if delay > 0 else loop.call_soon(self._start)
             )
@@ -226,7 +235,8 @@ class CheckScheduler:
 
     async def _run(self, check: _Check) -> None:
         """Runs one check, reports its result and schedules the next one."""
-        monitor, waited = check.assignment.monitor, time.monotonic() - check.tick.begins
+        monitor = check.assignment.monitor
+        waited = time.monotonic() - check.tick.begins
         self.late(check.task, waited)
         self._free -= 1
         try:
@@ -244,22 +254,29 @@ class CheckScheduler:
         self._wait(check)
 
     async def _check(self, check: _Check, rules: Rules) -> Report:
-        task, monitor, endpoint = check.task, check.assignment.monitor, check.assignment.endpoint
-        tally, unable = self._tallies.get((task, endpoint), Tally()), False
-        checked, latency = 0.0, None
+        task = check.task
+        monitor = check.assignment.monitor
+        endpoint = check.assignment.endpoint
+        tally = self._tallies.get((task, endpoint), Tally())
+        unable = False
+        checked = 0.0
+        latency = None
         if tally.checked and time.time() - tally.checked > lasts(monitor):
             self._remembered.add((task, endpoint))
         try:
             observation = await self._prober.check(monitor, endpoint, task.port)
-            checked, latency = time.time(), observation.latency
+            checked = time.time()
+            latency = observation.latency
             tally = tally.add(observation, rules, checked)
             self._unable.pop(task, None)
         except CannotProbe as error:
             self._unable[task] = error.cause
-            tally, unable = replace(tally, reason=Reason("cannot_check", cause=reason_of(error))), True
+            tally = replace(tally, reason=Reason("cannot_check", cause=reason_of(error)))
+            unable = True
         except Exception as error:  # must not stop the other checks
             log.exception(f"internal error in a check of {endpoint}")
-            tally, unable = replace(tally, reason=Reason("cannot_check_error", error=repr(error))), True
+            tally = replace(tally, reason=Reason("cannot_check_error", error=repr(error)))
+            unable = True
         self._tallies[task, endpoint] = tally
         is_unconfirmed = tally.failures > 0 and tally.state is not TaskState.ALERT
         check.turn = Turn.CONFIRMS if is_unconfirmed else Turn.REPEATS
@@ -268,7 +285,9 @@ class CheckScheduler:
         # An old state, which no check has confirmed yet, must not outvote what other locations see now.
         is_old = (task, endpoint) in self._remembered and not unable
         expires = 0.0 if is_old else time.time() + lasts(monitor)
-        state, reason, since = tally.state, tally.reason, tally.since
+        state = tally.state
+        reason = tally.reason
+        since = tally.since
         return Report(task, self._place, state, reason, since, expires, unable, checked, latency)
 
 

@@ -83,7 +83,9 @@ async def try_in_turn(
     `attempt` gets the address, and the seconds since the first began, without those in which this process was
     suspended. `discard` gets results that came too late.
     """
-    left, running, found = list(reversed(addresses)), dict[asyncio.Task[Result], str](), dict[str, Result | None]()
+    left = list(reversed(addresses))
+    running: dict[asyncio.Task[Result], str] = {}
+    found: dict[str, Result | None] = {}
     waited = 0.0
     try:
         while left or running:
@@ -94,7 +96,8 @@ async def try_in_turn(
             done, _ = await asyncio.wait(running, timeout=delay if left else None, return_when=asyncio.FIRST_COMPLETED)
             waited += min(monotonic() - began, delay)
             for task in done:
-                address, result = running.pop(task), task.result()
+                address = running.pop(task)
+                result = task.result()
                 found[address] = result
                 if works(result):
                     return {**dict.fromkeys(running.values()), **found}

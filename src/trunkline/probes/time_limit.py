@@ -30,7 +30,9 @@ class TimeLimit:
     def __init__(self, seconds: float) -> None:
         self.lost = 0.0
         parts = max(PARTS, round(seconds / LONGEST_PART))
-        self._part, self._left, self._repeats = seconds / parts, parts, parts
+        self._part = seconds / parts
+        self._left = parts
+        self._repeats = parts
         self._timeout = asyncio.Timeout(None)
 
     @property

@@ -153,7 +153,8 @@ async def exchange(payload: bytes, target: Target, within: float) -> UdpReply:
 
 
 async def _exchange(payload: bytes, target: Target, limit: TimeLimit) -> UdpReply:
-    loop, began = asyncio.get_running_loop(), None
+    loop = asyncio.get_running_loop()
+    began = None
     try:
         async with limit:
             address = await target.address()

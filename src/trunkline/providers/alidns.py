@@ -46,7 +46,8 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
 def _weighted(response: Json) -> Iterator[tuple[tuple[str, str, str], bool]]:
     """Whether the weights of a name and type are in use, by line."""
     for one in response["SlbSubDomains"].get("SlbSubDomain", []):
-        name, type = normalize_name(one["SubDomain"]), one.get("Type", "A")
+        name = normalize_name(one["SubDomain"])
+        type = one.get("Type", "A")
         yield (name, type, DEFAULT), bool(one.get("Open"))
         for line in one.get("LineAlgorithms", {}).get("LineAlgorithm", []):
             yield (name, type, canonical(line["Line"])), bool(line.get("Open"))
@@ -68,8 +69,10 @@ def _add_custom_line(response: Json, conversion: Conversion) -> str:
 
 def _line_records(records: Iterable[Json], custom: dict[str, str], conversion: Conversion) -> Iterator[LineRecord]:
     for one in records:
-        zone, type = str(one["DomainName"]), str(one["Type"])
-        name, data = full_name(str(one["RR"]), zone), str(one["Value"])
+        zone = str(one["DomainName"])
+        type = str(one["Type"])
+        name = full_name(str(one["RR"]), zone)
+        data = str(one["Value"])
         line = custom.get(str(one.get("Line")), canonical(str(one.get("Line") or DEFAULT)))
         if str(one.get("Status", "ENABLE")).upper() != "ENABLE":
             conversion.decide(name, f"{type} {data} is switched off at the provider: left out")

@@ -109,7 +109,9 @@ class Comparer:
 
     def __init__(self, client: Client, other: OtherServer, zone: str, lines: Sequence[str]) -> None:
         self.other = other
-        self._client, self._zone, self._lines = client, zone, lines
+        self._client = client
+        self._zone = zone
+        self._lines = lines
 
     def compare(self) -> Comparison:
         """Asks all questions once, and those with answers that change more often."""
@@ -120,7 +122,8 @@ class Comparer:
         lines = self._lines or _used_lines(config, self._zone)
         clients = {row.line: row.asker for line in lines for row in self._probe(Question(self._zone, "SOA"), line)}
         different: dict[tuple[Question, tuple[str, ...], tuple[str, ...], str], list[str]] = {}
-        equal, by_client = 0, False
+        equal = 0
+        by_client = False
         for question, theirs in self._answers(questions, clients):
             for row in self._client.probe(*question, [*clients]):
                 answer = theirs[row.line].result()
@@ -160,7 +163,8 @@ class Comparer:
 
     def _is_equal(self, config: Config, question: Question, row: ProbeRow, answer: OtherAnswer) -> bool:
         """Compares sets. If this node draws servers by weight, the other one is asked until all were seen."""
-        seen, ours = {*answer.data}, {*_data(row)}
+        seen = {*answer.data}
+        ours = {*_data(row)}
         if seen == ours:
             return True
         shares = self._shares(config, question, row)
@@ -184,7 +188,8 @@ class Comparer:
         shares: dict[str, float] = {}
         chosen = {one.name: one for one in found.pools if one.chosen}
         for name, of_pool in _chances([ref for ref in domain.pools if ref.pool in chosen], domain.policy).items():
-            pool, servers = config.pools[name], {one.name: one for one in chosen[name].addresses if one.chosen}
+            pool = config.pools[name]
+            servers = {one.name: one for one in chosen[name].addresses if one.chosen}
             policy = "weight" if pool.type == "domain" else pool.policy  # an answer has only one CNAME
             for address, chance in _chances([ref for ref in pool.addresses if ref.address in servers], policy).items():
                 endpoint = _plain(servers[address].endpoint or "")

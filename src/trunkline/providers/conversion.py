@@ -228,7 +228,9 @@ class Conversion:
 
     def _named(self, section: str, name: str, body: Body) -> str:
         """The name of a document with these fields. Equal ones are one document, others get a number."""
-        known, wanted, number = self.documents[section], usable_name(name), 1
+        known = self.documents[section]
+        wanted = usable_name(name)
+        number = 1
         while True:
             full = {**body, "name": wanted}
             if known.setdefault(wanted, {"name": wanted, **body}) == full:

@@ -36,7 +36,8 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         raise refused(files[0], "the responses do not say which zone it is", "name it: --zone example.com")
     (zone,) = conversion.zones
     records: dict[str, Json] = {}
-    last, total = files[0], 0
+    last = files[0]
+    total = 0
     for last, one in responses(files):
         if "RecordList" not in one:
             raise refused(last, "it is no response of DescribeRecordList", "see trunkline import --help")
@@ -48,7 +49,9 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
 
 def _line_records(records: Iterable[Json], zone: str, conversion: Conversion) -> Iterator[LineRecord]:
     for one in records:
-        name, type, data = full_name(str(one["Name"]), zone), str(one["Type"]), str(one["Value"])
+        name = full_name(str(one["Name"]), zone)
+        type = str(one["Type"])
+        data = str(one["Value"])
         written = str(one.get("Line") or DEFAULT)
         line = line_of(written)
         if str(one.get("Status", "ENABLE")).upper() != "ENABLE":

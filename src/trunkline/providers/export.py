@@ -47,7 +47,8 @@ def responses(files: Sequence[ExportFile]) -> Iterator[tuple[ExportFile, Json]]:
 
 
 def _objects(file: ExportFile) -> Iterator[Json]:
-    decoder, at = json.JSONDecoder(), 0
+    decoder = json.JSONDecoder()
+    at = 0
     content = file.text.strip()
     while at < len(content):
         try:

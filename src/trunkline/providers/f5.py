@@ -118,7 +118,8 @@ class _Config:
             ((kind, one[name]) for kind, one in self.objects.items() if kind.startswith("monitor ") and name in one),
             (f"monitor {_short(name).replace('_', '-')}", {}),
         )
-        kind, given = found[0].removeprefix("monitor "), found[1]
+        kind = found[0].removeprefix("monitor ")
+        given = found[1]
         if kind not in MONITORS:
             self.conversion.decide(
                 full, f"the monitor {_short(name)} ({kind}) has no equivalent: replaced with a TCP check"

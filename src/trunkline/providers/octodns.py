@@ -60,7 +60,8 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
 
 
 def _add(name: str, record: Json, conversion: Conversion) -> None:
-    type, ttl = str(record["type"]), int(record.get("ttl", TTL))
+    type = str(record["type"])
+    ttl = int(record.get("ttl", TTL))
     if (record.get("octodns") or {}).get("ignored"):
         conversion.decide(name, f"its {type} record is ignored by octoDNS: left out")
     elif "dynamic" in record and type in ("A", "AAAA", "CNAME"):
@@ -87,11 +88,13 @@ def _data(type: str, value: Any) -> str:
 
 def _groups(name: str, record: Json, conversion: Conversion) -> Iterator[Group]:
     """The pools in the order of the rules. After each one come those that octoDNS uses while it is down."""
-    pools, monitors = record["dynamic"]["pools"], _monitors(name, record, conversion)
+    pools = record["dynamic"]["pools"]
+    monitors = _monitors(name, record, conversion)
     chains: dict[str, list[str]] = {}
     for rule in record["dynamic"]["rules"]:
         for line in _lines(name, rule, conversion):
-            chain, next_pool = chains.setdefault(line, []), rule["pool"]
+            chain = chains.setdefault(line, [])
+            next_pool = rule["pool"]
             while next_pool and next_pool not in chain:
                 chain.append(next_pool)
                 next_pool = pools[next_pool].get("fallback")

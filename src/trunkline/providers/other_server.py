@@ -37,7 +37,9 @@ class OtherServer:
     def __init__(self, given: str, rate: int) -> None:
         self.name = given
         self._address, self._port = _find(given)
-        self._interval, self._next, self._lock = 1 / rate, 0.0, threading.Lock()
+        self._interval = 1 / rate
+        self._next = 0.0
+        self._lock = threading.Lock()
 
     def ask(self, name: str, type: str, client: str) -> OtherAnswer:
         """The answer for a client; "no answer" as data if there is none."""
@@ -68,7 +70,8 @@ def _find(given: str) -> tuple[str, int]:
     """The address and port of a server; a usage error if its name cannot be found."""
     host, colon, port = given.rpartition(":")
     if not (colon and port.isdecimal()) or (":" in host and not host.startswith("[")):
-        host, port = given, "53"
+        host = given
+        port = "53"
     try:
         found = socket.getaddrinfo(without_brackets(host), int(port), type=socket.SOCK_DGRAM)
     except OSError as error:

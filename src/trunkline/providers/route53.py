@@ -209,7 +209,8 @@ def _monitor(check: Json, conversion: Conversion) -> Body | None:
             check["Id"], f"this health check ({given['Type']}) has no equivalent: its servers count as up"
         )
         return None
-    host, path = given.get("FullyQualifiedDomainName"), given.get("ResourcePath")
+    host = given.get("FullyQualifiedDomainName")
+    path = given.get("ResourcePath")
     name = " ".join(str(part) for part in (protocol, host, given.get("Port"), (path or "").strip("/")) if part)
     body: Body = {"name": usable_name(name), "protocol": protocol, "interval": given.get("RequestInterval", 30)}
     body |= {"evaluation_count": given.get("FailureThreshold", 3)}

@@ -36,7 +36,10 @@ CLOCKS_AFTER = 1.5 * HEARTBEAT
 LAGS_AFTER = 10.0
 """Seconds for which a reachable node may answer with an older revision."""
 
-UNREACHABLE, DIFFERS, LAGS, TWICE = "node_unreachable", "node_differs", "node_lags", "node_runs_twice"
+UNREACHABLE = "node_unreachable"
+DIFFERS = "node_differs"
+LAGS = "node_lags"
+TWICE = "node_runs_twice"
 SECOND = "second_primary"
 SERIALS = "serials_differ"
 
@@ -49,7 +52,8 @@ class ClusterWatch:
     """
 
     def __init__(self, node: Node, members: Members) -> None:
-        self._node, self._members = node, members
+        self._node = node
+        self._members = members
         self._since: dict[tuple[str, str], float] = {}
         self._digests = RecentDigests(MAX_STATUS_AGE)
         node.share_alerts(members.is_alerting)
@@ -72,7 +76,8 @@ class ClusterWatch:
 
     async def _compare(self) -> None:
         present = {one.name: one for one in self._members.present()}
-        this, alerting = present.pop(self._node.place), self._members.alerting()
+        this = present.pop(self._node.place)
+        alerting = self._members.alerting()
         self._digests.add(this.digest, time.monotonic())
         self._node.review_documents()
         self._report_rollout(present.values() if alerting.name == this.name else ())

@@ -23,7 +23,8 @@ class AnswersDigest:
         return self._last[1]
 
     def _compute(self, snapshot: Snapshot) -> str:
-        former, self._of_names = self._of_names, {}
+        former = self._of_names
+        self._of_names = {}
         used = {id(one.plan) for one in snapshot.steered.values()}
         self._plans = {number: one for number, one in self._plans.items() if number in used}
         total = 0

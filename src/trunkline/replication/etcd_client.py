@@ -92,7 +92,8 @@ class EtcdClient:
     def __init__(self, urls: Sequence[str], user: str = "", password: str = "") -> None:
         self.urls = tuple(urls)
         self._http = httpx.AsyncClient(timeout=TIMEOUT, transport=_Transport(verify=_trusted(urls), trust_env=False))
-        self._login, self._last_member = EtcdLogin(self._http, user, password), 0
+        self._login = EtcdLogin(self._http, user, password)
+        self._last_member = 0
 
     async def close(self) -> None:
         """Closes all connections."""
@@ -177,7 +178,8 @@ class EtcdClient:
         If a member does not respond in time, the request is also sent to the next one, so it may be processed twice.
         Every request must allow that; see Transaction.
         """
-        problems, requests = set[str](), set[asyncio.Task[_Response]]()
+        problems: set[str] = set()
+        requests: set[asyncio.Task[_Response]] = set()
         try:
             async with asyncio.timeout(TIMEOUT):
                 for number in itertools.count(self._last_member):
@@ -241,7 +243,8 @@ class EtcdLogin:
     each change of users and roles."""
 
     def __init__(self, http: httpx.AsyncClient, user: str, password: str) -> None:
-        self._http, self._account = http, {"name": user, "password": password}
+        self._http = http
+        self._account = {"name": user, "password": password}
         self._token: str | None = None
         self._running: dict[str, asyncio.Task[None]] = {}
         """By member. etcd compares passwords slowly, so all requests wait for the same answer."""
@@ -292,8 +295,10 @@ class EtcdWatch:
     """Notices changes of a key, by one request that stays open. Call `close` in the end."""
 
     def __init__(self, etcd: EtcdClient, key: str) -> None:
-        self._etcd, self._key = etcd, key
-        self._changed, self._event = 0, asyncio.Event()
+        self._etcd = etcd
+        self._key = key
+        self._changed = 0
+        self._event = asyncio.Event()
         self._following: asyncio.Task[None] | None = None
         self._last_since = 0
 

@@ -96,13 +96,19 @@ class EtcdLog:
 
     def __init__(self, etcd: EtcdClient, prefix: str) -> None:
         self.name = f"etcd at {', '.join(etcd.urls)}"
-        self._etcd, self._values = etcd, EtcdValues(etcd, prefix)
+        self._etcd = etcd
+        self._values = EtcdValues(etcd, prefix)
         self._watch = EtcdWatch(etcd, self._values.key("head"))
         self.offers = EtcdOffers(etcd, self._values)
         self.compaction = Compaction(etcd, self._values.key("head"))
-        self._lease, self._lease_ends, self._refused = 0, 0.0, False
-        self._step, self._last, self._bytes_read = 4, b"", 0
-        self._parts, self._parts_read = frozenset[str](), 0.0
+        self._lease = 0
+        self._lease_ends = 0.0
+        self._refused = False
+        self._step = 4
+        self._last = b""
+        self._bytes_read = 0
+        self._parts = frozenset[str]()
+        self._parts_read = 0.0
         self.seen = Head(0, "")
         """The last write, as far as this node knows."""
 
@@ -136,7 +142,8 @@ class EtcdLog:
 
     async def writes(self, after: Revision, digest: str) -> Writes:
         """See Source.writes."""
-        head, found = self.seen, list[Item]()
+        head = self.seen
+        found: list[Item] = []
         if (head.revision, head.digest) != (after, digest):
             head, found = await self._read_after(after)
         if head.revision == after:
@@ -173,7 +180,8 @@ class EtcdLog:
         if not (written.changes or token):
             current = await self.head()
             return Appended(current if current.revision == head.revision else None)
-        name, uses = f"writes/{written.revision:016d}", _use(token, written)
+        name = f"writes/{written.revision:016d}"
+        uses = _use(token, written)
         put = {"head": encoded_json({"revision": written.revision, "digest": head.digest}), **uses}
         if written.changes:
             put["head"] = encoded_json({"revision": written.revision, "digest": digest_of(written)})
@@ -264,7 +272,8 @@ class EtcdLog:
                 keys = replace(keys, first=found[-1].key + "\0")
         for id in old:
             await self._values.delete_parts(id)
-        self._parts, self._parts_read = present, time.monotonic()
+        self._parts = present
+        self._parts_read = time.monotonic()
 
     async def checkpoint(self) -> Revision:
         """The revision of the last checkpoint; 0 if there is none."""
@@ -288,7 +297,8 @@ class EtcdLog:
 
     async def _written(self, items: Iterable[Item]) -> list[Write]:
         """The first of these writes, of at most MOST_READ bytes unless a single one has more."""
-        found, size = list[Write](), 0
+        found: list[Write] = []
+        size = 0
         for one in items:
             value = await self._values.whole(one.value)
             size += len(value)
@@ -348,7 +358,8 @@ class EtcdLog:
 
     async def _current_lease(self) -> int:
         if time.monotonic() > self._lease_ends:
-            self._lease, self._lease_ends = await self._etcd.lease(TOKENS_LAST), time.monotonic() + LEASE_LASTS
+            self._lease = await self._etcd.lease(TOKENS_LAST)
+            self._lease_ends = time.monotonic() + LEASE_LASTS
         return self._lease
 
     async def _delete_writes(self, before: Revision) -> None:

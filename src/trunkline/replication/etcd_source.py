@@ -62,8 +62,12 @@ class EtcdSource:
     """A Source: the log in etcd, as the node of a `store` follows it and writes to it."""
 
     def __init__(self, shared: EtcdLog, store: ReplicatedStore) -> None:
-        self.name, self.shared, self._store = shared.name, shared, store
-        self.copy, self.writes, self.revision = shared.copy, shared.writes, shared.revision
+        self.name = shared.name
+        self.shared = shared
+        self._store = store
+        self.copy = shared.copy
+        self.writes = shared.writes
+        self.revision = shared.revision
         self._writing = asyncio.Lock()
         self._offered = asyncio.Queue[Item | None]()
         self._taken = deque[str](maxlen=1000)
@@ -153,14 +157,17 @@ class EtcdSource:
     async def _append(self, request: WriteRequest, recheck: Recheck | None, end: AsyncExitStack) -> Revision:
         """Appends a write to the log. While other nodes are faster it is checked again and repeated, and offered to
         them until the `end`."""
-        token, expected, offer = request.token, request.expected, None
+        token = request.token
+        expected = request.expected
+        offer = None
         known = request.token or ClientToken.of(str(uuid4()), b"")
         offered = replace(request, token=known) if recheck or expected is None else None
         for attempt in itertools.count():
             head = await self._current_head()
             try:
                 if recheck and expected != head.revision:
-                    expected, newest = await recheck(head.revision), await self._current_head()
+                    expected = await recheck(head.revision)
+                    newest = await self._current_head()
                     # If others wrote during the check, the outdated head makes this attempt an offer to them: a check
                     # may always take longer than they need for the next write.
                     head = newest if newest.revision == expected else head
@@ -256,7 +263,8 @@ def move_store(path: Path, url: EtcdUrl, *, dry_run: bool) -> Copy:
 
 async def _move(path: Path, url: EtcdUrl, *, dry_run: bool) -> Copy:
     is_restored = await asyncio.to_thread(is_backup, path)
-    store, log = await asyncio.to_thread(SqliteStore.open, path, create=False), url.log()
+    store = await asyncio.to_thread(SqliteStore.open, path, create=False)
+    log = url.log()
     try:
         if revision := (await log.head()).revision:
             remedy = "choose another prefix, or start the node with this --store and an empty state folder"

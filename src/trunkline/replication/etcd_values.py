@@ -49,7 +49,8 @@ class EtcdValues:
     """The values under a key prefix."""
 
     def __init__(self, etcd: EtcdClient, prefix: str) -> None:
-        self._etcd, self._prefix = etcd, prefix
+        self._etcd = etcd
+        self._prefix = prefix
 
     def key(self, name: str) -> str:
         """The whole key."""
@@ -128,7 +129,9 @@ class EtcdOffers:
     """The offers under a key prefix."""
 
     def __init__(self, etcd: EtcdClient, values: EtcdValues) -> None:
-        self._etcd, self._values, self._lease = etcd, values, 0
+        self._etcd = etcd
+        self._values = values
+        self._lease = 0
         self.range = values.range("requests/", "requests0", AT_ONCE)
 
     async def renew_lease(self) -> None:

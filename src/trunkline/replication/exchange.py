@@ -54,8 +54,12 @@ class Exchange:
 
     def __init__(self, node: Node, members: Members, primary: PrimaryNode, *, sends: bool = True) -> None:
         """`sends`: this node sends its reports, because the other one does not fetch them."""
-        self._node, self._members, self._primary, self._sends = node, members, primary, sends
-        self._queue, self._gap = ReportQueue(of=(node.place,)), GAP
+        self._node = node
+        self._members = members
+        self._primary = primary
+        self._sends = sends
+        self._queue = ReportQueue(of=(node.place,))
+        self._gap = GAP
         self._failing: set[str] = set()
 
     async def run(self) -> None:
@@ -109,7 +113,8 @@ class Exchange:
     async def _send_own_status(self) -> tuple[Member, ...]:
         """See PrimaryNode.note. The primary, to which a replica also sends its reports, refuses one that has its name.
         People would not notice that."""
-        problems, is_replica = self._node.problems, self._members.role is NodeRole.REPLICA and self._sends
+        problems = self._node.problems
+        is_replica = self._members.role is NodeRole.REPLICA and self._sends
         this = self._members.this()
         try:
             found = await self._primary.note(this)
@@ -156,7 +161,10 @@ class Exchanges:
         connect: Callable[[str], PrimaryNode],
         left_out: Callable[[], frozenset[str]] = frozenset,
     ) -> None:
-        self._node, self._members, self._url, self._connect = node, members, url, connect
+        self._node = node
+        self._members = members
+        self._url = url
+        self._connect = connect
         self._left_out = left_out
 
     async def run(self) -> None:
@@ -164,7 +172,8 @@ class Exchanges:
         running: dict[tuple[str, str], asyncio.Task[None]] = {}
         async with asyncio.TaskGroup() as group:
             while True:
-                changes, others = self._node.changes, self._others()
+                changes = self._node.changes
+                others = self._others()
                 for gone in running.keys() - others.items():
                     running.pop(gone).cancel()
                 for name, url in others.items() - running.keys():
@@ -204,7 +213,9 @@ class NotifiedZones:
     """
 
     def __init__(self, node: Node, members: Members, compare: Callable[[str], None]) -> None:
-        self._node, self._members, self._compare = node, members, compare
+        self._node = node
+        self._members = members
+        self._compare = compare
         self._handled: dict[tuple[str, str], float] = {}
         self._sending: asyncio.TimerHandle | None = None
         members.listeners.append(self._take)

@@ -91,7 +91,8 @@ async def next_writes(store: Store, after: Revision) -> tuple[Write, ...]:
     connection then keeps what it has transferred."""
     count = min(await store.revision() - after, AT_ONCE)
     watch: AsyncIterator[Write] = store.watch(after)
-    found, size = list[Write](), 0
+    found: list[Write] = []
+    size = 0
     for _ in range(count):
         write = await anext(watch)
         write = replace(write, changes=tuple(map(_without_large_before, write.changes)))
@@ -119,7 +120,8 @@ def _size(body: Body | None) -> int:
 async def write_for_other(node: Node, asked: WriteRequest) -> Revision:
     """Makes the write. Raises Conflict if it does not fit the documents, which may be newer than those at that node."""
     async with node.writing:
-        expected, recheck = asked.expected, partial(check_again, node, asked.edits) if asked.rechecked else None
+        expected = asked.expected
+        recheck = partial(check_again, node, asked.edits) if asked.rechecked else None
         if recheck and not (asked.token and await node.store.written_with(asked.token)):
             newest = await node.store.revision()
             expected = newest if newest == expected else await recheck(newest)  # it may take long for a large zone

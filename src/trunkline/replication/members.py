@@ -65,15 +65,23 @@ class Members:
         self._queues: dict[str, ReportQueue] = {}
         self._fetched: dict[str, float] = {}
         """When each node last began to fetch reports, in monotonic time."""
-        self.role, self._started = NodeRole.PRIMARY, time.monotonic()
-        self.url, self.promotable, self.primary = "", False, ""
-        self._digests, self._digest = AnswersDigest(), ""
+        self.role = NodeRole.PRIMARY
+        self._started = time.monotonic()
+        self.url = ""
+        self.promotable = False
+        self.primary = ""
+        self._digests = AnswersDigest()
+        self._digest = ""
         self._digested: Snapshot | None = None
-        self.checked, self.table_checked, self.failure = 0, 0.0, ""
+        self.checked = 0
+        self.table_checked = 0.0
+        self.failure = ""
         self.listeners: list[Callable[[], None]] = []
         self.notified: dict[str, float] = {}
-        self._sent, self._status_sent = 0, Notifier()
-        self.process, self._processes = process or secrets.token_hex(8), RunningProcesses()
+        self._sent = 0
+        self._status_sent = Notifier()
+        self.process = process or secrets.token_hex(8)
+        self._processes = RunningProcesses()
         self._primaries = RunningProcesses()
         """Here a process is the name of a node."""
 
@@ -85,14 +93,16 @@ class Members:
         self._ignores_raised_serials[sender.name] = not sender.asks_to_take_over  # both came with the same release
         for one, contact in self.note_running(sender, others):
             if one.name != self._node.place and contact >= self._last_contact.get(one.name, contact):
-                self._known[one.name], self._last_contact[one.name] = one, contact
+                self._known[one.name] = one
+                self._last_contact[one.name] = contact
         for listener in self.listeners:
             listener()
 
     def note_running(self, sender: Member, others: Iterable[Member] = ()) -> Sequence[tuple[Member, float]]:
         """Notes which processes run, and which nodes are the primary. Returns those that have sent their status, and
         when, in monotonic time."""
-        now, sent_at = time.monotonic(), sender.heard or 0.0
+        now = time.monotonic()
+        sent_at = sender.heard or 0.0
         found = [(one, now - max(sent_at - one.heard, 0.0)) for one in (sender, *others) if one.heard is not None]
         if sender.heard is not None and sender.name != self._node.place:
             self._clocks[sender.name] = sender.heard - time.time()
@@ -110,7 +120,8 @@ class Members:
     def urls(self) -> Mapping[str, str]:
         """Those of the other nodes, by name. A backup does not know the nodes that joined after it was made, but these
         send their status."""
-        since, named = time.monotonic() - SILENT_AFTER, self._node.config.nodes
+        since = time.monotonic() - SILENT_AFTER
+        named = self._node.config.nodes
         senders = {name: one.url for name, one in self._known.items() if self._last_contact[name] > since}
         found = senders | {name: one.url for name, one in named.items() if one.url}
         return {name: url for name, url in found.items() if url and name != self._node.place}
@@ -131,9 +142,11 @@ class Members:
 
     def this(self) -> Member:
         """This node."""
-        node, answered = self._node, self._node.publisher.compiled.config
+        node = self._node
+        answered = self._node.publisher.compiled.config
         staged = node.staged
-        rollout, because = RolloutState.CURRENT, self.failure
+        rollout = RolloutState.CURRENT
+        because = self.failure
         if staged.reason:
             is_held = staged.is_newest_late
             rollout = RolloutState.HELD if is_held else RolloutState.WAITING
@@ -243,7 +256,8 @@ class Members:
     def silent_since(self, at: float) -> frozenset[str]:
         """The nodes that could not be reached at that time, in seconds since the epoch, nor since."""
         self._note_pause()
-        now, age = time.monotonic(), max(time.time() - at, 0.0)
+        now = time.monotonic()
+        age = max(time.time() - at, 0.0)
         contacts = {name: self._last_contact.get(name, 0.0) for name in self._node.config.nodes}
         return frozenset(
             name for name, last in contacts.items() if now - max(last, self._listens_since) >= SILENT_AFTER + age
@@ -291,7 +305,8 @@ class Members:
 
     def _at_present(self, member: Member) -> Member:
         """Adds `heard` and `reachable`. A node without a status counts as reachable shortly after the start."""
-        contact, now = self._last_contact.get(member.name), time.monotonic()
+        contact = self._last_contact.get(member.name)
+        now = time.monotonic()
         is_reachable = (self._started if contact is None else contact) + SILENT_AFTER > now
         last = None if contact is None else time.time() - (now - contact)
         return replace(member, heard=last, reachable=is_reachable, role=self._role_of(member))
@@ -329,7 +344,8 @@ class Members:
     async def _wait_until_stopped(self, name: str) -> None:
         """Returns at once if nothing listens at the node's URL, and otherwise when it has been silent for long enough.
         Raises Conflict if it sends a message meanwhile."""
-        began, nodes = time.monotonic(), self._node.config.nodes
+        began = time.monotonic()
+        nodes = self._node.config.nodes
         here = nodes[self._node.place].url if self._node.place in nodes else self.url
         while any(one.reachable for one in self.present() if one.name == name):
             fetched = self._fetched.get(name, 0.0)
@@ -344,7 +360,8 @@ class Members:
     async def join_with(self, replica: Member) -> None:
         """Adds this node and one of its replicas to the documents, unless they are there. Of two replicas with the same
         name, the one that started last has its URL there: otherwise each message would be a write."""
-        present, urls = self._node.config.nodes, {self._node.place: self.url, replica.name: replica.url}
+        present = self._node.config.nodes
+        urls = {self._node.place: self.url, replica.name: replica.url}
         self._processes.note(replica.name, replica.process, time.monotonic())
         if replica.name in present and not self._processes.is_newest(replica.name, replica.process):
             del urls[replica.name]

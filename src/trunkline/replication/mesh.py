@@ -39,7 +39,10 @@ class Mesh:
     """Runs one exchange with each other node. `url` is the URL of this node, `secret` the token for all their APIs."""
 
     def __init__(self, node: Node, members: Members, url: str, secret: str) -> None:
-        self._node, self._members, self._url, self._secret = node, members, url, secret
+        self._node = node
+        self._members = members
+        self._url = url
+        self._secret = secret
         members.role = NodeRole.EQUAL
 
     async def run(self) -> None:

@@ -48,7 +48,8 @@ PROMOTE_TIMEOUT = 30.0
 QUICK = 2.0
 """The same for requests about which node is the primary."""
 
-MEMBER, MEMBERS = TypeAdapter(Member), TypeAdapter(tuple[Member, ...])
+MEMBER = TypeAdapter(Member)
+MEMBERS = TypeAdapter(tuple[Member, ...])
 REVISION = TypeAdapter(Revision)
 PROMOTION: TypeAdapter[Promotion | None] = TypeAdapter(Promotion | None)
 WRITE_LIST = TypeAdapter(tuple[Write, ...])
@@ -62,7 +63,8 @@ class PrimaryNode:
     def __init__(self, url: str, token: str | None, process: str = "") -> None:
         from trunkline.client.http import HttpConnection  # most nodes have no other one to call
 
-        self.url, self.name = url, f"the node at {shown_url(url)}"
+        self.url = url
+        self.name = f"the node at {shown_url(url)}"
         self._http = HttpConnection(url, token, timeout=TIMEOUT)
         self._long_poll = HttpConnection(url, token, timeout=2 * WAIT)
         self._large = HttpConnection(url, token, timeout=LARGE_TIMEOUT)

@@ -127,7 +127,8 @@ async def _answers(node: PrimaryNode) -> bool:
 async def _replace(node: Node, members: Members, roles: NodeRoles, *, force: bool) -> tuple[Revision, tuple[str, ...]]:
     """Makes this node the primary without the present one. Returns the revision from which on it decides, and the nodes
     that could not be reached."""
-    urls, replaced = members.urls, roles.position.url
+    urls = members.urls
+    replaced = roles.position.url
     others = OtherNodes(roles, {name: roles.node_at(url) for name, url in urls.items()}, force=force)
     promotion = _next(await others.newest_promotion(), node.place, members.url)
     former = {name for name, url in urls.items() if url == replaced}
@@ -171,7 +172,9 @@ class OtherNodes:
     """
 
     def __init__(self, roles: NodeRoles, nodes: Mapping[str, PrimaryNode], *, force: bool = False) -> None:
-        self._roles, self._nodes, self._force = roles, dict(nodes), force
+        self._roles = roles
+        self._nodes = dict(nodes)
+        self._force = force
         self.silent: set[str] = set()
         self.newest: Revision = 0
 
@@ -214,7 +217,8 @@ class OtherNodes:
     async def _require_common_history(self, other: PrimaryNode) -> None:
         """Raises Conflict unless one of the two nodes has all writes of the other."""
         revisions = await other.revision(), await self._roles.store.revision()
-        last, self.newest = min(revisions), max(self.newest, *revisions)
+        last = min(revisions)
+        self.newest = max(self.newest, *revisions)
         for own in await self._roles.store.history(limit=1, before=last + 1):
             if own.revision == last:
                 await other.require_write(last, digest_of(own))

@@ -51,8 +51,13 @@ class ReplicaSet:
         connect: Callable[[str], PrimaryNode],
     ) -> None:
         self._secret = secret
-        self._node, self._members, self._follow, self._state, self._connect = node, members, follow, state, connect
-        members.url, members.promotable = url, True
+        self._node = node
+        self._members = members
+        self._follow = follow
+        self._state = state
+        self._connect = connect
+        members.url = url
+        members.promotable = True
         self._connections: dict[str, PrimaryNode] = {}
         self._failures: dict[str, str] = {}
 
@@ -73,7 +78,8 @@ class ReplicaSet:
         """Reports and line tables, with whichever node is the primary."""
         while True:
             roles = await self._roles()
-            moved, position = roles.moved, roles.position
+            moved = roles.moved
+            position = roles.position
             self._members.role = position.role
             self._members.primary = roles.promotion.node if roles.promotion else ""
             exchange = Exchange(self._node, self._members, self._connect(position.url)) if position.url else None
@@ -178,7 +184,8 @@ class ReplicaSet:
         machine would work until its next start."""
         name = local_name(self._node.place)
         while True:
-            config, has_moved = self._node.config, bool(self._members.primary)
+            config = self._node.config
+            has_moved = bool(self._members.primary)
             has_joined = (has_moved or self._members.role is NodeRole.REPLICA) and self._node.place in config.nodes
             with suppress(StoreUnreadable):  # it is tried again
                 if has_joined and name not in config.tokens:
@@ -192,7 +199,8 @@ class ReplicaSet:
     async def _revoke_first_token(self) -> None:
         """The first primary had a token without its name. When each node has one of its own, only a lost disk may still
         hold that one."""
-        node, tokens = self._node, self._node.config.tokens
+        node = self._node
+        tokens = self._node.config.tokens
         if LOCAL in tokens and all(local_name(name) in tokens for name in node.config.nodes):
             async with node.writing:
                 await node.write([Edit(Token.kind, LOCAL, None)], "each node has a token of its own")

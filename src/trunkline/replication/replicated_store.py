@@ -71,11 +71,20 @@ class ReplicatedStore:
         self.local = local
         self.source: Source | None = None
         self.roles: NodeRoles | None = None
-        self.read, self.read_at, self.history, self.watch = local.read, local.read_at, local.history, local.watch
-        self.revision, self.first_revision = local.revision, local.first_revision
-        self.record, self.read_log, self.last_per_subject = local.record, local.read_log, local.last_per_subject
-        self.prune, self.limit_logs, self.prune_history = local.prune, local.limit_logs, local.prune_history
-        self.tokens_between, self.newest_tokens = local.tokens_between, local.newest_tokens
+        self.read = local.read
+        self.read_at = local.read_at
+        self.history = local.history
+        self.watch = local.watch
+        self.revision = local.revision
+        self.first_revision = local.first_revision
+        self.record = local.record
+        self.read_log = local.read_log
+        self.last_per_subject = local.last_per_subject
+        self.prune = local.prune
+        self.limit_logs = local.limit_logs
+        self.prune_history = local.prune_history
+        self.tokens_between = local.tokens_between
+        self.newest_tokens = local.newest_tokens
         self.writable = asyncio.Event()
         """Writes wait while it is not set, such as during a promotion."""
         self.writable.set()
@@ -210,7 +219,8 @@ class ReplicatedStore:
         except errors.TrunklineError as error:
             self._is_away = self._is_away or isinstance(error, errors.Unreachable)
             if not isinstance(error, OF_ONE_REQUEST):
-                self._refused, self._refused_until = reason_of(error), time.monotonic() + RETRY_DELAY
+                self._refused = reason_of(error)
+                self._refused_until = time.monotonic() + RETRY_DELAY
             raise self._not_writable(reason_of(error)) from error
         finally:
             self._open_requests -= 1
@@ -245,7 +255,9 @@ class ReplicatedStore:
 
     def follow(self, source: Source | None) -> None:
         """Uses another source from now on. Without one this node makes the writes."""
-        self.source, self._failure, self._refused_until = source, None, 0.0
+        self.source = source
+        self._failure = None
+        self._refused_until = 0.0
 
     async def start(self) -> None:
         """Starts copying new writes, if there is a source. If the store is empty, first waits until all documents have
@@ -259,7 +271,8 @@ class ReplicatedStore:
         self._following = {asyncio.create_task(self._follow()), asyncio.create_task(self._complete_history())}
 
     async def _stop(self) -> None:
-        following, self._following = self._following, set()
+        following = self._following
+        self._following = set()
         for one in following:
             one.cancel()
         if following:
@@ -324,7 +337,8 @@ class ReplicatedStore:
             except errors.StoreNotWritable as error:
                 failure = Reason(OWN_DISK, error=reason_of(error))
             except errors.TrunklineError as error:
-                self._is_away, failure = isinstance(error, errors.Unreachable), reason_of(error)
+                self._is_away = isinstance(error, errors.Unreachable)
+                failure = reason_of(error)
             except Exception as error:
                 log.exception(f"internal error while following {self._source_name}")
                 failure = Reason("internal_error", error=repr(error))
@@ -428,7 +442,8 @@ class ReplicatedStore:
                 self._note_copied(newest)
 
     def _note_copied(self, write: Write) -> None:
-        self.copied, self.digest = write.revision, digest_of(write)
+        self.copied = write.revision
+        self.digest = digest_of(write)
         self._progress.notify()
 
 

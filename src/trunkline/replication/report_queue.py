@@ -23,7 +23,8 @@ class ReportQueue:
 
     def __init__(self, *, of: Container[str] | None = None, but: Container[str] = ()) -> None:
         self.due = asyncio.Event()
-        self._of, self._but = of, but
+        self._of = of
+        self._but = but
         self._reports: dict[tuple[str, Task], Report] = {}
 
     def put(self, reports: Collection[Report]) -> None:
@@ -37,9 +38,11 @@ class ReportQueue:
 
     def take(self, config: Config) -> tuple[Reports, ...]:
         """Removes and returns all reports, as one message for each location."""
-        now, found = time.time(), defaultdict[str, list[CheckReport]](list)
+        now = time.time()
+        found = defaultdict[str, list[CheckReport]](list)
         for (place, task), report in self._reports.items():
-            address, ends = config.addresses.get(task.address), _ends(report, config)
+            address = config.addresses.get(task.address)
+            ends = _ends(report, config)
             if address and (ends > now or _may_stand(report, config, now)) and len(found[place]) < MAX_REPORTS:
                 sent = replace(report, expires=ends)
                 found[place].append(CheckReport.of(sent, address.endpoint, now, with_reason=True))

@@ -69,9 +69,13 @@ class NodeRoles:
     def __init__(self, store: ReplicatedStore, node: str, follow: str, connect: Callable[[str], PrimaryNode]) -> None:
         """`follow` is the URL of the primary before any promotion, empty if this node is the primary. `connect` creates
         a client for the node at a URL."""
-        self.store, self.node, self._follow, self.node_at = store, node, follow, connect
+        self.store = store
+        self.node = node
+        self._follow = follow
+        self.node_at = connect
         self.promotion: Promotion | None = None
-        self.position, self.moved = Position(NodeRole.PRIMARY), asyncio.Event()
+        self.position = Position(NodeRole.PRIMARY)
+        self.moved = asyncio.Event()
         self.newer: Revision = 0
         self._ahead: dict[str, Revision] = {}
         """The other nodes with newer documents. What is known of one stays true while it cannot be reached."""
@@ -123,8 +127,10 @@ class NodeRoles:
 
     def _set_role(self, promotion: Promotion | None) -> None:
         """Changes to the role that follows from a promotion."""
-        self.promotion, self.position = promotion, position_of(self.node, self._follow, promotion)
-        self.store.refusal, self.newer = None, 0
+        self.promotion = promotion
+        self.position = position_of(self.node, self._follow, promotion)
+        self.store.refusal = None
+        self.newer = 0
         if url := self.position.url:
             self.primary = self.node_at(url)
         elif promotion and not self.is_primary:
@@ -133,7 +139,8 @@ class NodeRoles:
                 "and that URL"
             )
         self.store.follow(self.primary if url else None)
-        moved, self.moved = self.moved, asyncio.Event()
+        moved = self.moved
+        self.moved = asyncio.Event()
         moved.set()
 
     # Promotions
@@ -194,7 +201,8 @@ class NodeRoles:
             self.store.writable.set()
 
     async def _write_promotion(self, promotion: Promotion) -> Revision:
-        former, why = self.promotion, f"{promotion.node} is the primary"
+        former = self.promotion
+        why = f"{promotion.node} is the primary"
         self._set_role(promotion)
         try:
             await self.store.save()

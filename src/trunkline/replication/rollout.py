@@ -29,7 +29,8 @@ class Rollout:
     """Decides which documents this node may publish. `run` checks the answers if this node applies documents first."""
 
     def __init__(self, node: Node, members: Members) -> None:
-        self._node, self._members = node, members
+        self._node = node
+        self._members = members
         self._seen: WaitingTable | None = None
         """The line table that waited last, and the first nodes that were unreachable when it was chosen."""
         self._skipped: Collection[str] = ()
@@ -68,8 +69,10 @@ class Rollout:
         if self._node.place not in self._names:
             self._members.failure = ""
             return True
-        members, failure = self._members, str(self._node.failure or "")
-        before, present = (members.checked, members.table_checked, members.failure), self._answered
+        members = self._members
+        failure = str(self._node.failure or "")
+        before = (members.checked, members.table_checked, members.failure)
+        present = self._answered
         if not failure and present != (members.checked, members.table_checked):
             try:
                 await query_self(self._node)
@@ -85,8 +88,10 @@ class Rollout:
     async def _review_table(self) -> bool:
         """Uses the waiting line table as soon as the first nodes answer correctly with it. Returns False if it still
         waits."""
-        node, waiting = self._node, self._node.line_tables.waiting
-        is_new, self._seen = waiting != self._seen, waiting
+        node = self._node
+        waiting = self._node.line_tables.waiting
+        is_new = waiting != self._seen
+        self._seen = waiting
         if waiting is None:
             node.staged.note_table(None, is_new=is_new)
             return True

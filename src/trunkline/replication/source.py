@@ -94,7 +94,9 @@ class Source(Protocol):
         ...
 
 
-COPY, WRITES, REQUEST = TypeAdapter(Copy), TypeAdapter(Writes), TypeAdapter(WriteRequest)
+COPY = TypeAdapter(Copy)
+WRITES = TypeAdapter(Writes)
+REQUEST = TypeAdapter(WriteRequest)
 WRITE = TypeAdapter(Write)
 WRITTEN: TypeAdapter[Write | None] = TypeAdapter(Write | None)
 

@@ -21,7 +21,8 @@ from trunkline.runtime.logs import log
 from trunkline.store.contract import Body, StoredChange, Write
 from trunkline.store.json_object import fields_of
 
-PREFIX, SUFFIX = "unreplicated-", ".yaml"
+PREFIX = "unreplicated-"
+SUFFIX = ".yaml"
 
 MOST_OF_ITS_OWN = 100
 """Writes that a new primary may have made before its promotion, and that no other node has."""
@@ -52,7 +53,8 @@ async def _not_in_common(
 ) -> Sequence[Write]:
     """These writes, and those before that the new primary does not have either: it may have been restored from a
     backup, and have made some writes before it was promoted. Raises Conflict if these are too many."""
-    found, before = deque(writes), [last]
+    found = deque(writes)
+    before = [last]
     while before and len(found) < len(writes) + MOST_OF_ITS_OWN:
         try:
             await primary.require_write(before[0].revision, digest_of(before[0]))

@@ -87,7 +87,8 @@ class LogLimit:
     """`clock` is monotonic."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
-        self._clock, self._until = clock, 0.0
+        self._clock = clock
+        self._until = 0.0
         self._logged: set[Hashable] = set()
 
     def allows(self, line: Hashable) -> bool:
@@ -117,7 +118,8 @@ class _StandardError:
     """Shared by all loggers. After one timeout they do not wait again until standard error is ready."""
 
     def __init__(self, name: str = "trunkline") -> None:
-        self.name, self._is_journal = name, is_journal()
+        self.name = name
+        self._is_journal = is_journal()
 
     def _write(self, priority: int, message: str) -> None:
         prefix = f"<{priority}>" if self._is_journal else ""  # journald removes it: sd-daemon(3)
@@ -131,8 +133,11 @@ class _StandardError:
                 sys.stderr.write(text[start : start + PIECE])
                 sys.stderr.flush()
 
-    debug, info, warning = partialmethod(_write, 7), partialmethod(_write, 6), partialmethod(_write, 4)
-    error, critical = partialmethod(_write, 3), partialmethod(_write, 2)
+    debug = partialmethod(_write, 7)
+    info = partialmethod(_write, 6)
+    warning = partialmethod(_write, 4)
+    error = partialmethod(_write, 3)
+    critical = partialmethod(_write, 2)
 
 
 def _is_ready(timeout: int) -> bool:

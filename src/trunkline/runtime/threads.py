@@ -115,7 +115,8 @@ class _Turns:
 
     def __init__(self) -> None:
         self.operations = 0
-        self.idle, self.turn = asyncio.Event(), asyncio.Lock()
+        self.idle = asyncio.Event()
+        self.turn = asyncio.Lock()
         self.idle.set()
 
 

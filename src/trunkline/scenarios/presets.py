@@ -195,7 +195,8 @@ def read_scenario(code: str, data: Any) -> Scenario:
 def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = ()) -> tuple[str, ...]:
     """One sentence per step. `new_zone`: the scenario has created its zone. `lines` have locations, whose results are
     not yet used by line."""
-    key, steps = scenario.key, []
+    key = scenario.key
+    steps = []
     if isinstance(scenario, Custom):
         steps.append(f"{key} has no pools yet, so the records of its zone answer: declare pools and apply them")
     if not scenario.enable:

@@ -61,7 +61,8 @@ def run(
 
     async def run_server() -> None:
         node = _create_node(settings, engine, takes_over=inherited is not None, answering=answering)
-        node.dns, node.known_addresses = dns, known_addresses(settings.transfer_source, dns)
+        node.dns = dns
+        node.known_addresses = known_addresses(settings.transfer_source, dns)
         url = local_url(http.getsockname())
         node.link_alerts_to(_console_url(settings))
         _log_xdp_modes(engine, xdp)
@@ -70,7 +71,8 @@ def run(
         url_file = UrlFile(settings.state, url, inherited.url_lock if inherited else None)
         console = console_running(settings.console, url, settings.state, settings.log_format, settings.console_tls)
         async with url_file.written(), console:
-            share, process = _share(settings, url), settings.process
+            share = _share(settings, url)
+            process = settings.process
             server = Server(node, sockets, systemd, url_file, share, settings.destinations, process, xdp)
             await server.run(old_process)
 
@@ -78,7 +80,8 @@ def run(
 
 
 def _create_node(settings: Settings, engine: Engine, *, takes_over: bool, answering: bool) -> Node:
-    host, tables = socket.gethostname(), LineTables(settings.state / "lines")
+    host = socket.gethostname()
+    tables = LineTables(settings.state / "lines")
     is_alone = not (settings.follow or settings.store)  # others get the table of the nodes that they join
     if is_alone and not (settings.state / STORE).exists() and not (settings.state / "lines").exists():
         tables.begin_with_provinces()

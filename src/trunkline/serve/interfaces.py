@@ -14,17 +14,43 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
-_MESSAGE, _ATTRIBUTE = struct.Struct("=IHHII"), struct.Struct("=HH")
-_LINK, _ADDRESS = struct.Struct("=xxHII4x"), struct.Struct("=xxBx4x")
+_MESSAGE = struct.Struct("=IHHII")
+_ATTRIBUTE = struct.Struct("=HH")
+_LINK = struct.Struct("=xxHII4x")
+_ADDRESS = struct.Struct("=xxBx4x")
 
-RTM_GETLINK, RTM_GETADDR, NLMSG_ERROR, NLMSG_DONE, REQUEST_ALL = 18, 22, 2, 3, 0x301
-IFLA_ADDRESS, IFLA_IFNAME, IFLA_MTU, IFLA_LINK, IFLA_MASTER, IFLA_LINKINFO = 1, 3, 4, 5, 10, 18
-IFLA_LINK_NETNSID, IFLA_XDP, IFLA_XDP_ATTACHED = 37, 43, 2
-IFLA_INFO_KIND, IFLA_INFO_DATA, IFLA_VLAN_ID, IFLA_VLAN_PROTOCOL = 1, 2, 1, 5
-IFA_ADDRESS, IFA_LOCAL, IFA_F_DADFAILED, IFA_F_TENTATIVE = 1, 2, 0x08, 0x40
-RTMGRP_LINK, RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x1, 0x10, 0x100
-SIOCETHTOOL, ETHTOOL_GFLAGS, ETHTOOL_GCHANNELS, ETH_FLAG_RXVLAN = 0x8946, 0x25, 0x3C, 0x100
-ARPHRD_ETHER, IFF_UP, IEEE_802_1Q = 1, 0x1, b"\x81\x00"
+RTM_GETLINK = 18
+RTM_GETADDR = 22
+NLMSG_ERROR = 2
+NLMSG_DONE = 3
+REQUEST_ALL = 0x301
+IFLA_ADDRESS = 1
+IFLA_IFNAME = 3
+IFLA_MTU = 4
+IFLA_LINK = 5
+IFLA_MASTER = 10
+IFLA_LINKINFO = 18
+IFLA_LINK_NETNSID = 37
+IFLA_XDP = 43
+IFLA_XDP_ATTACHED = 2
+IFLA_INFO_KIND = 1
+IFLA_INFO_DATA = 2
+IFLA_VLAN_ID = 1
+IFLA_VLAN_PROTOCOL = 5
+IFA_ADDRESS = 1
+IFA_LOCAL = 2
+IFA_F_DADFAILED = 0x08
+IFA_F_TENTATIVE = 0x40
+RTMGRP_LINK = 0x1
+RTMGRP_IPV4_IFADDR = 0x10
+RTMGRP_IPV6_IFADDR = 0x100
+SIOCETHTOOL = 0x8946
+ETHTOOL_GFLAGS = 0x25
+ETHTOOL_GCHANNELS = 0x3C
+ETH_FLAG_RXVLAN = 0x100
+ARPHRD_ETHER = 1
+IFF_UP = 0x1
+IEEE_802_1Q = b"\x81\x00"
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +105,8 @@ def usable_addresses() -> list[IPv4Address | IPv6Address]:
     """The addresses of all interfaces, without those that another machine has too, or may have."""
     found = []
     for message in _request_all(RTM_GETADDR, _ADDRESS.size):
-        (flags,), attributes = _ADDRESS.unpack_from(message), _attributes(message[_ADDRESS.size :])
+        (flags,) = _ADDRESS.unpack_from(message)
+        attributes = _attributes(message[_ADDRESS.size :])
         packed = attributes.get(IFA_LOCAL) or attributes.get(IFA_ADDRESS, b"")
         if len(packed) in (4, 16) and not flags & (IFA_F_DADFAILED | IFA_F_TENTATIVE):
             found.append(ip_address(packed))
@@ -119,10 +146,12 @@ def _request_all(kind: int, length: int) -> Iterator[bytes]:
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as kernel:
         kernel.send(_MESSAGE.pack(_MESSAGE.size + length, kind, REQUEST_ALL, 1, 0) + bytes(length))
         while True:
-            received, at = kernel.recv(1 << 16), 0
+            received = kernel.recv(1 << 16)
+            at = 0
             while at < len(received):
                 size, found, *_ = _MESSAGE.unpack_from(received, at)
-                message, at = received[at + _MESSAGE.size : at + size], at + _aligned(size)
+                message = received[at + _MESSAGE.size : at + size]
+                at = at + _aligned(size)
                 if found in (NLMSG_DONE, NLMSG_ERROR):
                     if code := -struct.unpack_from("=i", message)[0]:
                         raise OSError(code, os.strerror(code))
@@ -131,7 +160,8 @@ def _request_all(kind: int, length: int) -> Iterator[bytes]:
 
 
 def _attributes(data: bytes) -> dict[int, bytes]:
-    found, at = {}, 0
+    found = {}
+    at = 0
     while at + _ATTRIBUTE.size <= len(data):
         size, kind = _ATTRIBUTE.unpack_from(data, at)
         found[kind & 0x3FFF] = data[at + _ATTRIBUTE.size : at + size]  # the two highest bits are flags

@@ -20,7 +20,9 @@ from trunkline.serve.settings import Settings
 from trunkline.store.contract import Store
 from trunkline.store.sqlite import SqliteStore
 
-SNAPSHOT, STORE, TOKEN = "snapshot.bin", "store.sqlite", "token"
+SNAPSHOT = "snapshot.bin"
+STORE = "store.sqlite"
+TOKEN = "token"
 
 
 async def open_store(settings: Settings) -> Store:

@@ -14,7 +14,10 @@ import trunkline
 from trunkline.errors import PrivilegeError, StoreUnreadable
 from trunkline.reasons.shell import shell_word
 
-CAP_NET_ADMIN, CAP_IPC_LOCK, CAP_PERFMON, CAP_BPF = 12, 14, 38, 39
+CAP_NET_ADMIN = 12
+CAP_IPC_LOCK = 14
+CAP_PERFMON = 38
+CAP_BPF = 39
 CAPABILITY_VERSION_3 = 0x20080522
 
 

@@ -42,7 +42,8 @@ def serve_forever(settings: Settings) -> None:
     return_large_blocks()
     os.umask(0o077)  # the store and the snapshot hold secrets: only the owner of the state folder may read them
     raise_descriptor_limit()
-    systemd, inherited = Systemd.of(os.environ), InheritedSockets.of(os.environ)
+    systemd = Systemd.of(os.environ)
+    inherited = InheritedSockets.of(os.environ)
     make_folder(settings.state, settings.identity)
     engine = Engine()
     try:

@@ -70,7 +70,10 @@ class Server:
         process: str = "",
         xdp: XdpInterfaces | None = None,
     ) -> None:
-        self._node, self._sockets, self._systemd, self._url_file = node, sockets, systemd, url_file
+        self._node = node
+        self._sockets = sockets
+        self._systemd = systemd
+        self._url_file = url_file
         app = create_app(node, process, destinations)
         self._http_server = HttpServer(app, sockets)
         members: Members = app.state.members
@@ -143,7 +146,8 @@ class Server:
         while True:
             await self._node.status_changed.wait()
             self._node.status_changed.clear()
-            first, ready = self._node.ready and not ready, self._node.ready
+            first = self._node.ready and not ready
+            ready = self._node.ready
             self._systemd.notify(**({"READY": 1} if first else {}), STATUS=self._node.because)
 
     def _handle_signals(self) -> None:

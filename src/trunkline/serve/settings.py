@@ -132,9 +132,13 @@ class Settings:
         ] = None,
     ) -> None:
         """Raises a usage error for a value that cannot be used."""
-        self.state, self.threads, self.checks_at_once = state, threads, checks_at_once
-        self.log_format, self.insecure = log_format.value, insecure
-        self.dns, self.http = options.read_dns(dns or [DEFAULT_DNS]), options.read_http(http)
+        self.state = state
+        self.threads = threads
+        self.checks_at_once = checks_at_once
+        self.log_format = log_format.value
+        self.insecure = insecure
+        self.dns = options.read_dns(dns or [DEFAULT_DNS])
+        self.http = options.read_http(http)
         self.https, self.console, self.metrics = (
             options.read_listen(one) if one else None for one in (https, console, metrics)
         )
@@ -145,9 +149,11 @@ class Settings:
         self.tls = options.read_tls(tls_cert, tls_key, tls_client_ca)
         self.console_tls = options.console_tls(self.tls, https, self.console)
         self.follow_token = options.read_follow_token(follow_token_file) if follow else ""
-        self.store, self.follow = options.read_store(store, follow), options.read_node_url("--follow", follow)
+        self.store = options.read_store(store, follow)
+        self.follow = options.read_node_url("--follow", follow)
         self.advertise = options.read_node_url("--advertise", advertise)
         self.place = options.read_place(place, alone=not (store or follow))
-        self.hostname, self.nsid = options.read_ascii(hostname), options.read_ascii(nsid)
+        self.hostname = options.read_ascii(hostname)
+        self.nsid = options.read_ascii(nsid)
         self.transfer_source = options.read_sources(transfer_source)
         self.process = secrets.token_hex(8)

@@ -44,7 +44,8 @@ class ProcessChannel:
     """One end of the channel between the old and the new process: a message per line."""
 
     def __init__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        self._reader, self._writer = reader, writer
+        self._reader = reader
+        self._writer = writer
 
     @classmethod
     async def over(cls, end: socket.socket) -> Self:
@@ -73,7 +74,8 @@ class NewProcess:
 
     def __init__(self, process: subprocess.Popen[bytes], channel: ProcessChannel) -> None:
         self.pid = process.pid
-        self._process, self._channel = process, channel
+        self._process = process
+        self._channel = channel
 
     async def wait_until_loaded(self) -> None:
         """Returns when the program is loaded. Raises UpgradeFailed."""
@@ -119,7 +121,8 @@ async def start_new_process(
     ours, theirs = socket.socketpair()
     with theirs:
         secure, measured = (one.fileno() if one else None for one in (https, metrics))
-        dns, xdp = tuple(engine.sockets()), tuple(engine.xdp_sockets())
+        dns = tuple(engine.sockets())
+        xdp = tuple(engine.xdp_sockets())
         process = _start(InheritedSockets(dns, http.fileno(), theirs.fileno(), url_lock, secure, measured, xdp))
     new = NewProcess(process, await ProcessChannel.over(ours))
     try:

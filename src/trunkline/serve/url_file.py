@@ -43,7 +43,8 @@ class UrlFile:
 
     def __init__(self, state: Path, url: str, lock: int | None = None) -> None:
         self.lock = lock
-        self._state, self._url = state, url
+        self._state = state
+        self._url = url
         if lock is not None:
             os.set_inheritable(lock, False)  # other child processes would keep the file locked
 

@@ -141,7 +141,9 @@ class Compiler:
         with internal errors are added to `failures`, and keep their former answers.
         """
         has_new_table = before.snapshot.client_classes is not self.table.client_classes
-        choices, steered, removed = dict[str, Choices](), dict[SteeredKey, Steered](), list[str]()
+        choices: dict[str, Choices] = {}
+        steered: dict[SteeredKey, Steered] = {}
+        removed: list[str] = []
         served = dict[AnswerKey, Served]()
         locations = location_lines(config)
         if regrouped := _regrouped_domains(before.config, config):
@@ -229,7 +231,8 @@ class Compiler:
         self, config: Config, copied: Mapping[str, int], failures: dict[Key, Reason]
     ) -> dict[bytes, ZoneRecords]:
         """Adds zones with internal errors to `failures`. Their former records stay, if there are any."""
-        former, self._zones = self._zones, {}
+        former = self._zones
+        self._zones = {}
         for name, zone in config.zones.items():
             if zone.awaits_transfer:
                 continue

@@ -35,7 +35,8 @@ class DeadEnds:
 
 def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
     """What is available by its checks, but gives all or some of its clients no address."""
-    config, found = compiled.config, DeadEnds()
+    config = compiled.config
+    found = DeadEnds()
     why = _finder(compiled)
     keys = dict[str, None]()
     for pool in (one for one in config.pools.values() if one.type == "domain" and one.enabled):
@@ -52,7 +53,8 @@ def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
 
     known = dict[tuple[int, object], tuple[Status | None, Collection[str]]]()
     for key in keys:
-        domain, choices = config.access_domains[key], compiled.choices.get(key, {})
+        domain = config.access_domains[key]
+        choices = compiled.choices.get(key, {})
         alike = id(choices), domain.settings
         if alike not in known:
             given = {it.name: it.endpoint for one in choices.values() for pool in one.pools for it in pool.addresses}
@@ -70,7 +72,8 @@ def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
 
 def causes(found: DeadEnds, compiled: Compiled) -> Mapping[str, Reason]:
     """Why each address that is answered with leads nowhere."""
-    config, why = compiled.config, _finder(compiled)
+    config = compiled.config
+    why = _finder(compiled)
     reasons = (
         (name, why(config.addresses[name].endpoint, config.access_domains[keys[0]].type))
         for name, keys in found.users.items()
@@ -92,7 +95,8 @@ def _finder(compiled: Compiled) -> Callable[[str, str], Reason | None]:
 
 
 def _step(compiled: Compiled, type_: str, name: str) -> Step:
-    zone, parsed = compiled.config.zone_of(name), parse_name(name)
+    zone = compiled.config.zone_of(name)
+    parsed = parse_name(name)
     if zone is None or zone.awaits_transfer:
         return None
     targets = Targets(zone.contents)
@@ -100,7 +104,8 @@ def _step(compiled: Compiled, type_: str, name: str) -> Step:
         targets.find(parsed) is Target.CNAME and not targets.records(parsed)
     ):
         return None  # delegated, or below a DNAME record
-    types, owner = ("A", "AAAA") if type_ == "CNAME" else (type_,), _owner(name, compiled)
+    types = ("A", "AAAA") if type_ == "CNAME" else (type_,)
+    owner = _owner(name, compiled)
     if owner is None:
         return Reason("cname_to_missing_name", name=name, zone=zone.name)
     records = zone.contents.sets.get(parse_name(owner), {})

@@ -202,7 +202,9 @@ class Effect:
             return Reason("effect_none" if self.is_used else "effect_unused")
         examined = self.access_domains - self.unexamined
         shown = tuple(_change_reason(one, examined) for one in self.changes[:MOST_SHOWN])
-        count, changes, more = self.access_domains, shown or None, len(self.counts) - len(shown) or None
+        count = self.access_domains
+        changes = shown or None
+        more = len(self.counts) - len(shown) or None
         if self.unavailable == count:
             return Reason("effect_unavailable", count=count, changes=changes, more=more)
         return Reason("effect", count=count, unavailable=self.unavailable or None, changes=changes, more=more)
@@ -210,7 +212,8 @@ class Effect:
 
 def _change_reason(change: AnswerEffect, affected: int) -> Reason:
     code = "all" if change.lines == (ANY,) else "clients"
-    after, lines = change.after[:MOST_SHOWN], change.lines[:MOST_SHOWN]
+    after = change.after[:MOST_SHOWN]
+    lines = change.lines[:MOST_SHOWN]
     return Reason(
         f"{code}_{'still' if change.before == change.after else 'now'}_get",
         lines=None if code == "all" else lines,
@@ -244,12 +247,15 @@ class EffectFinder:
     """Finds the effects of `down`: the addresses that are not available, or that are although checks of them fail."""
 
     def __init__(self, compiled: Compiled, availability: Availability, down: Collection[str]) -> None:
-        self._compiled, self._config, self._down = compiled, compiled.config, frozenset(down)
+        self._compiled = compiled
+        self._config = compiled.config
+        self._down = frozenset(down)
         self._availability = availability
 
     def effects(self, empty_pools: Collection[str]) -> tuple[dict[str, Effect], dict[str, Effect]]:
         """The effect of each address that is down, and of each pool without anything to answer with."""
-        config, empty = self._config, frozenset(empty_pools)
+        config = self._config
+        empty = frozenset(empty_pools)
         addresses = {name: Effect(is_used=self._is_used(name)) for name in self._down}
         pools = {name: Effect() for name in empty}
         concerned = {pool for name in self._down for pool in config.pools_of_address.get(name, ())}
@@ -268,7 +274,8 @@ class EffectFinder:
 
     def _groups(self, pools: Iterable[str]) -> list[_Group]:
         """The enabled access domains that use these pools, the largest group first."""
-        config, choices = self._config, self._compiled.choices
+        config = self._config
+        choices = self._compiled.choices
         found = dict[AnswerKey, _Group]()
         for key in dict.fromkeys(chain.from_iterable(config.domains_of_pool.get(pool, ()) for pool in sorted(pools))):
             if key in choices:

@@ -38,7 +38,8 @@ def request_kinds(zones: Mapping[str, Zone]) -> RequestKinds:
 
 def server_options_of(config: Config, identity: ServerIdentity, requests: RequestKinds) -> ServerOptions:
     """The options for this node. Without a secret, cookies are disabled."""
-    dns, secret = config.settings.dns, config.cookie_secret
+    dns = config.settings.dns
+    secret = config.cookie_secret
     found = (secret.present, secret.former) if secret and dns.cookies else ()
     return ServerOptions(
         nsid=identity.nsid.encode() if dns.nsid else b"",

@@ -231,9 +231,11 @@ def difference(before: Snapshot, after: Snapshot) -> Change:
     """The change from `before` to `after`. Identical objects are unchanged."""
     has_new_table = after.client_classes is not before.client_classes
     touched = before.steered.keys() | after.steered.keys() if has_new_table else after.changed_since(before)
-    steered, moved = dict[SteeredKey, Steered](), dict[SteeredKey, Plan]()
+    steered: dict[SteeredKey, Steered] = {}
+    moved: dict[SteeredKey, Plan] = {}
     for key in touched:
-        known, entry = before.steered.get(key), after.steered.get(key)
+        known = before.steered.get(key)
+        entry = after.steered.get(key)
         if entry and has_new_table and known and (known.ttl, known.answers) == (entry.ttl, entry.answers):
             moved[key] = entry.plan
         elif entry and entry is not known:
@@ -256,7 +258,8 @@ def zone_changes(
     before: Mapping[bytes, ZoneRecords], after: Mapping[bytes, ZoneRecords]
 ) -> tuple[dict[bytes, ZoneRecords], dict[bytes, ChangedNames]]:
     """The zones to publish as a whole, and those of which only some names differ."""
-    whole, changed = dict[bytes, ZoneRecords](), dict[bytes, ChangedNames]()
+    whole: dict[bytes, ZoneRecords] = {}
+    changed: dict[bytes, ChangedNames] = {}
     for origin, zone in after.items() if after is not before else ():
         known = before.get(origin)
         if known is zone:

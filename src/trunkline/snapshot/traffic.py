@@ -45,7 +45,9 @@ class Divided:
 
 def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
     """Where these queries go. They may have been counted with other lines than `compiled` uses."""
-    addresses, pools, estimated = defaultdict[str, float](float), defaultdict[str, float](float), 0.0
+    addresses = defaultdict[str, float](float)
+    pools = defaultdict[str, float](float)
+    estimated = 0.0
     clients = _Clients(table)
     for choices, lines, queries in _by_choices(counts, compiled):
         classes = clients.classes(lines, frozenset(choices))
@@ -82,7 +84,8 @@ def _each_endpoint_once(pools: Sequence[ChosenPool]) -> Sequence[ChosenPool]:
     """Without the addresses that earlier pools always return, as in `answer_of`."""
     if len(pools) == 1:
         return pools
-    seen, found = set[str](), []
+    seen: set[str] = set()
+    found = []
     for pool in pools:
         if pool.draw is Draw.WEIGHT and len(pool.addresses) > 1:
             found.append(pool)

@@ -32,11 +32,13 @@ def compile_zone(
     """The records of a valid zone, with this serial. Without `keys` the zone is not signed.
 
     `known` is the same zone before a change, with the same keys: only other names are compiled then."""
-    contents, origin = zone.contents, to_wire(zone.contents.origin)
+    contents = zone.contents
+    origin = to_wire(zone.contents.origin)
     changed = contents.sets
     present: Mapping[bytes, tuple[RecordSet, ...]] = {}
     if known and not (replaced_types(contents) or replaced_types(known[0].contents)):  # else the records are others
-        changed, present = {name: contents.sets.get(name, {}) for name in changed_names(known[0], zone)}, known[1].names
+        changed = {name: contents.sets.get(name, {}) for name in changed_names(known[0], zone)}
+        present = known[1].names
     found = {to_wire(name): _record_sets(types) for name, types in changed.items()}
     found[origin] = _with_soa(_record_sets(contents.sets.get(contents.origin, {})), _soa_of(zone, serial))
     put = {name: sets for name, sets in found.items() if sets}
@@ -86,7 +88,8 @@ def _signed(
     names: Mapping[bytes, tuple[RecordSet, ...]], zone: Zone, keys: ZoneKeys
 ) -> Mapping[bytes, tuple[RecordSet, ...]]:
     """The records of a signed zone: with those of its keys, and without those that only the engine can make."""
-    origin, ttl = to_wire(zone.contents.origin), dnskey_ttl(zone)
+    origin = to_wire(zone.contents.origin)
+    ttl = dnskey_ttl(zone)
     if replaced := replaced_types(zone.contents):
         below = replaced - {RdataType.DS}  # at a delegation it belongs here
         kept = {

@@ -224,7 +224,8 @@ def _choose_by_line(
     troubled = [
         (name, one) for name, one in _statuses(domain, config, availability).items() if one.lines or not one.available
     ]
-    found, missing = Choices(), dict[Down, list[tuple[str, ...]]]()
+    found = Choices()
+    missing: dict[Down, list[tuple[str, ...]]] = {}
     for view in views:
         down = tuple([(name, there.reason) for name, one in troubled if not (there := one.on(view)).available])
         if choice := known.get((tuple(filter(configured.__contains__, view)), down)):
@@ -375,7 +376,8 @@ def _all_of(name: str, config: Config) -> tuple[ChosenAddress, ...]:
 
 def _may_serve(name: str, config: Config) -> bool:
     """Whether an address is enabled and not forced down by an operator."""
-    address, override = config.addresses[name], config.overrides.get(name)
+    address = config.addresses[name]
+    override = config.overrides.get(name)
     if not address.enabled or override:
         return address.enabled and override is not None and override.state == "up"
     return address.mode == "auto" or address.manual_status == "available"

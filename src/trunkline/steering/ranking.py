@@ -84,10 +84,12 @@ class Ranker:
 
     def documents_to_store(self, owners: Iterable[Owner]) -> tuple[list[Ranking], list[Key]]:
         """The rankings of these lists that change, and the keys of the rankings of all other lists."""
-        put, obsolete = list[Ranking](), set(self.config.rankings)
+        put: list[Ranking] = []
+        obsolete = set(self.config.rankings)
         found: dict[object, tuple[LineOrder, ...]] = {}
         for owner in owners:
-            name, stored = list_name(owner.kind, owner.key), ranking_of(owner, self.config)
+            name = list_name(owner.kind, owner.key)
+            stored = ranking_of(owner, self.config)
             obsolete.discard(name)
             alike = name if isinstance(owner, Pool) else owner.settings, stored
             if alike not in found:

@@ -88,7 +88,8 @@ def require_known_revision(revision: Revision, first: Revision, last: Revision) 
 
 def changed(difference: Difference, revision: Revision) -> StoredChange:
     """A difference as a StoredChange."""
-    kind, key = difference.kind, difference.key
+    kind = difference.kind
+    key = difference.key
     of = kind, key, "in the history at revision", revision
     before = None if difference.before is None else JsonObject(difference.before, of)
     after = None if difference.after is None else JsonObject(difference.after, of)

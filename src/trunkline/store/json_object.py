@@ -18,7 +18,8 @@ class JsonObject(Mapping[str, Any]):
     __slots__ = ("_fields", "_of", "text")
 
     def __init__(self, text: str, of: tuple[object, ...] = ()) -> None:
-        self.text, self._of = text, of
+        self.text = text
+        self._of = of
         self._fields: dict[str, Any] | None = None
         if text.__class__ is not str or text[:1] != "{" or text[-1:] != "}":
             _ = self.fields

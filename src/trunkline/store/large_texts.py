@@ -37,7 +37,8 @@ REACH = 100_000
 _SEPARATOR = r'[\w.]"[\]}]*,'
 """Ends with a comma between two fields or items. In a text, a backslash would precede the quotation mark."""
 
-_FIND_SEPARATOR, _AFTER_SEPARATOR = re.compile(_SEPARATOR), re.compile(rf"{_SEPARATOR}\Z")
+_FIND_SEPARATOR = re.compile(_SEPARATOR)
+_AFTER_SEPARATOR = re.compile(rf"{_SEPARATOR}\Z")
 
 _REPLACED = '{ "tsig":{"secret":'
 """Begins the entry of a change that has only what it replaced; other texts have no space there. Older releases hide
@@ -70,7 +71,9 @@ class LargeText:
 
     def change(self, text: str) -> Sequence[Replaced]:
         """Changes the text, and keeps the stored size if there is enough room. Returns what is replaced."""
-        parts, found, is_full = self._parts, list[Replaced](), not self._parts
+        parts = self._parts
+        found: list[Replaced] = []
+        is_full = not self._parts
         for first, last, at, new in reversed([*_ranges([text for text, _ in parts], text)]):
             found.append(_without_same_ends(at, "".join([text for text, _ in parts[first:last]]), new))
             if first == last and first:  # added between two parts
@@ -108,14 +111,16 @@ def _ranges(parts: Sequence[str], text: str) -> Iterator[tuple[int, int, int, st
         if found >= 0:
             if (number, found) != (first, at):
                 yield first, number, at, text[at:found]
-            first, at = number + 1, found + len(part)
+            first = number + 1
+            at = found + len(part)
     if first < len(parts) or at < len(text):
         yield first, len(parts), at, text[at:]
 
 
 def _without_same_ends(at: int, before: str, after: str) -> Replaced:
     same = _count_same(before, after)
-    before, after = before[same:], after[same:]
+    before = before[same:]
+    after = after[same:]
     end = _count_same(before[::-1], after[::-1])
     return Replaced(at + same, before[: len(before) - end], after[: len(after) - end])
 
@@ -177,7 +182,10 @@ class EarlierObject(JsonObject):
     __slots__ = ("_changes", "_count", "_later")
 
     def __init__(self, later: str, changes: Sequence[Sequence[Replaced]], count: int, of: tuple[object, ...]) -> None:
-        self._later, self._changes, self._count, self._of = later, changes, count, of
+        self._later = later
+        self._changes = changes
+        self._count = count
+        self._of = of
 
     @property
     def text(self) -> str:  # type: ignore[override]  # JsonObject has it as an attribute
@@ -204,7 +212,8 @@ def replace_in(text: str, replacements: Iterable[tuple[int, str, str]]) -> str:
         while at > len(parts[first]):
             at -= len(parts[first])
             first += 1
-        last, part = first + 1, parts[first]
+        last = first + 1
+        part = parts[first]
         while len(part) < at + len(old) and last < len(parts):
             part += parts[last]
             last += 1

@@ -52,11 +52,13 @@ class SqliteStore:
         self.path = path
         self._connection = connection
         self._lock = lock
-        self._identity, self._documents = Identity(path), Documents(connection, path)
+        self._identity = Identity(path)
+        self._documents = Documents(connection, path)
         self._damage = DamageSearch(path)
         self._failure: StoreUnreadable | None = None
         self._thread = ThreadPoolExecutor(1, thread_name_prefix="store")
-        self._notifier, self._replaced = Notifier(), 0
+        self._notifier = Notifier()
+        self._replaced = 0
         self._watched = WeakValueDictionary[contract.Revision, KnownWrites]()
         self._newest: KnownWrites | None = None
         self._requested = 0

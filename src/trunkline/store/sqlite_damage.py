@@ -25,13 +25,15 @@ class DamageSearch:
     """Searches in a thread of its own, over and over. To be used from the event loop's thread."""
 
     def __init__(self, path: Path) -> None:
-        self._path, self._due = path, monotonic() + MIN_INTERVAL
+        self._path = path
+        self._due = monotonic() + MIN_INTERVAL
         self._search: asyncio.Future[tuple[str, float]] | None = None
 
     def poll(self) -> None:
         """Begins a search when one is due. Raises StoreUnreadable if the last one found damage."""
         if self._search and self._search.done():
-            (damage, took), self._search = self._search.result(), None
+            (damage, took) = self._search.result()
+            self._search = None
             self._due = monotonic() + max(MIN_INTERVAL, took / MAX_SHARE)
             if damage:
                 raise StoreUnreadable(Reason("store_damaged", path=str(self._path), error=damage))

@@ -26,7 +26,8 @@ class Documents:
     """Reads and writes the tables `documents` and `changes`."""
 
     def __init__(self, connection: sqlite3.Connection, path: Path) -> None:
-        self._connection, self._path = connection, path
+        self._connection = connection
+        self._path = path
         self._known: dict[Key, tuple[LargeText, Revision]] = {}
 
     def forget(self) -> None:

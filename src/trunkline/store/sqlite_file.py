@@ -221,7 +221,8 @@ class Identity:
     """Detects that the file was removed or replaced while the store is open."""
 
     def __init__(self, path: Path) -> None:
-        self._path, self._log = path, path.with_name(path.name + "-wal")
+        self._path = path
+        self._log = path.with_name(path.name + "-wal")
         self._file = _file_id(path)
 
     def check(self, *, written: bool = False) -> None:

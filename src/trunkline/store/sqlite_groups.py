@@ -64,7 +64,8 @@ def record(connection: sqlite3.Connection, first: int, entries: Sequence[LogEntr
     """Writes entries of one log and one time, numbered from `first` on; inside a transaction."""
     for start in range(0, len(entries), MAX_MEMBERS):
         members = entries[start : start + MAX_MEMBERS]
-        log, at = members[0].log, members[0].at
+        log = members[0].log
+        at = members[0].at
         row = first + start, f"{log} group", at, str(_contents(connection, members))
         connection.execute("INSERT INTO entries VALUES (?, ?, ?, '', ?, '', '')", row)
 
@@ -119,7 +120,9 @@ def _groups(connection: sqlite3.Connection, wanted: LogQuery) -> Iterator[tuple[
     """Number, time and contents of each group that may have matching entries, newest first."""
     conditions = {"at >= ?": wanted.since, "at <= ?": wanted.until, "number < ?": wanted.before}
     asked = {condition: value for condition, value in conditions.items() if value is not None}
-    where, values, order = ["log = ?", *asked], [f"{wanted.log} group", *asked.values()], "number"
+    where = ["log = ?", *asked]
+    values = [f"{wanted.log} group", *asked.values()]
+    order = "number"
     texts = wanted.kind or "", fold(wanted.key or ""), fold(wanted.contains or "")
     if any(texts):
         search = f"{wanted.log} contents", *texts
@@ -127,7 +130,8 @@ def _groups(connection: sqlite3.Connection, wanted: LogQuery) -> Iterator[tuple[
         (count,) = connection.execute(f"SELECT count(*) FROM ({some})", (values[0], *search)).fetchone()
         # A + keeps SQLite from using an index on what follows.
         among, order = (_WITH_CONTENTS, "+number") if count <= _MAX_SORTED else (f"+{_WITH_CONTENTS}", "number")
-        where, values = [*where, among], [*values, *search]
+        where = [*where, among]
+        values = [*values, *search]
     query = f"SELECT number, at, key FROM entries WHERE {' AND '.join(where)} ORDER BY {order} DESC"
     yield from connection.execute(query, values)
 

@@ -145,19 +145,23 @@ def _versions(
     connection: sqlite3.Connection, kind: str, key: str, first: contract.Revision
 ) -> Mapping[contract.Revision, _Version]:
     """A large document before and after each of its changes from that revision on, the last one first."""
-    of, found = (kind, key, "in the history"), dict[contract.Revision, _Version]()
+    of = (kind, key, "in the history")
+    found: dict[contract.Revision, _Version] = {}
     present = connection.execute("SELECT body FROM documents WHERE kind = ? AND key = ?", (kind, key)).fetchone()
-    text, changes = without_room(present[0]) if present else None, list[Sequence[Replaced]]()
+    text = without_room(present[0]) if present else None
+    changes: list[Sequence[Replaced]] = []
     after = None if text is None else JsonObject(text, of)
     query = "SELECT revision, before FROM changes WHERE key = ? AND kind = ? AND revision >= ? ORDER BY revision DESC"
     for revision, entry in connection.execute(query, (key, kind, first)):
         if (replaced := replaced_in(entry)) is None:
-            text, changes = without_room(entry), []
+            text = without_room(entry)
+            changes = []
             before = None if text is None else JsonObject(text, of)
         else:
             changes.append(replaced)
             before = EarlierObject(text or "", changes, len(changes), of)
-        found[revision], after = (before, after), before
+        found[revision] = (before, after)
+        after = before
     return found
 
 

@@ -56,7 +56,8 @@ def zone_of(body: Mapping[str, Any], known: Zone) -> Zone:
 
 
 def _sets_of(bodies: Iterable[Mapping[str, Any]], known: Iterable[RecordSet]) -> tuple[RecordSet, ...]:
-    by_text, fields = {text_of(one): one for one in known}, RecordSet.model_fields.keys()
+    by_text = {text_of(one): one for one in known}
+    fields = RecordSet.model_fields.keys()
 
     def read(body: Mapping[str, Any]) -> RecordSet:
         same = by_text.get((body.get("name", "@"), body.get("type"), body.get("ttl"), tuple(body.get("data", ()))))
@@ -79,7 +80,10 @@ def _records(zone: Zone, field: str) -> list[str]:
 
 def _pieces(records: Sequence[RecordSet], known: Sequence[_Piece]) -> Sequence[_Piece]:
     """The texts of all record sets. Known pieces are used from the first and from the last one on, up to a change."""
-    first, last, begin, end = list[_Piece](), list[_Piece](), 0, len(records)
+    first: list[_Piece] = []
+    last: list[_Piece] = []
+    begin = 0
+    end = len(records)
     for one in known:
         if end - begin < len(one.records) or not one.is_at(begin, records):
             break
@@ -108,4 +112,5 @@ def _text(sets: Iterable[RecordSet]) -> str:
     )
 
 
-_NAME, _TTL = '"name":', '"ttl":'
+_NAME = '"name":'
+_TTL = '"ttl":'

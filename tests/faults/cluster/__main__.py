@@ -43,7 +43,9 @@ def main() -> None:
     if missing := missing_namespaces() or has("etcd", "ip", "bridge", "nsenter", "curl")():
         print(f"The failures of several nodes are left out: {missing}")
         return
-    deadline, seed, is_broken = monotonic() + options.seconds, options.seed or randrange(1, 1_000_000), False
+    deadline = monotonic() + options.seconds
+    seed = options.seed or randrange(1, 1_000_000)
+    is_broken = False
     while (left := deadline - monotonic()) > 0:
         report = _run_apart(seed, min(left, RUN), keep=options.keep)
         print(_text(report), flush=True)
@@ -96,7 +98,8 @@ def _run_inside(seed: int, seconds: float, folder: Path) -> None:
     bed = Bed(seed, folder)
     try:
         bed.start()
-        until, number = monotonic() + seconds, 0
+        until = monotonic() + seconds
+        number = 0
         while monotonic() < until:
             bed.run_round()
             number += 1

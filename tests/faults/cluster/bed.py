@@ -87,7 +87,8 @@ class Bed:
     """All runs from `start` to `finish`. Logs are in `folder`."""
 
     def __init__(self, seed: int, folder: Path) -> None:
-        self.report, self.timeline = Report(seed), Timeline()
+        self.report = Report(seed)
+        self.timeline = Timeline()
         self._rounds = rounds(seed, SITES)
         self._network = Network(SITES, ENDPOINTS)
         self._servers = Servers(ENDPOINTS, self.timeline)
@@ -124,7 +125,9 @@ class Bed:
         self._failing_servers.start()
 
     def _load(self, site: Site) -> None:
-        name, number, api = site.node.name, site.number, site.node.api
+        name = site.node.name
+        number = site.number
+        api = site.node.api
         address = (site.node.host, site.node.dns)
         queried = tuple(questions(ENDPOINTS))
         queries = QueryLoad(address, queried, names_of(ENDPOINTS), self.timeline, f"answer of {name}", QUERY_PAUSE)
@@ -139,7 +142,8 @@ class Bed:
 
     def run_round(self) -> None:
         """The next failures, one after the other or at the same time."""
-        began, events = monotonic(), next(self._rounds)
+        began = monotonic()
+        events = next(self._rounds)
         steps = [(one.begins, self._failures.begin, one) for one in events]
         steps += [(one.ends, self._failures.end, one) for one in events]
         for at, step, event in sorted(steps, key=lambda one: one[0]):
@@ -272,11 +276,14 @@ class Bed:
         threading.Thread(target=self._await_return, args=(site,), daemon=True).start()
 
     def _await_return(self, site: Site) -> None:
-        number, pid, started = site.number, site.node.pid, monotonic()
+        number = site.number
+        pid = site.node.pid
+        started = monotonic()
         queries = self._queries[number]
         while site.node.pid == pid and site.node.runs:
             if queries.last_answered > started and site.is_ready():
-                killed, now = self._presence.down.pop(number), monotonic()
+                killed = self._presence.down.pop(number)
+                now = monotonic()
                 self._down[number].append(Interruption(killed, now, now - killed))
                 queries.excuse(killed - MARGIN, now + MARGIN)
                 self._presence.update()
@@ -303,5 +310,6 @@ class Bed:
 
 
 def _documents() -> Mapping[str, Sequence[object]]:
-    servers, count = documents(ENDPOINTS), counter.documents()
+    servers = documents(ENDPOINTS)
+    count = counter.documents()
     return {section: [*servers.get(section, ()), *count.get(section, ())] for section in servers.keys() | count.keys()}

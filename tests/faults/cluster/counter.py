@@ -17,7 +17,8 @@ import dns.query
 from faults.testbed.http_api import HttpApi
 from faults.testbed.node import Node
 
-NAME, PATH = "count.example.com", "/v1/addresses/count"
+NAME = "count.example.com"
+PATH = "/v1/addresses/count"
 ZERO = int(IPv4Address("127.200.0.0"))
 """The number is the endpoint of an address, counted from this one."""
 

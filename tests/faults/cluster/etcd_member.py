@@ -16,7 +16,8 @@ from faults.cluster.network import cluster_address, inside
 from faults.testbed.timeline import Timeline
 from trunkline.replication.etcd_transaction import encoded
 
-CLIENTS, PEERS = 2379, 2380
+CLIENTS = 2379
+PEERS = 2380
 
 QUOTA = 40_000_000
 """Bytes of the database, after which etcd takes no writes."""
@@ -38,9 +39,12 @@ class EtcdMember:
     """The member of the site with that number, of those in `sites`. Its data is in `folder`, its log beside it."""
 
     def __init__(self, number: int, sites: Sequence[int], folder: Path, timeline: Timeline) -> None:
-        self.number, self.folder, self.name = number, folder, f"etcd{number}"
+        self.number = number
+        self.folder = folder
+        self.name = f"etcd{number}"
         self.log = folder.with_suffix(".log")
-        self._sites, self._timeline = tuple(sites), timeline
+        self._sites = tuple(sites)
+        self._timeline = timeline
         self._process: subprocess.Popen[bytes] | None = None
 
     @property
@@ -51,7 +55,8 @@ class EtcdMember:
     def start(self) -> None:
         """Begins it, or begins it anew; it answers some time later."""
         here = cluster_address(self.number)
-        clients, peers = f"http://{here}:{CLIENTS}", f"http://{here}:{PEERS}"
+        clients = f"http://{here}:{CLIENTS}"
+        peers = f"http://{here}:{PEERS}"
         options = {
             "name": self.name,
             "data-dir": str(self.folder / "data"),
@@ -107,7 +112,8 @@ class EtcdMember:
 
     def use_quota(self) -> None:
         """Writes until etcd has an alarm. Each value is kept in its history."""
-        large, until = {"key": encoded(FILLING), "value": encoded("x" * 1_000_000)}, monotonic() + FILL_TIMEOUT
+        large = {"key": encoded(FILLING), "value": encoded("x" * 1_000_000)}
+        until = monotonic() + FILL_TIMEOUT
         while monotonic() < until:
             if not self._ask("/v3/kv/put", large) and self.status().get("errors"):
                 return

@@ -31,7 +31,10 @@ class Failures:
         report: Callable[[float, str], None],
     ) -> None:
         self._sites = {one.number: one for one in sites}
-        self._network, self._presence, self._revive, self._report = network, presence, revive, report
+        self._network = network
+        self._presence = presence
+        self._revive = revive
+        self._report = report
         self._leader: dict[Event, EtcdMember] = {}
 
     def begin(self, event: Event) -> None:

@@ -11,7 +11,8 @@ from pathlib import Path
 
 from faults.testbed.machine import run
 
-ACCESS, CLUSTER = "10.77.0", "10.78.0"
+ACCESS = "10.77.0"
+CLUSTER = "10.78.0"
 BED = f"{ACCESS}.254"
 
 

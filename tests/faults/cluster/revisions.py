@@ -20,7 +20,9 @@ class RevisionWatch:
     """
 
     def __init__(self, node: Node, is_silent: Callable[[], bool], report: Callable[[float, str], None]) -> None:
-        self._node, self._is_silent, self._report = node, is_silent, report
+        self._node = node
+        self._is_silent = is_silent
+        self._report = report
         self._highest: dict[str, int] = {}
         self._over = threading.Event()
         self._thread = threading.Thread(target=self._run, name=f"revisions of {node.name}", daemon=True)
@@ -35,7 +37,8 @@ class RevisionWatch:
 
     def _run(self) -> None:
         while not self._over.wait(PAUSE):
-            was_silent, answer = self._is_silent(), read_by_dns(self._node)
+            was_silent = self._is_silent()
+            answer = read_by_dns(self._node)
             if answer is not None and not (was_silent or self._is_silent()):
                 self.note({"answer": answer})
             reply = self._node.api.request("GET", "/v1/nodes", within=5)

@@ -116,7 +116,8 @@ def rounds(seed: int, sites: Sequence[int]) -> Iterator[tuple[Event, ...]]:
 
 def _draw(random: Random, sites: Sequence[int]) -> Event:
     (kind,) = random.choices([*WEIGHTS], [*WEIGHTS.values()])
-    begins, lasts = random.uniform(0, 6), random.uniform(*DURATION)
+    begins = random.uniform(0, 6)
+    lasts = random.uniform(*DURATION)
     count = 2 if kind == "separate sites" else 1
     chosen = () if kind in ("kill leader", "pause leader") else tuple(sorted(random.sample([*sites], count)))
     step = random.choice(CLOCK_STEPS) if kind == "set clock" else 0
@@ -131,7 +132,8 @@ def _uses(event: Event) -> set[str]:
         return set()
     if "leader" in event.kind or "quota" in event.kind:
         return {"etcd 1", "etcd 2", "etcd 3"}
-    of_node, of_etcd = {f"node {one}" for one in event.sites}, {f"etcd {one}" for one in event.sites}
+    of_node = {f"node {one}" for one in event.sites}
+    of_etcd = {f"etcd {one}" for one in event.sites}
     if event.kind == "kill site":
         return of_node | of_etcd
     return of_etcd if "etcd" in event.kind else of_node

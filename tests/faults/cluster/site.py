@@ -23,7 +23,8 @@ class Site:
 
     def __init__(self, number: int, sites: Sequence[int], folder: Path, timeline: Timeline) -> None:
         self.number = number
-        state, data = folder / f"node{number}", folder / f"etcd{number}"
+        state = folder / f"node{number}"
+        data = folder / f"etcd{number}"
         mount_small_disk(state, NODE_DISK)
         mount_small_disk(data, ETCD_DISK)
         self.clock = Clock(folder / f"clock{number}")

@@ -91,7 +91,8 @@ class Documents:
 
 
 def test_node_that_lacks_a_change_or_an_acknowledged_write_is_found() -> None:
-    complete, lacking = Documents(a="127.0.0.1", b="127.0.0.2"), Documents(a="127.0.0.1", b="127.0.0.9")
+    complete = Documents(a="127.0.0.1", b="127.0.0.2")
+    lacking = Documents(a="127.0.0.1", b="127.0.0.9")
     sites: Any = [
         SimpleNamespace(node=SimpleNamespace(name=f"ns{at}", api=api)) for at, api in enumerate((complete, lacking), 1)
     ]
@@ -112,5 +113,6 @@ def test_counter_is_as_high_as_the_confirmed_writes(
     acknowledged: list[int], unknown: int, present: int, faults: int
 ) -> None:
     counter = Counter()
-    counter.acknowledged, counter.unknown = acknowledged, unknown
+    counter.acknowledged = acknowledged
+    counter.unknown = unknown
     assert len(counter.faults(present)) == faults

@@ -9,8 +9,10 @@ import pytest
 from faults.cluster.silent_failures import StatusReading, dead_answers, silent_failures
 from faults.testbed.judge import Answer, Interruption, LostTime, Period
 
-DIES, DOCUMENTED = 10, 4
-SERVER, NOBODY = frozenset({"a"}), frozenset[str]()
+DIES = 10
+DOCUMENTED = 4
+SERVER = frozenset({"a"})
+NOBODY = frozenset[str]()
 
 
 def judged(

@@ -32,7 +32,8 @@ def outvoted(silences: Iterable[Silence], lasts: float, restarts: Sequence[float
         if late.location == early.location:
             continue
         for old_since in (late.begins, *(moment for moment in restarts if late.begins <= moment <= late.ends)):
-            begins, ends = max(old_since, early.begins), min(old_since + lasts, early.ends + lasts)
+            begins = max(old_since, early.begins)
+            ends = min(old_since + lasts, early.ends + lasts)
             if begins < ends:
                 found.append(Interruption(begins, ends, ends - begins))
     return found

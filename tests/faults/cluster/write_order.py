@@ -13,7 +13,8 @@ def broken_order(writes: Iterable[Acknowledged]) -> Iterator[tuple[float, str]]:
     Each broken rule with its moment.
     """
     by_receipt = sorted(writes, key=lambda one: one.received)
-    received, highest = iter(by_receipt), None
+    received = iter(by_receipt)
+    highest = None
     following = next(received, None)
     made: dict[int, Acknowledged] = {}
     for one in sorted(by_receipt, key=lambda one: one.sent):

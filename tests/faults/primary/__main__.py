@@ -35,7 +35,8 @@ def main() -> None:
     if missing := missing_namespaces() or has("ip", "bridge", "nsenter")():
         print(f"The failures of a primary are left out: {missing}")
         return
-    folder, seed = Path(tempfile.mkdtemp(prefix="trunkline-primary-")), options.seed or randrange(1, 1_000_000)
+    folder = Path(tempfile.mkdtemp(prefix="trunkline-primary-"))
+    seed = options.seed or randrange(1, 1_000_000)
     command = [*UNSHARE, sys.executable, "-m", "faults.primary", "--inside", str(folder), "--seed", str(seed)]
     print("A primary and two replicas:", flush=True)
     code = subprocess.run(command, timeout=TIMEOUT).returncode
@@ -51,7 +52,9 @@ def run(folder: Path, seed: int) -> None:
     """Ends the process."""
     start_loopback()
     raise_priority()
-    trio, random, failed = Trio(folder), Random(seed), False
+    trio = Trio(folder)
+    random = Random(seed)
+    failed = False
     late: list[Callable[[], None]] = []
     try:
         trio.start()
@@ -72,7 +75,8 @@ def run(folder: Path, seed: int) -> None:
                 check()
                 result = "ok"
             except (AssertionError, LookupError) as error:
-                failed, result = True, f"FAILED: {error}"
+                failed = True
+                result = f"FAILED: {error}"
             print(f"{name}: {result} ({monotonic() - began:.0f} s)", flush=True)
     finally:
         trio.timeline.write(folder / "timeline.log")

@@ -27,7 +27,8 @@ BEHIND = 10
 @contextmanager
 def writing(trio: Trio, number: int) -> Iterator[list[str]]:
     """A client writes at a node all the time; what was acknowledged."""
-    acknowledged, over = list[str](), threading.Event()
+    acknowledged: list[str] = []
+    over = threading.Event()
 
     def write() -> None:
         while not over.is_set():

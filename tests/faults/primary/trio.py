@@ -54,7 +54,8 @@ class Trio:
     """`nodes` by number; `alerts` are the messages that people got."""
 
     def __init__(self, folder: Path) -> None:
-        self.timeline, self.alerts = Timeline(), list[str]()
+        self.timeline = Timeline()
+        self.alerts: list[str] = []
         self.network = Network(SITES, {"server": SERVER})
         self.servers = Servers({"server": SERVER}, self.timeline)
         self._folder = folder
@@ -68,7 +69,8 @@ class Trio:
         return QueryLoad((node.host, node.dns), [question], {SERVER: "server"}, self.timeline, source, QUERY_PAUSE)
 
     def _node(self, number: int) -> Node:
-        clock, state = Clock(self._folder / f"clock{number}"), self._folder / f"ns{number}"
+        clock = Clock(self._folder / f"clock{number}")
+        state = self._folder / f"ns{number}"
         clock.set(AHEAD if number == FAST else 0)
         options = ["--place", f"ns{number}", "--http", "0.0.0.0:8300"]
         options += ["--advertise", f"http://{cluster_address(number)}:8300"]
@@ -180,7 +182,8 @@ class Trio:
         self.network.heal()
 
     def _receive_alerts(self) -> None:
-        alerts, timeline = self.alerts, self.timeline
+        alerts = self.alerts
+        timeline = self.timeline
 
         class Receiver(BaseHTTPRequestHandler):
             def do_POST(self) -> None:

@@ -11,7 +11,9 @@ from faults.testbed.servers import PORT
 Documents = dict[str, Any]
 """By section."""
 
-INTERVAL, TIMEOUT, EVALUATION_COUNT = 1, 1, 2
+INTERVAL = 1
+TIMEOUT = 1
+EVALUATION_COUNT = 2
 
 CLIENTS = {"mobile": "221.130.33.52", "telecom": "202.96.128.86", "unicom": "123.123.123.123"}
 """An address on each line that has a server of its own."""

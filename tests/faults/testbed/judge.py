@@ -125,7 +125,9 @@ def judge(
         (one for one in answers if not any(begins <= one.received and one.sent <= ends for begins, ends in exempt)),
         key=lambda one: one.sent,
     )
-    figures, wrong, lost = Figures(answers=len(judged)), set[int](), LostTime(interruptions)
+    figures = Figures(answers=len(judged))
+    wrong: set[int] = set()
+    lost = LostTime(interruptions)
     lost_or_paused = LostTime([*interruptions, *pauses])
     if not judged:
         figures.remark(origin, "no answer could be judged")
@@ -187,7 +189,10 @@ def _judge_down(
     was_out: bool,
 ) -> set[int]:
     """`was_out`: it was not in service before it died, so the node may notice only now that it was back meanwhile."""
-    wrong, removed, removal, returned = set[int](), inf, 0.0, 0
+    wrong: set[int] = set()
+    removed = inf
+    removal = 0.0
+    returned = 0
     for number, one in seen:
         if server in one.absent:
             removed = removed if was_out else min(removed, one.received)
@@ -220,11 +225,14 @@ def _judge_up(
     figures: Figures,
     origin: float,
 ) -> set[int]:
-    wrong, out_since, longest = set[int](), begins, (0.0, begins)
+    wrong: set[int] = set()
+    out_since = begins
+    longest = (0.0, begins)
     uncounted = lost_or_paused
     for number, one in seen:
         if server in one.present:
-            out_since, uncounted = inf, lost
+            out_since = inf
+            uncounted = lost
             continue
         out_since = min(out_since, one.received)
         out = one.sent - out_since - uncounted.between(out_since, one.sent)
@@ -241,7 +249,8 @@ def _judge_up(
 def all_down(periods: Iterable[Period]) -> list[tuple[float, float]]:
     """When no server was up: from, to."""
     up = sorted((one.begins, one.ends) for one in periods if one.up)
-    gaps, until = [], up[0][0] if up else 0.0
+    gaps = []
+    until = up[0][0] if up else 0.0
     for begins, ends in up:
         if begins > until:
             gaps.append((until, begins))

@@ -48,7 +48,9 @@ class Node:
         name: str = "",
     ) -> None:
         self.host = host
-        self.state, self.dns, self.http = state, 5300 + number, 8300 + number
+        self.state = state
+        self.dns = 5300 + number
+        self.http = 8300 + number
         self.api = HttpApi(self.http, state / "token", host)
         self.interruptions: list[Interruption] = []
         self.pauses: list[Interruption] = []
@@ -57,7 +59,9 @@ class Node:
         """By how many seconds its clock is ahead, by the last line of its log."""
         self.name = name or (f"node {number}" if number else "node")
         self._prefix = tuple(prefix)
-        self._timeline, self._options, self._environment = timeline, options, dict(environment or {})
+        self._timeline = timeline
+        self._options = options
+        self._environment = dict(environment or {})
         self._process: subprocess.Popen[bytes] | None = None
         self._stopped_at = 0.0
 
@@ -142,11 +146,14 @@ class Node:
 
     def _watch_waiting(self, pid: int) -> None:
         """How long its event loop, the first thread, was ready to run but had no processor, by the kernel's count."""
-        before, waited = monotonic(), 0
+        before = monotonic()
+        waited = 0
         with suppress(OSError):
             while True:
                 sleep(0.05)
-                now, total = monotonic(), int(Path(f"/proc/{pid}/schedstat").read_text().split()[1])
+                now = monotonic()
+                total = int(Path(f"/proc/{pid}/schedstat").read_text().split()[1])
                 if (total - waited) / 1e9 > DISTURBED * (now - before):
                     self.interruptions.append(Interruption(before, now, now - before))
-                before, waited = now, total
+                before = now
+                waited = total

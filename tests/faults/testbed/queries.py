@@ -83,8 +83,11 @@ class QueryLoad:
     ) -> None:
         self.answers: list[Answer] = []
         self.latest: dict[Question, Answer] = {}
-        self._address, self._names, self._timeline = address, names, timeline
-        self._source, self._pause = source, pause
+        self._address = address
+        self._names = names
+        self._timeline = timeline
+        self._source = source
+        self._pause = pause
         self._questions = [(one, one.wire()) for one in questions]
         self._known: dict[tuple[Question, bytes], tuple[frozenset[str], frozenset[str]]] = {}
         self._waiting: dict[int, tuple[Question, float]] = {}
@@ -131,13 +134,15 @@ class QueryLoad:
         return any(server in one.absent for one in [*self.latest.values()])
 
     def _run(self) -> None:
-        number, due = 0, monotonic()
+        number = 0
+        due = monotonic()
         with selectors.DefaultSelector() as selector:
             selector.register(self._socket, selectors.EVENT_READ)
             while not self._over.is_set():
                 if (now := monotonic()) >= due:
                     self._send(number)
-                    number, due = number + 1, max(due + self._pause, now)
+                    number = number + 1
+                    due = max(due + self._pause, now)
                 if selector.select(max(due - monotonic(), 0)):
                     self._receive()
             deadline = monotonic() + TIMEOUT
@@ -168,7 +173,8 @@ class QueryLoad:
         if found is None:
             found = self._known[question, response] = question.read(response, self._names)
         present, absent = found
-        before, answer = self.latest.get(question), Answer(sent, received, present, absent)
+        before = self.latest.get(question)
+        answer = Answer(sent, received, present, absent)
         self.answers.append(answer)
         self.latest[question] = answer
         if before is None or (before.present, before.absent) != (present, absent):

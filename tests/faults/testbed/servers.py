@@ -39,7 +39,10 @@ class Servers:
     def __init__(
         self, endpoints: Mapping[str, str], timeline: Timeline, *, apart: bool = False, other: Sequence[str] = ()
     ) -> None:
-        self.endpoints, self._timeline, self._apart, self._other = endpoints, timeline, apart, other
+        self.endpoints = endpoints
+        self._timeline = timeline
+        self._apart = apart
+        self._other = other
         self.thread_id = 0
         self._since: dict[str, tuple[float, bool]] = {}
         self._past: list[Period] = []

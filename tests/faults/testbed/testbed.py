@@ -64,7 +64,9 @@ class Testbed:
     __test__ = False  # pytest takes classes of this name for tests
 
     def __init__(self, name: str, folder: Path, *, short: bool) -> None:
-        self.name, self.folder, self.short = name, folder, short
+        self.name = name
+        self.folder = folder
+        self.short = short
         self.state = folder / "state"
         self.timeline = Timeline()
         self.tolerance = 1.0
@@ -78,7 +80,8 @@ class Testbed:
         self._loads: list[tuple[Node, QueryLoad]] = []
         self._watches: list[tuple[Node, StatusWatch]] = []
         self._without_failover: list[Interruption] = []
-        self._silent, self._rotation = 0, 0
+        self._silent = 0
+        self._rotation = 0
         self._alerted: dict[str, str] = {}
 
     # Before the fault
@@ -205,7 +208,8 @@ class Testbed:
     @contextmanager
     def silence(self) -> Iterator[None]:
         """The node may be unable to answer during the block."""
-        begins, silent = monotonic(), self.node
+        begins = monotonic()
+        silent = self.node
         try:
             with self.overload():
                 yield
@@ -278,7 +282,9 @@ class Testbed:
         if missing:
             self.fault(f"the problem {code!r} is not reported in {', '.join(missing)}")
             return
-        before, shown, message = message_of(node.api, code), show(node), message_of(node.api, code)
+        before = message_of(node.api, code)
+        shown = show(node)
+        message = message_of(node.api, code)
         self.note(f"the node reports: {message}")
         if before not in shown and message not in shown:
             self.fault(f"`trunkline show` does not report {message!r}")
@@ -348,7 +354,8 @@ class Testbed:
         total = result.figures
         for node, watch in self._watches:
             interruptions = [*self.servers.interruptions, *node.interruptions, *node.pauses]
-            periods, origin = self.servers.periods, self.timeline.begins
+            periods = self.servers.periods
+            origin = self.timeline.begins
             for remark in judge_status(periods, watch.all_clear, self.limits.removal, interruptions, origin):
                 self.fault(remark)
         for node, load in self._loads:

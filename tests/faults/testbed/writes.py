@@ -60,7 +60,9 @@ class WriteLoad:
         self.counts: Counter[str] = Counter()
         self.writing = threading.Lock()
         """Locked during each write; whoever else locks it prevents writes."""
-        self._api, self._timeline, self._expects_silence = api, timeline, expects_silence
+        self._api = api
+        self._timeline = timeline
+        self._expects_silence = expects_silence
         self._number = number
         self._over = threading.Event()
         self._thread = threading.Thread(target=self._run, name="writes", daemon=True)
@@ -96,7 +98,8 @@ class WriteLoad:
                     self._write(f"written-{self._number}-{number:05}", endpoint)
 
     def _write(self, name: str, endpoint: str) -> None:
-        silent, sent = self._expects_silence(), monotonic()
+        silent = self._expects_silence()
+        sent = monotonic()
         reply = self._api().request(
             "PUT", f"/v1/addresses/{name}", {"name": name, "endpoint": endpoint}, within=TIMEOUT
         )

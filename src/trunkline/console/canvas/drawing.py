@@ -51,7 +51,8 @@ class Drawing:
         """`titles` are those of the columns. Without `on_drop`, cards cannot be dragged."""
         self._columns: list[_Column] = []
         self._curves: list[MarkupElement] = []
-        self._graph, self._path = Graph((), ()), frozenset[DocumentId]()
+        self._graph = Graph((), ())
+        self._path = frozenset[DocumentId]()
         self._announcement = Text("div", classes="visually-hidden").props("role=status")
         with ui.element("div").classes("canvas") as self._all:
             for index, title in enumerate(titles):
@@ -97,7 +98,9 @@ class _Column:
     """Drag events are handled for the column as a whole: listeners for each card would be a third of the page."""
 
     def __init__(self, t: Translator, title: str, on_select: OnSelect, on_drop: OnDrop | None) -> None:
-        self._t, self._on_select, self._on_drop = t, on_select, on_drop
+        self._t = t
+        self._on_select = on_select
+        self._on_drop = on_drop
         self._dragged = ""
         self.cards: dict[DocumentId, _Button] = {}
         with named(ui.element("section"), title).classes("canvas-column"):
@@ -119,7 +122,8 @@ class _Column:
         card = self._rows.current[id]
         with ui.element("li") as item:
             if self._on_drop is not None and card.id[0] in MOVABLE:
-                item.props["draggable"], item.props["data-name"] = "true", card.id[1]
+                item.props["draggable"] = "true"
+                item.props["data-name"] = card.id[1]
             self.cards[id] = _Button(self._t, card, self._on_select)
 
     def _on_drag_event(self, event: events.GenericEventArguments) -> None:
@@ -127,7 +131,9 @@ class _Column:
 
     def _on_drop_event(self, event: events.GenericEventArguments) -> None:
         ids = {id[1]: id for id in self.cards}  # all cards of a column are of one kind, so the name is enough
-        dragged, onto, self._dragged = ids.get(self._dragged), ids.get(event.args), ""
+        dragged = ids.get(self._dragged)
+        onto = ids.get(event.args)
+        self._dragged = ""
         if self._on_drop and dragged and onto and dragged != onto:
             self._on_drop(dragged, onto)
 
@@ -137,11 +143,14 @@ class _Button(MarkupElement):
 
     def __init__(self, t: Translator, card: Card, on_select: OnSelect) -> None:
         super().__init__("button", _card_content(t, card), classes=f"card edge-{card.state.code}")
-        self._t, self._card, self._changes = t, card, 0
+        self._t = t
+        self._card = card
+        self._changes = 0
         self.props("type=button").on("click", lambda: on_select(card.id))
 
     def show_card(self, card: Card) -> str:
-        before, self._card = self._card, card
+        before = self._card
+        self._card = card
         if card != before:
             self.show(_card_content(self._t, card))
         if (before.state, before.facts) == (card.state, card.facts):

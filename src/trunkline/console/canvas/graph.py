@@ -76,7 +76,8 @@ def _cached_graph(t: Translator, state: ConsoleState, id: DocumentId) -> Graph |
 
 def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draft) -> Graph | None:
     state = draft.applied_to(state)
-    row, domain = state.rows.get(id), state.documents.get(id)
+    row = state.rows.get(id)
+    domain = state.documents.get(id)
     if not isinstance(row, DomainStatus) or not isinstance(domain, AccessDomain):
         return None
 
@@ -84,7 +85,8 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
         documents = filter(None, map(state.documents.get, ids))
         return {(one.kind, one.key): _card(t, one, _facts(t, one, domain), state, draft) for one in documents}
 
-    lines, pools = tuple(_line(t, one) for one in row.answers), cards(members(domain))
+    lines = tuple(_line(t, one) for one in row.answers)
+    pools = cards(members(domain))
     pairs = [(pool, address) for pool in pools for address in members(state.documents[pool])]
     addresses = cards(address for _, address in pairs)
     checks = tuple(edge for address in addresses for edge in _checks(state, address))

@@ -60,7 +60,9 @@ class OperationButtons:
     `domain` is the access domain in which pools and addresses can be moved, if there is one."""
 
     def __init__(self, session: DraftSession, domain: DocumentId | None = None) -> None:
-        self._session, self._t, self._domain = session, session.ctx.t, domain
+        self._session = session
+        self._t = session.ctx.t
+        self._domain = domain
 
     def draw(self, id: DocumentId) -> Update:
         """Draws the available actions. Existing buttons are kept, because a click on a redrawn one would be lost."""
@@ -72,7 +74,8 @@ class OperationButtons:
         return lambda state: buttons.show(self._available_actions(id))
 
     def _available_actions(self, id: DocumentId) -> dict[str, Action]:
-        t, document = self._t, self._session.document(id)
+        t = self._t
+        document = self._session.document(id)
         if document is None or not self._session.ctx.has_role("operator"):
             return {}
         found: dict[str, Action] = {}
@@ -116,7 +119,8 @@ class OperationButtons:
             self._session.offer_undo(applied)
 
     async def _remove_override(self, name: str) -> None:
-        session, id = self._session, ("override", name)
+        session = self._session
+        id = ("override", name)
         if id in session.draft.changes:
             session.replace_draft(session.draft.without(id))
         else:
@@ -126,7 +130,8 @@ class OperationButtons:
         self._session.change_document(with_members(owner, move_by(members(owner), id, by)))
 
     async def _delete(self, id: DocumentId) -> None:
-        t, ctx = self._t, self._session.ctx
+        t = self._t
+        ctx = self._session.ctx
         if kind := USER_KINDS.get(id[0]):
             users = await ctx.call(partial(ctx.client.status_page, STATUS_TYPES[kind], limit=MAX_USERS, **dict([id])))
             if users.count and id[0] == "pool":
@@ -164,7 +169,8 @@ class FormButtons:
     """Edit the document, or add a new one to it. Saving a form changes the draft."""
 
     def __init__(self, session: DraftSession) -> None:
-        self._session, self._t = session, session.ctx.t
+        self._session = session
+        self._t = session.ctx.t
 
     def draw(self, id: DocumentId) -> Update:
         """Draws the buttons."""
@@ -183,7 +189,8 @@ class FormButtons:
 
     async def _add(self, owner: DocumentId) -> None:
         """Opens the form of a new document, which is then added to `owner`."""
-        session, kind = self._session, REFERENCES[owner[0]][1]
+        session = self._session
+        kind = REFERENCES[owner[0]][1]
         defaults = RelatedDocuments(session.state, session.draft).defaults(kind, values_of(session.document(owner)))
         saved = await self._form(kind, None, defaults, can_apply=False).ask()
         document = session.document(owner)  # others may have changed it meanwhile
@@ -200,7 +207,8 @@ class FormButtons:
         self, kind: str, key: str | None, defaults: Values | None = None, *, can_apply: bool = True
     ) -> FormDialog:
         """It can write its change at once if there is no draft with others."""
-        session, label = self._session, self._t("Save to draft")
+        session = self._session
+        label = self._t("Save to draft")
         can_apply = can_apply and not session.draft.changes
         return FormDialog(session.ctx, session.state, kind, key, session.draft, label, defaults, can_apply=can_apply)
 
@@ -256,7 +264,8 @@ def _draw_override(t: Translator, name: str, state: Forced, meaning: str, fields
 async def override_address(ctx: PageContext, name: str, state: Forced = "drain") -> AppliedDraft | None:
     """Writes an override after one dialog, which asks for the reason and shows what changes. None if the user
     cancelled."""
-    t, client = ctx.t, ctx.client
+    t = ctx.t
+    client = ctx.client
     title, action, meaning = _override_texts(t, name, state)
     plan = await ctx.call(client.plan, [Override(name=name, state=state, reason="…")])
 

@@ -43,8 +43,10 @@ class QueryForm:
     """`asked` is called after each change."""
 
     def __init__(self, ctx: PageContext, first: Question, asked: Callable[[], None]) -> None:
-        names, types = [first.name] if first.name else [], [*dict.fromkeys([*TYPES, first.type])]
-        label, value = ctx.t("Domain name"), first.name or None
+        names = [first.name] if first.name else []
+        types = [*dict.fromkeys([*TYPES, first.type])]
+        label = ctx.t("Domain name")
+        value = first.name or None
         self._name = ui.select(names, label=label, value=value, with_input=True, new_value_mode="add-unique")
         self._name.classes("question-name").props("outlined dense").on_value_change(asked)
         search_select(ctx, self._name, "access_domain")
@@ -67,7 +69,8 @@ class Inquiry(RefreshTask):
 
     def __init__(self, ctx: PageContext, ask: Callable[[], Awaitable[None]]) -> None:
         super().__init__(ask)
-        self._t, self._refused = ctx.t, Text("p", "", "refused").props("role=alert")
+        self._t = ctx.t
+        self._refused = Text("p", "", "refused").props("role=alert")
         ctx.on_update(lambda state: None if state.error else self.request())
 
     async def now(self) -> None:

@@ -63,8 +63,10 @@ class RegionGrid:
     """Drawn at the first query, because reading the coverage of lines takes a moment."""
 
     def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t = ctx, ctx.t
-        self._letters, self._answers = AnswerLetters(), dict[str, str]()
+        self._ctx = ctx
+        self._t = ctx.t
+        self._letters = AnswerLetters()
+        self._answers: dict[str, str] = {}
         self._cells: list[Callable[[], None]] = []
         """Each shows the answers of its lines."""
         self._layout: RegionLayout | None = None
@@ -75,14 +77,16 @@ class RegionGrid:
 
     async def query(self, name: str, type: str) -> None:
         """Queries all lines that have networks. Raises TrunklineError."""
-        ctx, layout = self._ctx, self._layout
+        ctx = self._ctx
+        layout = self._layout
         if layout is None:
             covered = await ctx.call(ctx.client.coverage)
             self._layout = layout = region_layout(ctx.t, {line.line for line in covered.lines if line.v4 or line.v6})
             with self._content:
                 self._draw(layout)
         names = names_by_endpoint(await read_names(ctx, [f"{name}/{type}"]), name, type)
-        self._answers, lines = {}, layout.lines
+        self._answers = {}
+        lines = layout.lines
         for first in range(0, len(lines), BATCH_SIZE):
             rows = await ctx.call(ctx.client.probe, name, type, lines[first : first + BATCH_SIZE])
             self._answers |= {row.line: answer_text(row) for row in rows}
@@ -119,7 +123,8 @@ class RegionGrid:
         if line is None:
             Text("td", "–", "cell")
             return
-        cell, shown = Text("td", "…", "cell"), None
+        cell = Text("td", "…", "cell")
+        shown = None
         cell.props["title"] = f"{self._t.line(line)} ({line})"
 
         def show() -> None:
@@ -135,7 +140,9 @@ class RegionGrid:
 
     def _group_cells(self, group: tuple[str, Sequence[str]]) -> tuple[Cell, Cell]:
         """One answer if the whole group gets the same, else the lines of each answer."""
-        (title, lines), found, parts = group, defaultdict[str, list[str]](list), list[Markup]()
+        (title, lines) = group
+        found = defaultdict[str, list[str]](list)
+        parts: list[Markup] = []
         for line in lines:
             if line in self._answers:
                 found[self._answers[line]].append(self._t.line(line))
@@ -163,7 +170,8 @@ class RegionLayout:
 
 def region_layout(t: Translator, with_networks: Collection[str]) -> RegionLayout:
     """The layout for the lines that have networks; carriers and groups without any are left out."""
-    below, lines = defaultdict[str | None, list[str]](list), t.lines.values()
+    below = defaultdict[str | None, list[str]](list)
+    lines = t.lines.values()
     for line in lines:
         below[line.parent].append(line.code)
     areas = {area: [code.removeprefix(MAINLAND) for code in below[area]] for area in below["internal"]}

@@ -40,7 +40,8 @@ class Change:
 
     def values_on(self, now: Document | None) -> dict[str, Json]:
         """The content based on another version: the fields changed here win, all others keep their value there."""
-        after, fields = values_of(self.after), self.fields
+        after = values_of(self.after)
+        fields = self.fields
         others = {name: value for name, value in values_of(now or self.after).items() if name not in fields}
         return others | {name: value for name, value in after.items() if name in fields}
 
@@ -162,7 +163,8 @@ def members(document: Document | None) -> list[DocumentId]:
 
 def with_members(document: Document, wanted: Sequence[DocumentId]) -> Document:
     """An access domain or a pool with exactly these members in this order, with serials from 1."""
-    (field, kind), values = REFERENCES[document.kind], values_of(document)
+    (field, kind) = REFERENCES[document.kind]
+    values = values_of(document)
     found = {one[kind]: one for one in values[field]}
     shares = [found.get(name, {kind: name}) for _, name in dict.fromkeys(wanted)]
     values[field] = [share | {"serial": serial} for serial, share in enumerate(shares, start=1)]

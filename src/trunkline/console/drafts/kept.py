@@ -26,7 +26,9 @@ class KeptDraft:
     deleted."""
 
     def __init__(self, ctx: PageContext, path: str, changed: Callable[[Json | None], None]) -> None:
-        self._store, self._name, self._client = browser_storage(), f"{_prefix(ctx)}{path}", context.client
+        self._store = browser_storage()
+        self._name = f"{_prefix(ctx)}{path}"
+        self._client = context.client
         self._changed = changed
         others = _open[app.storage.browser["id"], self._name]
         self._tabs = others

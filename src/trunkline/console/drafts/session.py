@@ -32,10 +32,12 @@ class DraftSession:
     the node's state changes. Errors are shown to the user."""
 
     def __init__(self, ctx: PageContext, id: DocumentId, redraw: Callable[[], None]) -> None:
-        self.ctx, self._redraw_page = ctx, redraw
+        self.ctx = ctx
+        self._redraw_page = redraw
         self._updates = DocumentUpdates(ctx, lambda: [id, *self.draft.used()], self._update_state)
         self._stored = KeptDraft(ctx, object_path(*id), lambda saved: self._show_draft(Draft.from_json(saved)))
-        self.state, self.draft = ConsoleState(), Draft.from_json(self._stored.read())
+        self.state = ConsoleState()
+        self.draft = Draft.from_json(self._stored.read())
         self.applied: AppliedDraft | None = None
         self._dialog = asyncio.Lock()
         self._is_writing = False
@@ -151,7 +153,8 @@ class DraftSession:
     async def _roll_back(self, applied: AppliedDraft, reason: str) -> bool:
         """Undoes the draft by a rollback, which also deletes new documents; or field by field, if others have written
         since. Returns whether the user agreed."""
-        ctx, client = self.ctx, self.ctx.client
+        ctx = self.ctx
+        client = self.ctx.client
         plan = await ctx.call(client.plan_rollback, applied.before)
         if plan.revision != applied.revision:
             return await self._revert_fields(applied.draft, reason)
@@ -175,7 +178,8 @@ class DraftSession:
         return await confirm_write(self.ctx, plan, self.ctx.client.put, change.before, reason=reason)
 
     async def _delete(self, id: DocumentId, reason: str = "") -> bool:
-        plan, client = await self.ctx.call(self.ctx.client.plan_deletion, *id), self.ctx.client
+        plan = await self.ctx.call(self.ctx.client.plan_deletion, *id)
+        client = self.ctx.client
         return await confirm_write(self.ctx, plan, client.delete, *id, reason=reason)
 
 
@@ -191,7 +195,8 @@ class DraftBar:
     """Visible while there is a draft or an applied draft that can be undone."""
 
     def __init__(self, session: DraftSession) -> None:
-        self._session, self._t = session, session.ctx.t
+        self._session = session
+        self._t = session.ctx.t
         t = self._t
         with named(ui.element("section"), t("Draft")).classes("draft-bar") as self._bar:
             with ui.element("div").props("role=status"):
@@ -206,7 +211,8 @@ class DraftBar:
 
     def show(self) -> None:
         """Updates the texts and buttons."""
-        draft, applied = self._session.draft, self._session.applied
+        draft = self._session.draft
+        applied = self._session.applied
         conflicts = draft.conflicts(self._session.state)
         self._bar.set_visibility(bool(draft.changes or applied))
         for button in (self._keep_button, self._drop_button):
@@ -227,7 +233,8 @@ class DraftBar:
             ui.run_javascript(WHEN_NO_DIALOG_HOLDS_IT % button.id)
 
     def _summary(self) -> str:
-        draft, applied = self._session.draft, self._session.applied
+        draft = self._session.draft
+        applied = self._session.applied
         if applied is not None:
             return self._t("Applied as revision {revision}.", revision=applied.revision)
         changes = "; ".join(planned_change(self._t, one.before, one.after) for one in draft.changes.values())

@@ -127,11 +127,13 @@ class ZoneDraft:
         def key(typed: RecordInput) -> tuple[str, str]:
             return absolute(typed.name.strip(), self.name), typed.type.strip().upper()
 
-        meanings, has = _meanings(zone), {meaning: index for index, meaning in _meanings(self.zone).items()}
+        meanings = _meanings(zone)
+        has = {meaning: index for index, meaning in _meanings(self.zone).items()}
         unchanged = {has[meaning] for meaning in meanings.values() if meaning in has}
         imported = [RecordInput.of(record, self.name) for record in zone.records]
         changed = {key(one): one for index, one in enumerate(imported) if meanings.get(index) not in has}
-        replaced, rows = {*map(key, imported)}, list[RecordRow]()
+        replaced = {*map(key, imported)}
+        rows: list[RecordRow] = []
         for row in self.rows:
             if row.was and row.number in unchanged:
                 rows.append(replace(row, now=row.was))
@@ -153,7 +155,9 @@ class ZoneDraft:
 
     def with_saved_changes(self, saved: Json | None) -> tuple[ZoneDraft, tuple[str, ...]]:
         """With saved changes on the current zone; and the record sets and fields that others changed since."""
-        draft, conflicts, saved = self, list[str](), saved or {"rows": [], "fields": {}}
+        draft = self
+        conflicts: list[str] = []
+        saved = saved or {"rows": [], "fields": {}}
         for was, now in saved["rows"]:
             before, after = (one and RecordInput(**one) for one in (was, now))
             draft, is_conflict = draft._with_saved_row(before, after)
@@ -220,7 +224,8 @@ def as_number(text: str) -> int | str:
 
 def relative(name: str, zone: str) -> str:
     """`www.example.com.` is `www` in example.com, and the zone itself is `@`. Other names do not change."""
-    lowered, tail = name.lower(), f"{zone.lower()}."
+    lowered = name.lower()
+    tail = f"{zone.lower()}."
     if lowered == tail:
         return "@"
     return name[: -len(tail) - 1] if lowered.endswith(f".{tail}") else name

@@ -22,8 +22,12 @@ class Controls:
     """The inputs for a document. Invalid input stays text, so that the node reports the error."""
 
     def __init__(self, form: FormContent, *, new: bool) -> None:
-        self._form, self._new = form, new
-        self._t, self._kind, self._values, self._related = form.t, form.kind, form.values, form.related
+        self._form = form
+        self._new = new
+        self._t = form.t
+        self._kind = form.kind
+        self._values = form.values
+        self._related = form.related
         with ui.element("div").classes("form-body") as self._body:
             self.draw()
 
@@ -41,7 +45,8 @@ class Controls:
         """Draws everything again: for other content, and because another protocol has other fields."""
         self._body.clear()
         self._drawn: list[tuple[Field, ui.element]] = []
-        layout, model = LAYOUTS[self._kind], KINDS[self._kind].model_for(self._values)
+        layout = LAYOUTS[self._kind]
+        model = KINDS[self._kind].model_for(self._values)
         self._schemas = Schema.of(model.model_json_schema()).properties
         named = {one.name for one in (*layout.head, *layout.first, *layout.others)}
         unnamed = [one for one in self._schemas if one not in named and one != layout.members]
@@ -70,7 +75,8 @@ class Controls:
                 self._drawn.append((field, self._draw_field(field, self._schemas[field.name])))
 
     def _draw_field(self, field: Field, schema: Schema) -> ui.element:
-        label, hint = self._t(field.label), self._t(field.hint)
+        label = self._t(field.label)
+        hint = self._t(field.hint)
         value = self._values.get(field.name, schema.default)
         if schema.type == "boolean":
             return ui.switch(label, value=bool(value), on_change=lambda event: self._set(field.name, bool(event.value)))

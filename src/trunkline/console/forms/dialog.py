@@ -69,8 +69,14 @@ class FormDialog:
         *,
         can_apply: bool = True,
     ) -> None:
-        self._ctx, self._t, self._state, self._kind, self._key = ctx, ctx.t, state, kind, key
-        self._draft, self._to_draft, self._can_apply = draft or Draft(), to_draft, can_apply
+        self._ctx = ctx
+        self._t = ctx.t
+        self._state = state
+        self._kind = kind
+        self._key = key
+        self._draft = draft or Draft()
+        self._to_draft = to_draft
+        self._can_apply = can_apply
         self._saving = asyncio.Lock()
         self._shows_errors = key is not None
         self._related = RelatedDocuments(state, self._draft)
@@ -134,7 +140,8 @@ class FormDialog:
 
     async def _create(self, kind: str) -> str | None:
         """Asks for a new document that this one refers to. It is written together with this one."""
-        defaults, draft = self._related.defaults(kind, self._values), self._related.draft
+        defaults = self._related.defaults(kind, self._values)
+        draft = self._related.draft
         form = FormDialog(self._ctx, self._state, kind, None, draft, self._t("Add"), defaults, can_apply=False)
         saved = await form.ask()
         if saved is None:
@@ -220,14 +227,17 @@ class Preview:
     """`plan` asks the node for the effects of the form; None if the form has errors."""
 
     def __init__(self, t: Translator, plan: Callable[[], Awaitable[Plan | None]]) -> None:
-        self._t, self._plan = t, plan
-        self._inputs, self._is_current = 0, False
+        self._t = t
+        self._plan = plan
+        self._inputs = 0
+        self._is_current = False
         self._refresh = RefreshTask(self._update)
         self._box = ui.element("div").classes("preview").props("aria-live=polite")
 
     def update_later(self) -> None:
         """Call it after each input."""
-        self._inputs, self._is_current = self._inputs + 1, False
+        self._inputs = self._inputs + 1
+        self._is_current = False
         self._refresh.request()
 
     async def is_shown(self) -> bool:

@@ -47,11 +47,14 @@ def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldCha
     first, _, rest = change.field.partition(".")
     member, _, last = rest.rpartition(".")
     if not rest or kind == "settings":
-        title, name = field_title(t, kind, change.field), first
+        title = field_title(t, kind, change.field)
+        name = first
     elif first in OWN_KEYS or any(isinstance(side, Mapping) for side in sides):  # `rest` is a name as a whole
-        title, name = f"{field_title(t, kind, first)} {rest}", ""
+        title = f"{field_title(t, kind, first)} {rest}"
+        name = ""
     else:
-        title, name = " ".join(filter(None, (field_title(t, kind, first), member, FIELDS.get(last, last)))), last
+        title = " ".join(filter(None, (field_title(t, kind, first), member, FIELDS.get(last, last))))
+        name = last
     is_added_or_removed = None in sides and any(isinstance(side, Mapping | list) for side in sides)
     values = (side if is_added_or_removed and not side else _value(t, kind, name, side) for side in sides)
     return FieldChange(title, *values)

@@ -48,7 +48,8 @@ def _if(name: str, *wanted: Json) -> Callable[[Values], bool]:
     return lambda values: values.get(name) in wanted
 
 
-uses_weights, uses_lines = _policy_has("by_weight"), _policy_has("by_line")
+uses_weights = _policy_has("by_weight")
+uses_lines = _policy_has("by_line")
 
 POLICY = {
     "source_nearest": "Nearest: by the client's line",

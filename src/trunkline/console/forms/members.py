@@ -36,7 +36,9 @@ class MemberTable:
     """Changes the references in the document."""
 
     def __init__(self, form: FormContent) -> None:
-        self._form, self._t, values = form, form.t, form.values
+        self._form = form
+        self._t = form.t
+        values = form.values
         self._field, self._kind = REFERENCES[form.kind]
         found = sorted(values.get(self._field, ()), key=lambda one: one.get("serial", 0))
         values[self._field] = [dict(one) for one in found]
@@ -217,7 +219,8 @@ LARGE_CARRIERS = frozenset(("telecom", "unicom", "mobile"))
 
 
 def _rank(line: Option, typed: str) -> tuple[bool, bool, bool, int]:
-    begins, parts = line.label.casefold().startswith(typed.casefold()), line.value.split("_")
+    begins = line.label.casefold().startswith(typed.casefold())
+    parts = line.value.split("_")
     return not line.is_exact, not begins, LARGE_CARRIERS.isdisjoint(parts), len(parts)
 
 
@@ -231,7 +234,8 @@ class LineNames:
     def options(self, typed: str) -> list[Option]:
         """The lines with these words in their names or code: the one that is named, then those whose
         name begins with the text, those of the large carriers, and the wider ones."""
-        t, exact = self._t, self.code(typed)
+        t = self._t
+        exact = self.code(typed)
         found = [
             Option(code, t.line(code), one.name if t.language == "zh" else one.zh, code == exact)
             for code, one in t.lines.items()
@@ -243,7 +247,8 @@ class LineNames:
 
     def label(self, code: str) -> str:
         """The name, with a note if no client is on the line, or if it is not known of all clients whether they are."""
-        name, line = self._t.line(code), self._t.lines.get(code)
+        name = self._t.line(code)
+        line = self._t.lines.get(code)
         if line and not line.matched:
             return self._t("{line} (no networks)", line=name)
         if line and line.known is not None:

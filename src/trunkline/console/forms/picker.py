@@ -69,9 +69,13 @@ class Picker:
         add: Callable[[str], Awaitable[None]],
         placeholder: str = "",
     ) -> None:
-        self._t, self._suggest, self._add = t, suggest, add
-        self._text, self._is_open = "", False
-        self._adding, self._refresh = asyncio.Lock(), RefreshTask(self._show_suggestions)
+        self._t = t
+        self._suggest = suggest
+        self._add = add
+        self._text = ""
+        self._is_open = False
+        self._adding = asyncio.Lock()
+        self._refresh = RefreshTask(self._show_suggestions)
         with ui.element("div").classes("picker"):
             self.input = named(ui.element("input"), label).classes("input")
             self._error = Text("p", "", "refused").props("role=alert")
@@ -93,7 +97,8 @@ class Picker:
             return not self._text.strip() or await self._enter(self._text, must_be_exact=True)
 
     async def _receive(self, action: str, text: str, chosen: str) -> None:
-        self._text, self._is_open = "" if action == "enter" else text, action == "open"
+        self._text = "" if action == "enter" else text
+        self._is_open = action == "open"
         if action == "enter":
             async with self._adding:
                 await self._enter(text, chosen)

@@ -33,7 +33,8 @@ class RelatedDocuments:
     with the form."""
 
     def __init__(self, state: ConsoleState, draft: Draft) -> None:
-        self._state, self.draft = state, draft
+        self._state = state
+        self.draft = draft
 
     async def options(self, ctx: PageContext, kind: str, typed: str, owner: Values) -> list[Option]:
         """Some documents with the typed words, also of those that are not written yet, the best first. An endpoint that

@@ -41,7 +41,8 @@ async def build(ctx: PageContext) -> None:
 
 def _draw_links(ctx: PageContext) -> None:
     """Links to other pages about this access domain."""
-    t, parameters = ctx.t, {"name": ctx.path["name"], "type": ctx.path["type"]}
+    t = ctx.t
+    parameters = {"name": ctx.path["name"], "type": ctx.path["type"]}
     with named(ui.element("nav"), t("Related pages")).classes("row related-links"):
         ui.link(t("Probe"), page_url("/probe", parameters))
         ui.link(t("Explain"), page_url("/explain", parameters))
@@ -52,7 +53,9 @@ class Canvas:
     """Draws itself into the current element."""
 
     def __init__(self, ctx: PageContext, element: ui.element) -> None:
-        self._ctx, self._element, self._graph = ctx, element, Graph((), ())
+        self._ctx = ctx
+        self._element = element
+        self._graph = Graph((), ())
         self.id = ("access_domain", f"{ctx.path['name']}/{ctx.path['type']}")
         t = ctx.t
         self._not_found = Text("p", t("Access domain not found."), "notices")
@@ -161,7 +164,9 @@ class Panel:
     def __init__(
         self, t: Translator, closed: Callable[[DocumentId], None], parts: Sequence[Callable[[DocumentId], Update]]
     ) -> None:
-        self._t, self._closed, self._parts = t, closed, parts
+        self._t = t
+        self._closed = closed
+        self._parts = parts
         self._updates: list[Update] = []
         self.id: DocumentId | None = None
         self._aside = named(ui.element("aside"), t("Details")).classes("side panel")
@@ -169,7 +174,8 @@ class Panel:
 
     def open(self, card: Card, state: ConsoleState, graph: Graph) -> None:
         """Draws the panel of a card and moves the keyboard focus there."""
-        self.id, t = card.id, self._t
+        self.id = card.id
+        t = self._t
         with self._aside.clear():
             with ui.element("div").classes("side-head"):
                 with ui.element("div"):
@@ -179,8 +185,10 @@ class Panel:
                     if card.id[0] in OBJECT_PATHS:
                         ui.link(t("Open its page"), object_path(*card.id))
                 icon_button("close", t("Close"), self.close)
-            self._chip, self._because = MarkupElement("span"), Text("p")
-            self._facts, self._failover = Text("p", classes="answer"), Text("p", classes="quiet")
+            self._chip = MarkupElement("span")
+            self._because = Text("p")
+            self._facts = Text("p", classes="answer")
+            self._failover = Text("p", classes="quiet")
             checks = draw_checks(t, card.id, ui.element("section"))
             parts = () if card.id[0] == "line" else self._parts  # custom lines are not edited here
             self._updates = [checks, *(draw(card.id) for draw in parts)]
@@ -189,7 +197,9 @@ class Panel:
 
     def close(self) -> None:
         """Closes the panel and returns the keyboard focus."""
-        id, self.id, self._updates = self.id, None, []
+        id = self.id
+        self.id = None
+        self._updates = []
         self._aside.clear()
         if id is not None:
             self._closed(id)

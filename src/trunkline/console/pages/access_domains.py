@@ -42,7 +42,9 @@ class _Filters:
     """The parameters of the page's URL are the first values."""
 
     def __init__(self, ctx: PageContext, on_change: Callable[[], None]) -> None:
-        self._ctx, self._on_change, t = ctx, on_change, ctx.t
+        self._ctx = ctx
+        self._on_change = on_change
+        t = ctx.t
         states = {code: t(label) for code, (label, _) in POOL_STATES.items()}
         orders = {"": t("Problems first"), "queries": t("Most queries first"), "key": t("Name")}
         with ui.element("div").classes("domain-filters").props("role=search"):
@@ -86,9 +88,13 @@ class _DomainTable:
     """Selected are the access domains in `_marked`; or, with `_is_all`, all others that match, also on other pages."""
 
     def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t, t = ctx, ctx.t, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
+        t = ctx.t
         self._may_write = ctx.has_role("operator")
-        self._is_all, self._marked, self._count = False, set[str](), 0
+        self._is_all = False
+        self._marked: set[str] = set()
+        self._count = 0
         self._requested: Mapping[str, Json] = {}
         self._listed: Mapping[str, Json] = {}
         """The filters of the rows that are shown."""
@@ -100,7 +106,8 @@ class _DomainTable:
         self.pages = StatusPager(ctx, DomainStatus, self._show, self._query, is_shared=False)
 
     def _draw_bar(self) -> None:
-        ctx, t = self._ctx, self._t
+        ctx = self._ctx
+        t = self._t
         actions: dict[str, Callable[[Selection], Awaitable[bool | None]]] = {
             t("Change TTL …"): partial(change_ttl, ctx),
             t("Replace pool …"): lambda selection: replace_pool(ctx, selection, self._listed.get("pool", "")),
@@ -131,7 +138,9 @@ class _DomainTable:
 
     def _show(self, page: StatusPage[DomainStatus]) -> None:
         if self._requested != self._listed:  # nothing may be selected that the filters hide
-            self._is_all, self._marked, self._listed = False, set(), self._requested
+            self._is_all = False
+            self._marked = set()
+            self._listed = self._requested
         self._count = page.count
         self._rows.show({row_key(row): row for row in page.rows})
         self._show_selection()
@@ -145,7 +154,8 @@ class _DomainTable:
         return Selection(len(listed), [*listed], filters=self._listed)
 
     def _show_selection(self) -> None:
-        t, count = self._t, self._selection().count
+        t = self._t
+        count = self._selection().count
         self._all.set_text(t("Select all {count}", count=f"{self._count:,}"))
         self._all.set_value(None if self._marked else self._is_all)
         if not self._may_write:
@@ -156,7 +166,8 @@ class _DomainTable:
             button.set_enabled(count > 0)
 
     def _select(self, *, is_all: bool, marked: set[str]) -> None:
-        self._is_all, self._marked = is_all, marked
+        self._is_all = is_all
+        self._marked = marked
         self._rows.show(self._rows.current)
         self._show_selection()
 
@@ -174,8 +185,10 @@ class _DomainTable:
             with ui.element("th").props("scope=row"), ui.element("div"):
                 box = self._draw_checkbox(key) if self._may_write else None
                 name = MarkupElement("div")
-            state, pools = MarkupElement("td"), MarkupElement("td", classes="pools")
-            ttl, rate = Text("td", classes="number"), Text("td", classes="number")
+            state = MarkupElement("td")
+            pools = MarkupElement("td", classes="pools")
+            ttl = Text("td", classes="number")
+            rate = Text("td", classes="number")
 
         def show(row: DomainStatus) -> None:
             link = html_tag("a", {"class": "name", "href": object_path("access_domain", key)}, row.name)

@@ -33,7 +33,9 @@ class ContactForm:
     """URLs stay in this process and the node. They are not sent to a browser again."""
 
     def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t, t = ctx, ctx.t, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
+        t = ctx.t
         with panel(t("New contact"), "new-contact"):
             fields = self._fields = Fields(t)
             names = {code: t(service.name) for code, service in SERVICES.items()}
@@ -55,8 +57,10 @@ class ContactForm:
         self._show_inputs()
 
     def _show_inputs(self) -> None:
-        t, code = self._t, self._service.value
-        service, is_mail = SERVICES[code], code == MAIL
+        t = self._t
+        code = self._service.value
+        service = SERVICES[code]
+        is_mail = code == MAIL
         self._hint.set_text(t(service.hint))
         self._url.props["label"] = t("Mail addresses") if is_mail else t("URL")
         self._url.props["placeholder"] = service.example
@@ -72,7 +76,8 @@ class ContactForm:
 
     def _default_name(self) -> str:
         """The name of the service, with a number if a contact has it already."""
-        name, taken = self._t(SERVICES[self._service.value].name), self._ctx.state.of_kind(ContactGroup)
+        name = self._t(SERVICES[self._service.value].name)
+        taken = self._ctx.state.of_kind(ContactGroup)
         numbered = (f"{name} {number}" for number in range(2, len(taken) + 3))
         return name if name not in taken else next(one for one in numbered if one not in taken)
 

@@ -46,7 +46,8 @@ Row = tuple[Entry, Markup]
 
 async def build(ctx: PageContext) -> None:
     """`?log=` selects the log, `?sought=` is a search text. New entries appear live."""
-    t, log = ctx.t, ctx.query.get("log", "").replace("deliveries", "alerts")
+    t = ctx.t
+    log = ctx.query.get("log", "").replace("deliveries", "alerts")
     log = log if log in SECTIONS else ""
     draw_planned(ctx)
     with ui.element("div").classes("row between event-sections"):
@@ -61,8 +62,12 @@ async def build(ctx: PageContext) -> None:
 
 class _Timeline:
     def __init__(self, ctx: PageContext, logs: tuple[str, ...]) -> None:
-        self._ctx, self._t, self._logs, t = ctx, ctx.t, logs, ctx.t
-        self._most, self._refresh = ROWS, RefreshTask(self._read)
+        self._ctx = ctx
+        self._t = ctx.t
+        self._logs = logs
+        t = ctx.t
+        self._most = ROWS
+        self._refresh = RefreshTask(self._read)
         self._last: tuple[tuple[Query, int], float, list[Row]] | None = None
         """What was read last, when, and the result."""
         self._again: asyncio.TimerHandle | None = None
@@ -110,11 +115,15 @@ class _Timeline:
         return None
 
     async def _read(self) -> None:
-        wanted, began, page = self._wanted(), time.time(), ui.context.client
-        (query, most), older = wanted, list[Row]()
+        wanted = self._wanted()
+        began = time.time()
+        page = ui.context.client
+        (query, most) = wanted
+        older: list[Row] = []
         if query.text and self._last and self._last[0] == wanted:
             since = max(query.since or 0.0, self._last[1] - RECENT)
-            query, older = replace(query, since=since), [row for row in self._last[2] if row[0].at < since]
+            query = replace(query, since=since)
+            older = [row for row in self._last[2] if row[0].at < since]
         elif query.text:
             self._status.set_text(self._t("Searching …"))
 
@@ -130,7 +139,9 @@ class _Timeline:
             self._rows.show({(entry.log, entry.number): (entry, markup) for entry, markup in rows[:most]})
 
     def _draw(self, key: tuple[str, int]) -> Callable[[Row], None]:
-        t, (entry, _), n = self._t, self._rows.current[key], key[1]
+        t = self._t
+        (entry, _) = self._rows.current[key]
+        n = key[1]
         back = None
         with ui.element("li"):
             content = MarkupElement("div", classes="event")
@@ -149,7 +160,8 @@ class _Timeline:
         return fill
 
     async def _undo(self, revision: int) -> None:
-        t, client = self._t, self._ctx.client
+        t = self._t
+        client = self._ctx.client
         try:
             plan = await self._ctx.call(client.plan_undo, revision)
         except DocumentError as error:
@@ -165,8 +177,10 @@ class _Timeline:
         await confirm_write(self._ctx, plan, client.undo, revision, reason=why, expected=plan.revision)
 
     async def _roll_back(self, revision: int) -> None:
-        t, client = self._t, self._ctx.client
-        plan, why = await self._ctx.call(client.plan_rollback, revision), t("rollback to revision {n}", n=revision)
+        t = self._t
+        client = self._ctx.client
+        plan = await self._ctx.call(client.plan_rollback, revision)
+        why = t("rollback to revision {n}", n=revision)
         if await confirm_write(self._ctx, plan, client.rollback, revision, reason=why, expected=plan.revision):
             ui.notify(t("Rolled back to revision {n}.", n=revision), type="positive")
 

@@ -40,9 +40,11 @@ async def build(ctx: PageContext) -> None:
 
 class _Explain:
     def __init__(self, ctx: PageContext, first: Question) -> None:
-        self._ctx, self._t = ctx, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
         self._refresh = RefreshTask(self._ask)
-        self._graph, self._url = Graph((), ()), ""
+        self._graph = Graph((), ())
+        self._url = ""
         with ui.element("div").classes("panel"):
             self._draw_question(first)
         t = self._t
@@ -55,7 +57,8 @@ class _Explain:
         ctx.on_update(self._update)
 
     def _draw_question(self, first: Question) -> None:
-        t, query = self._t, self._ctx.query
+        t = self._t
+        query = self._ctx.query
         with ui.element("div").classes("row query-row"):
             self._question = QueryForm(self._ctx, first, self._refresh.request)
             self._client = ui.input(t("Client IP address"), value=query.get("from", ""))
@@ -74,7 +77,8 @@ class _Explain:
             self._refresh.request()
 
     async def _ask(self) -> None:
-        name, client = self._question.name, (self._client.value or "").strip()
+        name = self._question.name
+        client = (self._client.value or "").strip()
         if not (name and client):
             self._because.set_text(self._t("Enter the IP address of a client or of its DNS resolver."))
             return
@@ -133,7 +137,8 @@ class _Explain:
 def explain_graph(t: Translator, found: Explanation) -> Graph:
     """Builds the graph of an explanation. Cards that were not selected are not connected to the answer. An address that
     is selected in any pool counts as selected."""
-    why, deciding = t.reason(found.reason), found.line or found.asker_lines[0]
+    why = t.reason(found.reason)
+    deciding = found.line or found.asker_lines[0]
     lines = [
         Card(("line", one), t.line(one), *((SELECTED, (found.network,)) if one == deciding else (NOT_SELECTED, ())))
         for one in found.asker_lines
@@ -141,7 +146,8 @@ def explain_graph(t: Translator, found: Explanation) -> Graph:
     if found.access_domain is None:
         domain = Card(("zone", found.name), found.chain[-1], ANSWERED, (found.type,), why)
     else:
-        key, policy = found.access_domain, policy_name(t, found.policy or "")
+        key = found.access_domain
+        policy = policy_name(t, found.policy or "")
         domain = Card(("access_domain", key), key, SELECTED, (policy,), why)
     pools = [_considered(t, "pool", one, one.chosen, tuple(map(t.line, one.lines))) for one in found.pools]
     members = [(pool, one) for pool in found.pools for one in pool.addresses]

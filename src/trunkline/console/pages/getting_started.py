@@ -70,7 +70,9 @@ class _Steps:
         self._rest = ui.element("div")
 
     def _choose(self, preset: Preset) -> None:
-        t, self.preset, self.fields = self.ctx.t, preset.name, {}
+        t = self.ctx.t
+        self.preset = preset.name
+        self.fields = {}
         properties = Schema.of(preset.parameters).properties
         servers = [name for name in properties if properties[name].type == "array" and name not in LISTS_OF_MORE]
         more = [name for name in properties if name not in {*FIRST, *CHECKS, *servers, *LATER}]
@@ -81,7 +83,8 @@ class _Steps:
                 for name in (*FIRST, *servers, *CHECKS):
                     if name in properties:
                         self.fields[name] = _field(t, self._inputs, name, properties[name])
-            self._more, self._more_fields = ui.expansion(t("More options")).classes("wide"), more
+            self._more = ui.expansion(t("More options")).classes("wide")
+            self._more_fields = more
             with self._more, ui.element("div").classes("form"):
                 for name in more:
                     self.fields[name] = _field(t, self._inputs, name, properties[name])
@@ -93,7 +96,9 @@ class _Steps:
         return {name: value for name, read in self.fields.items() if (value := read()) not in (None, "", [])}
 
     async def _show_preview(self) -> None:
-        t, client, parameters = self.ctx.t, self.ctx.client, self._parameters()
+        t = self.ctx.t
+        client = self.ctx.client
+        parameters = self._parameters()
         self._inputs.clear_errors()
         self._preview.clear()
         try:
@@ -132,10 +137,13 @@ class _Enabling:
     answers."""
 
     def __init__(self, ctx: PageContext, domain: AccessDomain) -> None:
-        self._ctx, self._t, self._domain = ctx, ctx.t, domain
+        self._ctx = ctx
+        self._t = ctx.t
+        self._domain = domain
 
     async def draw(self) -> None:
-        t, id = self._t, ("access_domain", self._domain.key)
+        t = self._t
+        id = ("access_domain", self._domain.key)
         with _step(t("4. Enable it")):
             Text("p", t("Health checks are running. Enable the name when its servers are up."))
             rows = Rows[str, AddressStatus](ui.element("ul").classes("created-documents"), self._draw_address)
@@ -158,7 +166,8 @@ class _Enabling:
         return show
 
     async def _answer(self) -> None:
-        client, key = self._ctx.client, self._domain.key
+        client = self._ctx.client
+        key = self._domain.key
         found = await self._ctx.call(client.get, "access_domain", key)
         why = self._t("created with Get started in the console")
         await self._ctx.write(client.patch, "access_domain", key, {"enabled": True}, why=why, expected=found.revision)
@@ -172,7 +181,8 @@ class _Enabling:
         with self._answers, _step(t("5. Done: the DNS answer for each line")):
             with draw_table((t("Line"), t("Client"), t("Answer"), t("Reason"))):
                 for row in rows:
-                    answer, why = Cell(", ".join(row.answer), "answer"), Cell(t.reason(row.reason), "quiet")
+                    answer = Cell(", ".join(row.answer), "answer")
+                    why = Cell(t.reason(row.reason), "quiet")
                     draw_row(t.line(row.line), Cell(row.asker, "mono"), answer, why)
             with ui.element("p"):
                 ui.link(t("Open {name}", name=self._domain.name), object_path("access_domain", self._domain.key))
@@ -193,7 +203,8 @@ def _title(t: Translator, name: str) -> str:
 
 def _field(t: Translator, inputs: Fields, name: str, schema: Schema) -> Callable[[], Json]:
     """Draws the input for a parameter and returns a function that reads it. Empty means the default."""
-    title, default = _title(t, name), schema.default
+    title = _title(t, name)
+    default = schema.default
     drawn: ui.select | ui.input
     if schema.enum:
         drawn = ui.select([*schema.enum], label=title, value=default)

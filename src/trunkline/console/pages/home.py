@@ -131,7 +131,8 @@ class _Figures(RefreshTask):
 
     def __init__(self, ctx: PageContext) -> None:
         super().__init__(self._read)
-        self._ctx, t = ctx, ctx.t
+        self._ctx = ctx
+        t = ctx.t
         with ui.element("dl").classes("figures"):
             self.rate = _figure(t("Queries per second"))
             self._counts = {
@@ -168,7 +169,8 @@ class _Domains:
     """The list of access domains, those with problems first. Only the rows of the current page are read."""
 
     def __init__(self, ctx: PageContext) -> None:
-        self._t, t = ctx.t, ctx.t
+        self._t = ctx.t
+        t = ctx.t
         self._rates = Rates()
         with ui.element("section").classes("panel").props("id=access-domains"):
             with title_row(t("Access domains")):
@@ -201,7 +203,9 @@ class _Domains:
         )
         shown: DomainStatus | None = None
         with ui.element("tr"):
-            name, state, answers = MarkupElement("td"), MarkupElement("td"), MarkupElement("td")
+            name = MarkupElement("td")
+            state = MarkupElement("td")
+            answers = MarkupElement("td")
             rate = Text("td", "", "number")
 
         def show(row: DomainStatus) -> None:
@@ -227,7 +231,8 @@ def _answer_list(t: Translator, answers: Sequence[LineStatus], before: Mapping[s
 
 
 def _answer(t: Translator, one: LineStatus, *, moved: bool) -> Markup:
-    state, because = line_state(one), t.reason(one.reason)
+    state = line_state(one)
+    because = t.reason(one.reason)
     mark = () if state is NORMAL else (span(icon(state.icon), f"not-normal state-{state.code}"),)
     title = because if state is NORMAL else f"{t(state.label)}: {because}"
     texts = span(t.line(one.line), "line"), span(formatting.shorten_list(one.answer) or t("no records"), "answer")
@@ -280,7 +285,8 @@ class IncidentSection(RefreshTask):
 
     def __init__(self, ctx: PageContext) -> None:
         super().__init__(self._read)
-        self._ctx, self._t = ctx, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
         self._shows_all = False
         with ui.element("section").classes("panel incidents").set_visibility(False) as self._section:
             self._title = Text("h2", self._t("Problems"))
@@ -307,14 +313,16 @@ class IncidentSection(RefreshTask):
 
 
 def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], None]:
-    t, (kind, name) = ctx.t, id
+    t = ctx.t
+    (kind, name) = id
     link = html_tag(
         "a",
         {"class": "name", "href": formatting.object_path(*id)},
         name if kind == "address" else formatting.document_title(t, *id),
     )
     with ui.element("li"):
-        cause, effect = MarkupElement("p", classes="incident-cause"), MarkupElement("div", classes="incident-effect")
+        cause = MarkupElement("p", classes="incident-cause")
+        effect = MarkupElement("div", classes="incident-effect")
         with ui.element("div").classes("row incident-actions"):
             canvas = ui.button(t("Canvas")).props("outline dense")
             drain = ui.button(t("Drain …"), on_click=on_page(partial(override_address, ctx, name)))
@@ -331,7 +339,8 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
         state = DOWN_FOR_SOME if row.state == "down" and row.lines else INCIDENT_STATES.get(row.state, DOWN)
         cause.show(link, span(endpoint, "quiet"), chip(t, state), why)
         effect.show(span(t.reason(row.effect_reason)), _details(t, row))
-        may, is_overridden = ctx.has_role("operator"), not row.reason.codes.isdisjoint(("set_by_hand", "forced"))
+        may = ctx.has_role("operator")
+        is_overridden = not row.reason.codes.isdisjoint(("set_by_hand", "forced"))
         drain.set_visibility(may and row.state in ("down", "held", "degraded") and not is_overridden)
         back.set_visibility(may and row.state in ("drain", "forced_down") and is_overridden)
         edit.set_visibility(may and row.state == "degraded" and not is_overridden)

@@ -55,7 +55,8 @@ class _Table:
 
     async def read(self) -> None:
         """Reads the table and its coverage."""
-        ctx, client = self._ctx, self._ctx.client
+        ctx = self._ctx
+        client = self._ctx.client
         versions = {ctx.state.status.line_table} if ctx.state.status else set()
         self._versions = set()  # a state that comes meanwhile, or after an error, leads to another read
         try:
@@ -77,7 +78,9 @@ class LineLookup:
     """An input and its result. The parameter `address` of the page's URL is the first input."""
 
     def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t, t = ctx, ctx.t, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
+        t = ctx.t
         with panel(t("Find the lines of an IP address")):
             Text("p", t("Enter the IP address of a client or of its DNS resolver."), "quiet")
             with ui.element("div").classes("row"):
@@ -132,7 +135,8 @@ class Coverage:
     there is a first `search_text`."""
 
     def __init__(self, t: Translator, found: TableCoverage, search_text: str = "") -> None:
-        self._t, self._found = t, found
+        self._t = t
+        self._found = found
         with panel(t("Coverage")):
             unknown = share(found.unknown_v4, found.v4)
             Text("p", t("{share} of the public IPv4 addresses are only on the default line.", share=unknown), "quiet")
@@ -170,7 +174,8 @@ def share(part: float, whole: float) -> str:
 
 def draw_custom_lines(ctx: PageContext) -> None:
     """The list of custom lines; operators can edit it."""
-    t, may = ctx.t, ctx.has_role("operator")
+    t = ctx.t
+    may = ctx.has_role("operator")
     warning = t("Its clients are then on the lines that the line table gives them.")
 
     def cells(line: CustomLine) -> tuple[str | Cell, ...]:

@@ -40,7 +40,9 @@ async def build(ctx: PageContext) -> None:
 
 class _Nodes:
     def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t, t = ctx, ctx.t, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
+        t = ctx.t
         self._states: dict[str, State] = {}
         with ui.element("section").classes("panel nodes"):
             Text("p", t("All nodes have the same configuration and give the same answers."), "quiet")
@@ -56,7 +58,8 @@ class _Nodes:
         self._table.show({one.name: one for one in sorted(rows, key=lambda one: (urgency(states[one.name]), one.name))})
 
     def _cells(self, node: Member) -> tuple[str | Cell, ...]:
-        t, state = self._t, self._states[node.name]
+        t = self._t
+        state = self._states[node.name]
         newest = max(one.published for one in self._table.current.values())
         return (
             Cell(node.name, "name"),

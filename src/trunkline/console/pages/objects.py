@@ -84,7 +84,9 @@ class ObjectPage:
     """Draws itself into the current element. The sections are drawn as soon as the object exists."""
 
     def __init__(self, ctx: PageContext, kind: str) -> None:
-        self._ctx, self._t, self._id = ctx, ctx.t, (kind, ctx.path["name"])
+        self._ctx = ctx
+        self._t = ctx.t
+        self._id = (kind, ctx.path["name"])
         self._missing = Text("p", ctx.t("There is no object of this name."), "notices")
         self.session = DraftSession(ctx, self._id, self._redraw)
         self._content = ui.element("div")
@@ -115,7 +117,8 @@ class ObjectPage:
     def _draw_state(self) -> Update:
         t = self._t
         Text("h2", t("State"), "visually-hidden")
-        label, because = MarkupElement("span"), Text("p", classes="object-reason")
+        label = MarkupElement("span")
+        because = Text("p", classes="object-reason")
         note = MarkupElement("p", classes="override-note")
 
         def show(state: ConsoleState) -> None:
@@ -128,7 +131,9 @@ class ObjectPage:
         return show
 
     def _draw_buttons(self) -> Update:
-        ctx, t, id = self._ctx, self._t, self._id
+        ctx = self._ctx
+        t = self._t
+        id = self._id
         with ui.element("div").classes("row object-actions"):
             with ui.element("div").classes("row row-actions"):
                 ui.button(t("Edit …"), icon="edit", on_click=lambda: open_form(ctx, *id)).props("dense")
@@ -155,7 +160,8 @@ def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[M
 
 async def rename_object(ctx: PageContext, id: DocumentId) -> None:
     """Renames a pool, an address or a monitor together with all references to it, and opens its new page."""
-    t, (kind, name) = ctx.t, id
+    t = ctx.t
+    (kind, name) = id
 
     def draw(fields: Fields) -> Callable[[], Awaitable[str]]:
         Text("p", t("What refers to it follows, and answers stay the same. Use the new name in files, too."))
@@ -178,7 +184,9 @@ class ObjectTable:
     filters."""
 
     def __init__(self, ctx: PageContext, kind: str) -> None:
-        self._ctx, self._t, self._kind = ctx, ctx.t, kind
+        self._ctx = ctx
+        self._t = ctx.t
+        self._kind = kind
         self._found: Sequence[ObjectStatus] = ()
         self._locations: tuple[str, ...] | None = None
         self._latencies: Mapping[tuple[str, str], float] = {}
@@ -193,7 +201,8 @@ class ObjectTable:
             ctx.run_every(LOADS_INTERVAL, self._count)
 
     def _draw_filters(self) -> None:
-        t, query = self._t, self._ctx.query
+        t = self._t
+        query = self._ctx.query
         states = {code: t(label) for code, (label, _) in STATES[self._kind].items()}
         chosen = query.get("state", "")
         with ui.element("div").classes("object-filters").props("role=search"):
@@ -254,7 +263,8 @@ class ObjectTable:
         self._rows.show({row.name: row for row in self._found})
 
     def _cells(self, row: ObjectStatus) -> tuple[str | Cell, ...]:
-        t, state = self._t, state_of(row)
+        t = self._t
+        state = state_of(row)
         link = html_tag("a", {"class": "name", "href": object_path(self._kind, row.name)}, row.name)
         return (
             Cell(with_note(link, summary(t, row)), tag="th"),
@@ -279,7 +289,8 @@ class ObjectTable:
 
 def _users(kind: str, row: ObjectStatus) -> tuple[Markup, ...]:
     """Some documents that use it, as links, and the number of the others."""
-    user, found = USER_KINDS[kind], NO_REFERRERS if isinstance(row, DomainStatus) else row.referrers
+    user = USER_KINDS[kind]
+    found = NO_REFERRERS if isinstance(row, DomainStatus) else row.referrers
     links = [
         html_tag("a", {"class": "item", "href": object_path(user, key)}, display_name(user, key)) for key in found.some
     ]

@@ -40,7 +40,9 @@ async def build(ctx: PageContext) -> None:
 
 class _Probe:
     def __init__(self, ctx: PageContext, question: Question) -> None:
-        self._ctx, self._t, t = ctx, ctx.t, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
+        t = ctx.t
         self._before = ProbeRun()
         self._compared: tuple[str, str] | None = None
         """What `_before` has the answers to; None if the next run starts a new comparison."""
@@ -86,7 +88,8 @@ class _Probe:
         rows = await self._ctx.call(self._ctx.client.probe, name, type)
         run = ProbeRun({row.line: row for row in rows}, revision, time.time())
         if question != self._compared:
-            self._before, self._compared = run, question
+            self._before = run
+            self._compared = question
         self._show(run)
 
     def _show(self, now: ProbeRun) -> None:
@@ -109,7 +112,9 @@ class LineTable:
 
     def __init__(self, t: Translator) -> None:
         self._t = t
-        self._now, self._before, self._search_text = ProbeRun(), ProbeRun(), ""
+        self._now = ProbeRun()
+        self._before = ProbeRun()
+        self._search_text = ""
         with ui.element("div").classes("scroll"), ui.element("table").classes("plain probe"):
             Text("caption", t("Answers by line"), "visually-hidden")
             named = t("Line"), t("Client"), t("Answer"), t("Reason"), t("TTL"), t("ECS scope"), t("ms")
@@ -120,7 +125,8 @@ class LineTable:
 
     def show(self, now: ProbeRun, before: ProbeRun) -> None:
         """Shows the results and highlights answers that differ from `before`."""
-        self._now, self._before = now, before
+        self._now = now
+        self._before = before
         self._draw()
 
     def search(self, text: str) -> None:
@@ -150,8 +156,10 @@ class LineTable:
         self._rows.show({tuple(row.line for row in group[0]): group for group in groups})
 
     def _cells(self, group: SameAnswer) -> tuple[Cell, ...]:
-        t, (rows, before) = self._t, group
-        row, scopes = rows[0], {one.scope for one in rows}
+        t = self._t
+        (rows, before) = group
+        row = rows[0]
+        scopes = {one.scope for one in rows}
         was = "" if before is None else t("was {answer}", answer=before or t("no records"))
         answer = join_markup(span(answer_text(row) or t("no records"), "answer"), span(was, "previous"))
         longest = max((one.milliseconds for one in rows if one.milliseconds is not None), default=None)
@@ -167,7 +175,8 @@ class LineTable:
 
 
 def _line_names(t: Translator, lines: Sequence[str]) -> Markup:
-    (title, *others), codes = map(t.line, lines), span(", ".join(lines), "code quiet mono")
+    (title, *others) = map(t.line, lines)
+    codes = span(", ".join(lines), "code quiet mono")
     if not others:
         return join_markup(span(title), span(codes))
     more = html_tag("summary", {}, t("and {count} more lines", count=len(others)))

@@ -47,7 +47,8 @@ LOCAL = "local"
 
 async def build(ctx: PageContext) -> None:
     """Shows the section in the URL, or the first one."""
-    t, chosen = ctx.t, ctx.query.get("part", "")
+    t = ctx.t
+    chosen = ctx.query.get("part", "")
     if chosen == "channels":  # contact groups have a page of their own
         ui.navigate.to("/contacts")
         return
@@ -75,7 +76,8 @@ async def build(ctx: PageContext) -> None:
 
 
 async def _draw_token(ctx: PageContext) -> None:
-    t, me = ctx.t, await ctx.call(ctx.client.me)
+    t = ctx.t
+    me = await ctx.call(ctx.client.me)
     with widgets.panel(t("My token")):
         shown = {
             t("Name"): me.name,
@@ -236,9 +238,11 @@ class Tokens:
     """The list of tokens. Admins can create and revoke them."""
 
     def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t = ctx, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
         self._refresh = RefreshTask(self._read)
-        t, self._may = ctx.t, ctx.has_role("admin")
+        t = ctx.t
+        self._may = ctx.has_role("admin")
         with ui.element("section").classes("panel"):
             with widgets.title_row(t("Tokens")):
                 if self._may:

@@ -46,7 +46,9 @@ class _Choice:
     """Chosen addresses, pools or lines. The parameter `field` of the page's URL has the first `value`."""
 
     def __init__(self, ctx: PageContext, field: str, label: str, on_change: Callable[[], None]) -> None:
-        self._ctx, self._kind, self._on_change = ctx, field.removeprefix("cut_"), on_change
+        self._ctx = ctx
+        self._kind = field.removeprefix("cut_")
+        self._on_change = on_change
         self.value = [*dict.fromkeys(one for one in ctx.query.get(field, "").split(",") if one)]
         with ui.element("div").classes("chosen"):
             Text("span", label, "quiet").props("aria-hidden=true")
@@ -79,7 +81,9 @@ class _Choice:
 
 class _Simulate:
     def __init__(self, ctx: PageContext) -> None:
-        self._ctx, self._t, t = ctx, ctx.t, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
+        t = ctx.t
         with ui.element("div").classes("panel"):
             Text("p", t("Choose what fails. This is a simulation and changes nothing."), "quiet")
             with ui.element("div").classes("columns"):
@@ -130,7 +134,8 @@ class _Simulate:
             section.set_visibility(False)
 
     def _show(self, found: Simulation, groups: tuple[AnswerGroup[AnswerChange], ...], names: ConsoleState) -> None:
-        t, count = self._t, len(found.answers)
+        t = self._t
+        count = len(found.answers)
         few = t("No answers would change."), t("1 answer would change")
         self._status.set_text(few[count] if count < len(few) else t("{count} answers would change", count=count))
         self._answers.set_visibility(True)
@@ -150,7 +155,8 @@ class _Simulate:
 
     def _show_effects(self, found: Simulation) -> None:
         t = self._t
-        lost, fallen_back = group_answers(found.own_lines_lost).groups, group_answers(found.fallen_back).groups
+        lost = group_answers(found.own_lines_lost).groups
+        fallen_back = group_answers(found.fallen_back).groups
         effects = {
             t("Addresses down"): found.addresses_out,
             t("Down for some lines"): [

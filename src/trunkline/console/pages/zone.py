@@ -38,13 +38,15 @@ async def build(ctx: PageContext) -> None:
 
 class _ZonePage:
     def __init__(self, ctx: PageContext, found: Fetched[Zone]) -> None:
-        self._ctx, self._t = ctx, ctx.t
+        self._ctx = ctx
+        self._t = ctx.t
         self._stored = KeptDraft(ctx, object_path("zone", found.body.name), self._take_saved)
         self._draft, conflicts = ZoneDraft.of(found.body, found.revision).with_saved_changes(self._stored.read())
         self._access_domains = frozenset[tuple[str, str]]()
         self._marks = DocumentUpdates(ctx, self._possible_access_domains, self._show_access_domains)
         self._check = RefreshTask(self._read_current, ctx.state.revision)
-        self._may_write, self._is_secondary = ctx.has_role("operator"), bool(found.body.primaries)
+        self._may_write = ctx.has_role("operator")
+        self._is_secondary = bool(found.body.primaries)
         self._may_edit = self._may_write and not self._is_secondary
         self._draw_head()
         with ui.element("section").classes("panel"):
@@ -276,7 +278,8 @@ class _ZonePage:
         await self._apply(found.warnings)
 
     async def _delete(self) -> None:
-        t, name = self._t, self._draft.name
+        t = self._t
+        name = self._draft.name
         warning = t("Its names no longer resolve. You can restore the zone from the history.")
         plan = await self._ctx.call(self._ctx.client.plan_deletion, "zone", name)
         confirmed = await confirm_by_name(t, t("Delete zone"), warning, name, t("Delete"), plan)

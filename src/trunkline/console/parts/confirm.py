@@ -33,7 +33,8 @@ MAX_ANSWERS = 50
 async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitable[T]], reason: str = "") -> T | None:
     """Shows a plan and asks for a reason, with `reason` as its default. Returns what `write` returns for it, or None
     for "Back". If `write` raises, the next preview of these documents has the typed reason."""
-    storage, ids = ui.context.client.storage, {(one.kind, one.key) for one in plan.documents}
+    storage = ui.context.client.storage
+    ids = {(one.kind, one.key) for one in plan.documents}
     refused, typed = storage.get(REFUSED, ((), ""))
     with titled_dialog(t("Preview changes"), "plan") as dialog:
         draw_plan(t, plan)
@@ -150,5 +151,6 @@ def draw_answer_rows(t: Translator, groups: Sequence[AnswerGroup[AnswerChange]])
     """Draws a row for each group of changed answers."""
     for group in groups:
         before, after = (answer_text(group.row, after=side) or t("no records") for side in (False, True))
-        domains, line = domain_list(t, group.access_domains), t.line(group.row.line)
+        domains = domain_list(t, group.access_domains)
+        line = t.line(group.row.line)
         draw_row(domains, line, Cell(before, "answer"), Cell(after, "answer"), t.reason(group.row.reason))

@@ -33,7 +33,8 @@ class Rows(Generic[K, R]):
     """
 
     def __init__(self, parent: ui.element, draw: Callable[[K], Callable[[R], object] | None], none: str = "") -> None:
-        self._parent, self._draw = parent, draw
+        self._parent = parent
+        self._draw = draw
         self.current: Mapping[K, R] = {}
         self._none = Text("p", none, "quiet").set_visibility(False) if none else None  # unknown until the first rows
         self._shown: dict[K, tuple[ui.element, Callable[[R], object] | None]] = {}
@@ -130,7 +131,8 @@ class TableRows(Rows[K, R]):
         draw: Callable[[K], Callable[[R], object] | None] = lambda key: None,
     ) -> None:
         super().__init__(body, self._draw_row, none)
-        self._cells, self._draw_others = cells, draw
+        self._cells = cells
+        self._draw_others = draw
 
     def _draw_row(self, key: K) -> Callable[[R], object]:
         with ui.element("tr"):
@@ -173,7 +175,9 @@ class Pager:
     the page."""
 
     def __init__(self, t: Translator, on_change: Callable[[], None], rows: int = ROWS) -> None:
-        self._t, self._on_change, self._rows = t, on_change, rows
+        self._t = t
+        self._on_change = on_change
+        self._rows = rows
         self.first = 0
         """The index of the first row of the current page."""
         with ui.element("div").classes("row pager").set_visibility(False) as self._bar:
@@ -236,7 +240,11 @@ class StatusPager(RefreshTask, Generic[T]):
     ) -> None:
         super().__init__(self._read)
         self._is_shared = is_shared
-        self._ctx, self._shape, self._show, self._filters, self._rows = ctx, shape, show, filters, rows
+        self._ctx = ctx
+        self._shape = shape
+        self._show = show
+        self._filters = filters
+        self._rows = rows
         self._pager = Pager(ctx.t, self.request, rows)
 
     def restart(self) -> None:
@@ -248,7 +256,8 @@ class StatusPager(RefreshTask, Generic[T]):
         first = -1
         while first != self._pager.first:  # again if the list has become shorter
             first = self._pager.first
-            ctx, query = self._ctx, {"skip": first, **self._filters()}
+            ctx = self._ctx
+            query = {"skip": first, **self._filters()}
             if self._is_shared:
                 found = await ctx.statuses(self._shape, self._rows, **query)
             else:

@@ -178,7 +178,8 @@ async def fill_in(
     """Opens a form. `draw` draws its inputs and returns what the button `action` does: the result closes the form,
     unless it is None. Errors are shown at their fields. Returns None if the user cancelled."""
     with titled_dialog(title, f"filled-in {classes}") as dialog:
-        fields, working = Fields(ctx.t), asyncio.Lock()
+        fields = Fields(ctx.t)
+        working = asyncio.Lock()
 
         async def submit() -> None:
             if not working.locked():  # a second click has no effect meanwhile
@@ -198,7 +199,8 @@ async def edit_document(
 ) -> Document | None:
     """Opens the form for the document of that name, or with the title `new` if the name is empty. Returns the document
     that was saved, None if the user cancelled."""
-    t, found = ctx.t, await ctx.get(model, name) if name else Fetched(cast(D, model.model_construct(name="")), 0)
+    t = ctx.t
+    found = await ctx.get(model, name) if name else Fetched(cast(D, model.model_construct(name="")), 0)
 
     def draw(fields: Fields) -> Callable[[], Awaitable[Document | None]]:
         read = inputs(fields, found.body)
@@ -218,7 +220,8 @@ async def review_and_save(ctx: PageContext, kind: str, body: Json, expected: int
 async def delete_document(ctx: PageContext, kind: str, name: str, consequence: str) -> None:
     """Deletes a document after the user typed its name, unless others change it meanwhile. `consequence` is the
     warning, in the user's language."""
-    t, found = ctx.t, await ctx.call(ctx.client.get, kind, name)
+    t = ctx.t
+    found = await ctx.call(ctx.client.get, kind, name)
     if await confirm_by_name(t, t("Delete {name}", name=name), consequence, name, t("Delete")):
         await ctx.try_call(ctx.client.delete, kind, name, expected=found.revision)
 

@@ -19,7 +19,8 @@ class RefreshTask:
     """
 
     def __init__(self, work: Callable[[], Awaitable[None]], version: object = None) -> None:
-        self._work, self._version = work, version
+        self._work = work
+        self._version = version
         self._client = context.client
         self._requested = self._running = False
 
@@ -67,11 +68,14 @@ class DocumentUpdates(RefreshTask):
         self, ctx: PageContext, ids: Callable[[], Iterable[tuple[str, str]]], show: Callable[[ConsoleState], None]
     ) -> None:
         super().__init__(self._read)
-        self._ctx, self._ids, self._show = ctx, ids, show
+        self._ctx = ctx
+        self._ids = ids
+        self._show = show
         self._shown: ConsoleState | None = None
 
     async def _read(self) -> None:
-        reader, ids = self._ctx.feed.reader, frozenset(self._ids())
+        reader = self._ctx.feed.reader
+        ids = frozenset(self._ids())
         if self._shown is None:  # what other pages have read can be seconds old, and a draft of it would conflict
             reader.forget_documents(ids)
         found = await self._ctx.call(reader.documents, self._ctx.state, ids)

@@ -10,7 +10,9 @@ from datetime import UTC, datetime
 from trunkline.console.i18n import TIME_FORMAT, Translator
 from trunkline.console.parts.markup import Markup, html_tag
 
-MINUTE, HOUR, DAY = 60, 3600, 86400
+MINUTE = 60
+HOUR = 3600
+DAY = 86400
 
 AGO = ("{count} s ago", "{count} min ago", "{count} h ago")
 LASTING = ("for {count} s", "for {count} min", "for {count} h")

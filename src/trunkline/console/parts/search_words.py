@@ -12,7 +12,8 @@ from trunkline.console.parts.formatting import POLICIES
 from trunkline.console.parts.state import BY_CODE, DOWN_FOR_SOME
 from trunkline.documents.words import words_of
 
-MAX_WORDS, MAX_LENGTH = 20, 255
+MAX_WORDS = 20
+MAX_LENGTH = 255
 
 _LABELS = {
     **{f"state:{code}": state.label for code, state in BY_CODE.items()},

@@ -26,7 +26,9 @@ class SigningSection(RefreshTask):
 
     def __init__(self, ctx: PageContext, zone: str, on_switch: Callable[[bool], None], *, on: bool) -> None:
         super().__init__(self._read)
-        self._ctx, self._t, self._zone = ctx, ctx.t, zone
+        self._ctx = ctx
+        self._t = ctx.t
+        self._zone = zone
         self._may_write = ctx.has_role("operator")
         self._shown: ZoneSigningStatus | None = None
         with panel("DNSSEC"):
@@ -34,7 +36,8 @@ class SigningSection(RefreshTask):
             self.switch.set_enabled(self._may_write)
             self._body = ui.element("div")
             with ui.element("div").props("role=status"):
-                self._parent, self._step = Text("p"), Text("p")
+                self._parent = Text("p")
+                self._step = Text("p")
 
     async def _read(self) -> None:
         found = None
@@ -94,7 +97,8 @@ class SigningSection(RefreshTask):
 
 def draw_unconfirmed(ctx: PageContext, zone: str) -> RefreshTask:
     """The secondary servers of a zone that have not confirmed its latest serial."""
-    t, text = ctx.t, Text("p", classes="quiet").props("role=status")
+    t = ctx.t
+    text = Text("p", classes="quiet").props("role=status")
 
     async def read() -> None:
         rows = await ctx.call(lambda: ctx.client.statuses(ZoneStatus, contains=zone))
@@ -113,7 +117,9 @@ class DynamicRecords:
     """A section of the zone's page. It is hidden if there are neither such records nor keys for updates."""
 
     def __init__(self, ctx: PageContext, zone: Zone) -> None:
-        self._ctx, self._t, self._zone = ctx, ctx.t, zone.name
+        self._ctx = ctx
+        self._t = ctx.t
+        self._zone = zone.name
         with panel(self._t("Records from dynamic updates")) as self._section:
             self._keys = Text("p", classes="quiet")
             titles = (self._t("Host"), self._t("Record type"), self._t("TTL"), self._t("Value"), "")

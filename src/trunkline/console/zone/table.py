@@ -40,7 +40,9 @@ class RecordRowView:
         may_write: bool,
     ) -> None:
         self.access_domains = access_domains
-        self._t, self._actions, self._may_write = t, actions, may_write
+        self._t = t
+        self._actions = actions
+        self._may_write = may_write
         self._fields: Fields | None = None
         self._inputs: dict[str, ui.input | ui.textarea] = {}
         self._first: Text | None = None
@@ -58,7 +60,8 @@ class RecordRowView:
 
     def show(self, row: RecordRow) -> None:
         """Shows the row as text."""
-        self.row, self._fields = row, None
+        self.row = row
+        self._fields = None
         with self._tr.clear().classes(replace=f"record {row.mark}"):
             with ui.element("td").classes("mono"):
                 Text("span", row.shown.name, "message")
@@ -138,7 +141,8 @@ class RecordRowView:
                 Text("span", self._t("Access domain {type}", type=type_))
 
     def _draw_buttons(self) -> None:
-        number, name = self.row.number, f"{self.row.shown.name} {self.row.shown.type}"
+        number = self.row.number
+        name = f"{self.row.shown.name} {self.row.shown.type}"
         self._first = None
         if self.row.mark != "deleted":
             self._first = self._button("edit", self._t("Edit {name}", name=name), self.edit)
@@ -166,7 +170,10 @@ class RecordTable:
     """
 
     def __init__(self, t: Translator, actions: RowActions, drawn: Callable[[], None], *, may_write: bool) -> None:
-        self._t, self._actions, self._on_draw, self._may_write = t, actions, drawn, may_write
+        self._t = t
+        self._actions = actions
+        self._on_draw = drawn
+        self._may_write = may_write
         self._draft: ZoneDraft | None = None
         self._access_domains: Collection[tuple[str, str]] = frozenset()
         self._drawn: dict[int, RecordRowView] = {}
@@ -195,7 +202,8 @@ class RecordTable:
     def show(self, draft: ZoneDraft, access_domains: Collection[tuple[str, str]]) -> None:
         """Redraws only the rows that changed. Rows that are being edited are not
         redrawn, because text that the browser has not sent yet would be lost."""
-        before, self._draft = self._draft, draft
+        before = self._draft
+        self._draft = draft
         access_domains_changed = access_domains != self._access_domains
         self._access_domains = access_domains
         if before is None:
@@ -211,7 +219,8 @@ class RecordTable:
 
     def forget(self) -> None:
         """Forgets open inputs and the current page: a different draft follows."""
-        self._draft, self._drawn = None, {}
+        self._draft = None
+        self._drawn = {}
 
     def edit(self, number: int) -> None:
         """Opens a row for editing and moves the keyboard focus there. Clears the search, so that the row is visible."""

@@ -179,7 +179,8 @@ def considered(state: DecisionState, decision: Decision) -> tuple[Considered, ..
 
 
 def _considered_pool(state: DecisionState, ref: PoolReference, decision: Decision, order: Sequence[str]) -> Considered:
-    status, choice = decision.seen.pools[ref.pool], decision.choice
+    status = decision.seen.pools[ref.pool]
+    choice = decision.choice
     chosen = next((pool for pool in choice.pools if pool.name == ref.pool), None)
     names = tuple(pool.name for pool in choice.pools)
     first = _comes_first(ref.pool, names, order)
@@ -196,12 +197,14 @@ def _considered_pool(state: DecisionState, ref: PoolReference, decision: Decisio
 def _addresses(
     state: DecisionState, decision: Decision, pool_name: str, chosen: ChosenPool | None
 ) -> Iterator[Considered]:
-    config, statuses = state.config, decision.seen.addresses
+    config = state.config
+    statuses = decision.seen.addresses
     names = tuple(address.name for address in chosen.addresses) if chosen else ()
     refs = sorted(config.pools[pool_name].addresses, key=lambda ref: (ref.serial, ref.address))
     order = [ref.address for ref in refs]
     for ref in refs:
-        status, is_chosen = statuses[ref.address], ref.address in names
+        status = statuses[ref.address]
+        is_chosen = ref.address in names
         reason = status.reason
         if status.available and not is_chosen and (pool_name, ref.address) in decision.slower:
             reason = decision.slower[pool_name, ref.address]
@@ -210,7 +213,8 @@ def _addresses(
             reason = why_not(ref, status, config.pools[pool_name].policy, chosen.served, names, first=first)
         if (whole := state.availability.addresses[ref.address]).is_split:
             reason = whole.reason if reason is status.reason else several([reason, whole.reason])
-        health, endpoint = str(status.health), config.addresses[ref.address].endpoint
+        health = str(status.health)
+        endpoint = config.addresses[ref.address].endpoint
         yield Considered(ref.address, is_chosen, status.available, health, str(reason), reason, ref.lines, endpoint)
 
 
@@ -227,7 +231,8 @@ def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[s
     A drained pool keeps its lines: its clients get the line `default`, as if it were down. A disabled one has none, so
     that the next wider line counts, such as that of the whole carrier.
     """
-    domain, config = decision.domain, state.config
+    domain = decision.domain
+    config = state.config
     lines_of = {ref.pool: frozenset(map(canonical, ref.lines)) for ref in domain.pools}
     line = next((line for line in lines if any(line in own for own in lines_of.values())), None)
     if line is None or not find_policy(domain.policy).by_line:

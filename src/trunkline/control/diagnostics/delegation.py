@@ -99,7 +99,8 @@ def _differences(delegated: frozenset[str], own: Sequence[str]) -> list[Reason]:
 async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> NameServer:
     """The first address that does not answer correctly decides."""
     addresses = await _addresses_of(zone, server, lookup)
-    reason, serial = Reason("nameserver_answers" if addresses else "nameserver_unresolved"), None
+    reason = Reason("nameserver_answers" if addresses else "nameserver_unresolved")
+    serial = None
     for address in addresses:
         try:
             response = await lookup.query(address, dns.name.from_text(zone.name), RdataType.SOA)

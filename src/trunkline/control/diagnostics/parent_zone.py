@@ -53,7 +53,8 @@ class Lookup:
         resolver = dns.asyncresolver.Resolver(configure=self.resolver is None)
         resolver.lifetime = QUERY_TIMEOUT
         if self.resolver is not None:
-            resolver.nameservers, resolver.port = [self.resolver], self.port
+            resolver.nameservers = [self.resolver]
+            resolver.port = self.port
         return resolver
 
     async def addresses(self, name: dns.name.Name) -> list[str]:
@@ -91,7 +92,8 @@ async def check_parent_ds(node: Node, name: str, lookup: Lookup) -> ParentDs:
     found = await parent_ds(name, lookup)
     if isinstance(found, Reason):
         return ParentDs(name, False, str(found), found)
-    config, keys = node.config, keys_in_use(node.config, zone)
+    config = node.config
+    keys = keys_in_use(node.config, zone)
     accepted, reason = judge(found, keys)
     step = await off_loop(lambda: signing_step(zone, keys, config, time.time(), found), len(config.access_domains))
     texts = sorted({rdata.to_text() for rdatas in found for rdata in rdatas})
@@ -154,7 +156,8 @@ def signing_step(
     is not asked for again."""
     if keys is None:
         return Reason("signing_begins" if zone.dnssec else "not_signed")
-    old, new = keys.keys[:-1], keys.newest
+    old = keys.keys[:-1]
+    new = keys.newest
     if old and old[0].ends:
         return Reason("key_ends", tag=old[0].tag, at=old[0].ends)
     if found and all(has_ds_of(one, keys, new) for one in found):

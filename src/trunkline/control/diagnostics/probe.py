@@ -158,7 +158,8 @@ async def query_self(node: Node) -> str:
     if not node.dns:
         raise NotReady("this node listens on no DNS port")
     host, port = node.asked_at
-    attempt, ends = 0, monotonic() + TIMEOUT
+    attempt = 0
+    ends = monotonic() + TIMEOUT
     while True:
         zones = nsmallest(MOST_ZONES, node.publisher.compiled.snapshot.zones)
         zone = dns.name.from_wire(zones[attempt % len(zones)], 0)[0] if zones else dns.name.root

@@ -66,7 +66,8 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     ranker = node.rankings.ranker(time.monotonic(), reports) if cut else None
     held = node.publisher.held.statuses if node.publisher.held else ()
     counted = await asyncio.to_thread(node.recorder.meter.read)
-    verdicts, brake = node.health.verdicts, node.publisher.brake_refusal
+    verdicts = node.health.verdicts
+    brake = node.publisher.brake_refusal
     return await asyncio.to_thread(_simulate, published, verdicts, names, held, counted, cut, brake, ranker)
 
 
@@ -97,7 +98,8 @@ def _read_cut(text: str, config: Config) -> tuple[str, str]:
     address, _, line = text.replace("：", ":").rpartition(":")
     if not (address.strip() and line.strip()):
         raise DocumentError([Problem("query", "cut", Reason("not_a_cut", given=repr(text)))])
-    name, code = find_key(config, "address", text[: len(address)].strip()), find_line_code(config, line.strip())
+    name = find_key(config, "address", text[: len(address)].strip())
+    code = find_line_code(config, line.strip())
     problems = [*_unknown("address", [name], config.addresses), *_unknown("line", [] if code else [line], config.lines)]
     if problems or code is None:
         raise DocumentError(problems)
@@ -107,15 +109,19 @@ def _read_cut(text: str, config: Config) -> tuple[str, str]:
 def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> tuple[Mapping[str, Verdicts], ReportsByTask]:
     """By address, its verdicts if the locations on these lines found it down; and the reports that they follow from.
     Raises DocumentError if none of these locations checks it."""
-    config, now, found = node.compiled_config, time.time(), dict[str, dict[Task, Verdict]]()
+    config = node.compiled_config
+    now = time.time()
+    found: dict[str, dict[Task, Verdict]] = {}
     reports: dict[Task, dict[str, Report]] = {}
     for name, line in cuts:
-        expected, is_checked = expected_of(config, node.place, [name]), False
+        expected = expected_of(config, node.place, [name])
+        is_checked = False
         found.setdefault(name, {})
         for task, one in expected.items():
             known = reports.setdefault(task, dict(node.health.reports.get(task, {})))
             for place in (place for place in one.places if line in (*lines_of_location(place, config), DEFAULT)):
-                known[place], is_checked = Report(task, place, TaskState.ALERT, ASSUMED_FAILURE.reason, now, inf), True
+                known[place] = Report(task, place, TaskState.ALERT, ASSUMED_FAILURE.reason, now, inf)
+                is_checked = True
             found[name][task] = one.verdict([*known.values()], node.health.verdicts.get(task, UNKNOWN), now)
         if expected and not is_checked:
             raise DocumentError([Problem("query", "cut", Reason("no_location_on_line", line=line, address=name))])
@@ -132,7 +138,8 @@ def _simulate(
     brake: Callable[[int, Compiled], Reason | None] = lambda changing, after: None,
     ranker: Ranker | None = None,
 ) -> Simulation:
-    config, before = published.compiled.config, published.availability
+    config = published.compiled.config
+    before = published.availability
     monitored = [name for name in names if config.addresses[name].monitors]
     assumed = {task: ASSUMED_FAILURE for name in monitored for task in tasks_of(config.addresses[name], config)}
     cut = {name: found for name, found in (cut or {}).items() if name not in names}

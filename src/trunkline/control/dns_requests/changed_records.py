@@ -72,7 +72,8 @@ def check_prerequisites(update: UpdateMessage, served: Served) -> None:
     origin = served.zone.contents.origin
     wanted: dict[Key, set[dns.rdata.Rdata]] = {}
     for one in update.prerequisite:
-        name, type_ = _owner(one, origin), one.rdtype
+        name = _owner(one, origin)
+        type_ = one.rdtype
         if one.deleting is None:  # a set with exactly these data
             wanted.setdefault((name, type_), set()).update(one)
             continue
@@ -99,8 +100,10 @@ class ChangedRecords:
         """Raises UpdateRefused."""
         zone = served.zone
         self.ignored: list[str] = []
-        self._served, self._permissions = served, permissions
-        self._origin, self._own = zone.own_contents.origin, zone.own_contents.sets
+        self._served = served
+        self._permissions = permissions
+        self._origin = zone.own_contents.origin
+        self._own = zone.own_contents.sets
         self._dynamic = zone.dynamic_contents
         self.sets: dict[dns.name.Name, Mapping[RdataType, ParsedRecordSet]] = {}
         for one in update.update:
@@ -151,7 +154,8 @@ class ChangedRecords:
 
     def _delete(self, name: dns.name.Name, type_: RdataType, deleted: Iterable[dns.rdata.Rdata] | None = None) -> None:
         """Deletes these records, or without them the whole set. What does not exist is deleted already."""
-        own, present = self._own_rdatas(name, type_), self._rdatas(name, type_)
+        own = self._own_rdatas(name, type_)
+        present = self._rdatas(name, type_)
         unwanted = {*own, *present} if deleted is None else {*deleted}
         if name == self._origin and type_ in OF_THE_APEX and (deleted is None or not own - unwanted):
             self._require_permission(name)

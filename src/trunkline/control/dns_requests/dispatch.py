@@ -30,7 +30,8 @@ class Dispatch:
     """`notified` is called with each zone that a primary server has changed."""
 
     def __init__(self, node: Node, notified: Callable[[str], None]) -> None:
-        self._node, self._keys = node, Keys(node)
+        self._node = node
+        self._keys = Keys(node)
         self._parts: Mapping[RequestKinds, Respond] = {
             RequestKinds.NOTIFY: _single(partial(notify.respond, notified=notified)),
             RequestKinds.UPDATE: _single(Updates().respond),
@@ -40,7 +41,8 @@ class Dispatch:
     async def responses(self, message: bytes, client: str, transport: str) -> AsyncIterator[bytes]:
         """The responses to any message, over "udp" or "tcp"; none if it must not be answered. Only the first counts in
         the metrics."""
-        engine, is_first = self._node.engine, True
+        engine = self._node.engine
+        is_first = True
         async for response in self._responses(message, client, transport):
             if is_first:
                 engine.include(transport, response[3] & 0x0F)
@@ -51,7 +53,8 @@ class Dispatch:
         """The response to a signed query over UDP, to which the engine has given an answer."""
         if not self._node.documents.has_documents:
             return None  # the client tries again
-        response, engine = self._keys.sign(query, answer), self._node.engine
+        response = self._keys.sign(query, answer)
+        engine = self._node.engine
         if (code := response[3] & 0x0F) != (counted := answer[3] & 0x0F):
             engine.exclude("udp", CODES[counted])
             engine.include("udp", code)

@@ -34,13 +34,16 @@ class DnsRequests:
     """Answers them. `notified` is called with each zone that a primary server has changed."""
 
     def __init__(self, node: Node, notified: Callable[[str], None]) -> None:
-        self._node, self._dispatch = node, Dispatch(node, notified)
+        self._node = node
+        self._dispatch = Dispatch(node, notified)
         self._connections = Connections(node, self._dispatch)
         self._under_way = 0
 
     async def run(self) -> None:
         """Until cancelled."""
-        engine, loop, arrived = self._node.engine, asyncio.get_running_loop(), asyncio.Event()
+        engine = self._node.engine
+        loop = asyncio.get_running_loop()
+        arrived = asyncio.Event()
         descriptor = engine.requests_descriptor()
         async with asyncio.TaskGroup() as group:
             while True:
@@ -87,7 +90,8 @@ class Connections:
     """If there are too many, one whose client has no request under way is closed."""
 
     def __init__(self, node: Node, dispatch: Dispatch) -> None:
-        self._node, self._dispatch = node, dispatch
+        self._node = node
+        self._dispatch = dispatch
         self._clients: dict[asyncio.Task[None] | None, str] = {}
         self._idle: dict[asyncio.Task[None] | None, None] = {}
         """Those that wait for a message, the longest first."""
@@ -97,7 +101,8 @@ class Connections:
         if not self._make_room(client):
             connection.close()
             return
-        task, loop = asyncio.current_task(), asyncio.get_running_loop()
+        task = asyncio.current_task()
+        loop = asyncio.get_running_loop()
         self._clients[task] = client
         reader = asyncio.StreamReader()
         reader.feed_data(received)

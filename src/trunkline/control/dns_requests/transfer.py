@@ -105,7 +105,8 @@ def _restricted(copy: ZoneCopy, zone: Zone, permissions: Sequence[UpdatePermissi
     """The records that a tool with these permissions may change: ExternalDNS finds its own ones by a transfer."""
     origin = zone.contents.origin
     before = bytes(HEADER) + to_wire(origin)  # the names of records end with a pointer to it
-    parts, known = parts_of_names(permissions, origin), dict[bytes, bool]()
+    parts = parts_of_names(permissions, origin)
+    known: dict[bytes, bool] = {}
 
     def is_changeable(record: bytes) -> bool:
         if not any(part in record for part in parts):
@@ -144,11 +145,15 @@ async def _records(copies: Copies, name: str, copy: ZoneCopy, serial: int | None
 
 def _messages(request: _Request, records: Iterable[bytes]) -> Iterable[bytes]:
     """The response. Each message repeats the question, because the names of records point to it."""
-    found, size, is_first = list[bytes](), 0, True
+    found: list[bytes] = []
+    size = 0
+    is_first = True
     for record in records:
         if found and size + len(record) > MESSAGE_SIZE:
             yield _message(request, found, with_edns=is_first and request.has_edns)
-            found, size, is_first = [], 0, False
+            found = []
+            size = 0
+            is_first = False
         found.append(record)
         size += len(record)
     yield _message(request, found, with_edns=is_first and request.has_edns)
@@ -184,7 +189,8 @@ class Copies:
         """The present copy; None if the zone has no records yet, because it was never transferred here."""
         async with self._making[name]:
             compiled = self._node.published.compiled
-            config, served = compiled.config, compiled.snapshot.zones.get(text_to_wire(name))
+            config = compiled.config
+            served = compiled.snapshot.zones.get(text_to_wire(name))
             self._known = {one: copies for one, copies in self._known.items() if one in config.zones}
             if served is None:
                 return None
@@ -211,7 +217,8 @@ class Copies:
 
 def _changes(before: ZoneCopy, after: ZoneCopy) -> Sequence[bytes]:
     """Old records and then new ones, each after the SOA record that they belong to (RFC 1995 section 4)."""
-    old, new = _set_of(before.records), _set_of(after.records)
+    old = _set_of(before.records)
+    new = _set_of(after.records)
     removed = [one for one in before.records if one not in new]
     added = [one for one in after.records if one not in old]
     if len(removed) + len(added) > len(after.records):

@@ -89,8 +89,10 @@ class Signature:
     bytes, the same in both."""
 
     def __init__(self, key: TsigKey, request: _Tsig, size: int, clock: Callable[[], float] = time.time) -> None:
-        self.key, self.size = key, size
-        self._tsig, self._clock = request._replace(error=0, other=b""), clock
+        self.key = key
+        self.size = size
+        self._tsig = request._replace(error=0, other=b"")
+        self._clock = clock
         self._is_first = True
 
     def sign(self, response: bytes) -> bytes:
@@ -98,7 +100,8 @@ class Signature:
         tsig = self._tsig._replace(time=int(self._clock()))
         variables = tsig.variables if self._is_first else tsig.timers
         mac = _digest(self.key, _SIZE.pack(len(tsig.mac)), tsig.mac, response, variables)
-        self._tsig, self._is_first = tsig._replace(mac=mac), False
+        self._tsig = tsig._replace(mac=mac)
+        self._is_first = False
         return self._tsig.added_to(response)
 
 
@@ -122,7 +125,8 @@ def verify(
         raise NotAccepted(Rcode.FORMERR, error_response(request, Rcode.FORMERR)) from None
     if start is None or tsig is None:
         return None
-    refusal, answer = tsig._replace(mac=b"", other=b""), error_response(request, Rcode.NOTAUTH, opt)
+    refusal = tsig._replace(mac=b"", other=b"")
+    answer = error_response(request, Rcode.NOTAUTH, opt)
     named = [one for one in keys if _names_of(one) == (tsig.name, tsig.algorithm)]
     if not named:
         raise NotAccepted(Rcode.BADKEY, refusal._replace(error=Rcode.BADKEY).added_to(answer))
@@ -210,7 +214,8 @@ class Keys:
         """All keys."""
         if (zones := self._node.config.zones) is not self._zones:
             keys = (key for zone in zones.values() for key in (zone.tsig, *(one.key for one in zone.updates)) if key)
-            self._zones, self._known = zones, tuple(dict.fromkeys(keys))
+            self._zones = zones
+            self._known = tuple(dict.fromkeys(keys))
         return self._known
 
     def sign(self, query: bytes, response: bytes) -> bytes:

@@ -97,12 +97,14 @@ async def put(
     token: ClientToken | None = None,
 ) -> ApplyResult:
     """Creates or replaces one document. `expected` is the document's revision, 0 if it must not exist."""
-    documents, size = await read_ahead(node, [document]), work_for([document])
+    documents = await read_ahead(node, [document])
+    size = work_for([document])
 
     async def attempt() -> ApplyResult:
         present = node.config
         (put,), unused = await off_loop(lambda: with_stored_parts(documents, present), size)
-        candidate, edit = await candidate_of(present, [put]), await off_loop(lambda: edit_of(put, expected), size)
+        candidate = await candidate_of(present, [put])
+        edit = await off_loop(lambda: edit_of(put, expected), size)
         result = await commit(node, (present, candidate), [edit], by=by, why=why, token=token)
         return replace(result, warnings=(*unused, *result.warnings))
 
@@ -149,7 +151,8 @@ async def delete_dynamic_records(
         present = node.config
         zone = present.zone_of(name)
         records = zone.dynamic_records if zone else ()
-        origin, owner = parse_name(zone.name if zone else name), parse_name(name)
+        origin = parse_name(zone.name if zone else name)
+        owner = parse_name(name)
         kept = [
             one
             for one in records
@@ -173,7 +176,8 @@ async def at_once(
 ) -> ApplyResult:
     """The result of a write. If it only changes overrides and takes too long, they take effect before, and are written
     later."""
-    put, deleted = tuple(put), tuple(deleted)
+    put = tuple(put)
+    deleted = tuple(deleted)
     keys = [*((one.kind, one.key) for one in put), *deleted]
     if not keys or any(kind != Override.kind for kind, _ in keys):
         return await write

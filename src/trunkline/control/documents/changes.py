@@ -63,7 +63,8 @@ def _change(key: Key, before: Document | None, after: Document | None) -> Docume
     if before is None or after is None:
         what = ChangeKind.CREATED if before is None else ChangeKind.DELETED
         return DocumentChange(kind, name, what, timing=_timing(after))
-    fields, timing = changed_fields(before, after), _timing(after)
+    fields = changed_fields(before, after)
+    timing = _timing(after)
     changed_timing = timing if timing != _timing(before) else None
     return DocumentChange(kind, name, ChangeKind.CHANGED, fields, _differences(before, after, fields), changed_timing)
 
@@ -102,7 +103,8 @@ def changed_fields(before: Document, after: Document) -> tuple[str, ...]:
     A record set is + new, ~ changed or - deleted. If only the order of the records differs, it is `records`.
     """
     if not (isinstance(before, Zone) and isinstance(after, Zone)):
-        old, new = body_of(before), body_of(after)
+        old = body_of(before)
+        new = body_of(after)
         return tuple(sorted(field for field in old.keys() | new.keys() if old.get(field) != new.get(field)))
     fields = sorted(field for field in Zone.model_fields if getattr(before, field) != getattr(after, field))
     if RECORD_FIELDS.keys() & fields:
@@ -114,7 +116,8 @@ def changed_fields(before: Document, after: Document) -> tuple[str, ...]:
 
 def _changed_sets(before: Zone, after: Zone) -> Iterator[str]:
     names = changed_names(before, after)
-    old, new = _record_sets(before, names), _record_sets(after, names)
+    old = _record_sets(before, names)
+    new = _record_sets(after, names)
     for name, type_ in sorted(key for key in old.keys() | new.keys() if old.get(key) != new.get(key)):
         sign = "+" if (name, type_) not in old else "-" if (name, type_) not in new else "~"
         yield f"{sign} {to_text(name)} {type_.name}"

@@ -79,7 +79,8 @@ async def change_to(
 
 def _edits(present: Config, candidate: Config) -> list[Edit]:
     """They fail if another node has changed one of the documents meanwhile, so that its change is not lost."""
-    after, revisions = candidate.documents, present.revisions
+    after = candidate.documents
+    revisions = present.revisions
     return [
         edit_of(after[key], revisions.get(key, 0)) if key in after else Edit(*key, None, revisions[key])
         for key in sorted(differences(present, candidate))
@@ -149,7 +150,9 @@ async def _on_newest(
 ) -> ApplyResult:
     is_newest = False
     for number in range(1, ATTEMPTS + 1):
-        before, result, failure = node.config.revision, None, None
+        before = node.config.revision
+        result = None
+        failure = None
         try:
             result = await attempt()
         except WriteTimeout:

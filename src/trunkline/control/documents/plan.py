@@ -42,7 +42,8 @@ async def plan(node: Node, documents: Sequence[Document], *, prune: bool = False
     Raises DocumentError as `apply` would, and NotReady before the node answers. The plan is made against the documents
     and answers at its start, whatever is written meanwhile.
     """
-    before, published = node.config, node.published
+    before = node.config
+    published = node.published
     put, unused = await asyncio.to_thread(with_stored_parts, documents, before)
     found = await _plan(node, before, published, await candidate_of(before, put, prune=prune))
     return replace(found, warnings=(*unused, *found.warnings))
@@ -62,7 +63,8 @@ async def plan_rename(node: Node, key: Key, new: str) -> Plan:
 
 async def plan_change(node: Node, derive: Derive) -> Plan:
     """The plan of what `derive` makes of the documents; raises as it does."""
-    before, published = node.config, node.published
+    before = node.config
+    published = node.published
     return await _plan(node, before, published, await derive(before))
 
 
@@ -87,7 +89,8 @@ def _left_without_address(before: Compiled, then: Compiled) -> list[Problem]:
 
 
 def _falls_back_only_then(key: str, before: Compiled, then: Compiled) -> bool:
-    old, new = before.choices.get(key, {}), then.choices[key]
+    old = before.choices.get(key, {})
+    new = then.choices[key]
     if old is new:
         return False
     earlier, later = (any(one.rule in FALLBACK_RULES for one in side.values()) for side in (old, new))
@@ -108,7 +111,8 @@ def _answers(
 ) -> tuple[Compiler, Compiled, tuple[AnswerChange, ...], tuple[AnswerChange, ...]]:
     """All answers after the change; those that change at once; and those that follow if checks find servers up that are
     down now, because the documents change their endpoint or how they are checked."""
-    compiler, compiled = published.compiler, published.compiled
+    compiler = published.compiler
+    compiled = published.compiled
     keys = affected_domains(compiled.config, candidate)
     if is_judged_otherwise(compiled.config, candidate):
         keys |= candidate.access_domains.keys()

@@ -37,9 +37,11 @@ def zone_changes(
     before: Mapping[str, Zone], changes: Iterable[DocumentChange], sides: tuple[Compiled, Compiled]
 ) -> tuple[ZoneChange, ...]:
     """The zones among the changes whose answers differ. `sides` are the answers now and after the change."""
-    found, room = list[ZoneChange](), MAX_LISTED
+    found: list[ZoneChange] = []
+    room = MAX_LISTED
     for name in (one.key for one in changes if one.kind == Zone.kind):
-        old, new = before.get(name), sides[1].config.zones.get(name)
+        old = before.get(name)
+        new = sides[1].config.zones.get(name)
         differences = [*_differences(old, new)]
         dnssec = new.dnssec if new and new.dnssec != bool(old and old.dnssec) else None
         transferred = bool(new and new.primaries and new.primaries != (old.primaries if old else ()))
@@ -59,11 +61,14 @@ def _sets(zone: Zone | None) -> NamedSets:
 
 def _differences(before: Zone | None, after: Zone | None) -> Iterator[_Difference]:
     """Notation does not count, but the TTL does, also if it is the zone's default."""
-    old, new = _sets(before), _sets(after)
+    old = _sets(before)
+    new = _sets(after)
     for name in changed_names(before, after) if before and after else old or new:
-        types, new_types = old.get(name, {}), new.get(name, {})
+        types = old.get(name, {})
+        new_types = new.get(name, {})
         for type_ in types.keys() | new_types.keys():
-            one, other = types.get(type_), new_types.get(type_)
+            one = types.get(type_)
+            other = new_types.get(type_)
             if not (one and other and (one.ttl, one.rdatas) == (other.ttl, other.rdatas)):
                 yield _Difference(name, type_, one, other)
 
@@ -73,7 +78,8 @@ def _order(one: _Difference) -> tuple[int, tuple[bytes, ...], int]:
 
 
 def _record_change(one: _Difference, sides: tuple[Compiled, Compiled]) -> RecordChange:
-    name, type_ = to_text(one.name), one.type.name
+    name = to_text(one.name)
+    type_ = one.type.name
     before, after = (tuple(rdata.to_text() for rdata in side.rdatas) if side else () for side in (one.old, one.new))
     ttl, new_ttl = (side.ttl if side else None for side in (one.old, one.new))
     is_steered = all(side.choices.get(f"{name}/{type_}") or side.choices.get(f"{name}/CNAME") for side in sides)

@@ -103,9 +103,11 @@ def _merged(
     one: StoredChange, before: Document | None, after: Document | None, now: Document | None, present: Config
 ) -> Document:
     """For a document that was changed again later. Raises DocumentError."""
-    place, later = f"{one.kind} {one.key}", Reason("changed_later", revision=present.revisions.get((one.kind, one.key)))
+    place = f"{one.kind} {one.key}"
+    later = Reason("changed_later", revision=present.revisions.get((one.kind, one.key)))
     if one.kind == Settings.kind:
-        before, after = before or DEFAULT_SETTINGS, after or DEFAULT_SETTINGS
+        before = before or DEFAULT_SETTINGS
+        after = after or DEFAULT_SETTINGS
     if not (before and after and now):
         raise DocumentError([Problem(place, "", later if now else Reason("deleted_later"))])
     old, new, fields = (dict(body_of(document)) for document in (before, after, now))
@@ -117,7 +119,9 @@ def _merged(
 def _take_back(old: Fields, new: Fields, fields: dict[str, Any]) -> Iterator[str]:
     """Sets the fields that differ between `old` and `new` back, and yields those that have a third value."""
     for name in {**old, **new}:
-        before, after, now = old.get(name), new.get(name), fields.get(name)
+        before = old.get(name)
+        after = new.get(name)
+        now = fields.get(name)
         if before in (after, now):
             continue
         if now == after:
@@ -132,7 +136,8 @@ def _take_back(old: Fields, new: Fields, fields: dict[str, Any]) -> Iterator[str
 def _records(*versions: Sequence[Fields]) -> list[Fields] | None:
     """The records from before and after the write, and now, merged in the same way; None if that is not possible."""
     old, new, now = ({encode(one): one for one in records} for records in versions)
-    added, removed = new.keys() - old.keys(), [one for text, one in old.items() if text not in new and text not in now]
+    added = new.keys() - old.keys()
+    removed = [one for text, one in old.items() if text not in new and text not in now]
     kept = [one for text, one in now.items() if text not in added]
     touched = {(one.get("name"), one.get("type")) for one in (*removed, *(new[text] for text in added))}
     is_changed = any(

@@ -103,7 +103,8 @@ async def _load_previous(node: Node) -> LoadedTable:
 
 def status_of(job: Job) -> JobStatus:
     """The state of a job, without `moved`."""
-    request, result = job.request, job.result or JobResult()
+    request = job.request
+    result = job.result or JobResult()
     return JobStatus(
         job.id,
         request.kind,
@@ -137,9 +138,11 @@ async def status_with_impact(node: Node, job: Job) -> JobStatus:
 
 async def _run(node: Node, job: Job, folder: Path) -> None:
     """Runs the job. It is marked as finished last, so that whoever sees that can start the next one."""
-    tables, request = node.line_tables, job.request
+    tables = node.line_tables
+    request = job.request
     state: State = "failed"
-    result, error_text = None, ""
+    result = None
+    error_text = ""
     try:
         result = await tables.run(request, folder, lambda progress: tables.jobs.set_progress(job.id, progress))
         if result.generation is not None:
@@ -147,13 +150,16 @@ async def _run(node: Node, job: Job, folder: Path) -> None:
             await _log_change(node, f"{request.kind} {request.name}".rstrip(), result.version, request.by, request.why)
         state = "refused" if result.violations and result.generation is None and not request.dry_run else "done"
     except TrunklineError as error:
-        result, error_text = None, str(error)
+        result = None
+        error_text = str(error)
     except asyncio.CancelledError:
-        result, error_text = None, "the node was stopped"
+        result = None
+        error_text = "the node was stopped"
         raise
     except Exception as error:
         log.exception("internal error in a job on the line table")
-        result, error_text = None, f"internal error: {error!r}"
+        result = None
+        error_text = f"internal error: {error!r}"
     finally:
         await asyncio.to_thread(_clean_up, node, folder)
         tables.unlock()
@@ -234,7 +240,8 @@ def _name_on_disk(name: str) -> str:
 
 
 async def _store(content: AsyncIterable[bytes], path: Path, name: str) -> str:
-    digest, size = sha256(), 0
+    digest = sha256()
+    size = 0
     try:
         with path.open("wb") as file:
             async for chunk in content:

@@ -38,7 +38,8 @@ def table_in_use(node: Node) -> LineTable:
 
 def table_status(node: Node, today: date) -> TableStatus:
     """The layers and size of the line table in use."""
-    table, current = table_in_use(node), node.line_tables.current
+    table = table_in_use(node)
+    current = node.line_tables.current
     imported = current.info.layers if current.info else ()
     layers = [_status(layer, layer.name in imported, today) for layer in reversed(current.layers)]
     if own := _own_status(current.layers, node.publisher.compiled.config):
@@ -53,7 +54,8 @@ def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
 
     Takes half a second after a change of the table: not for the event loop.
     """
-    compiler, config = node.publisher.compiler, node.publisher.compiled.config
+    compiler = node.publisher.compiler
+    config = node.publisher.compiled.config
     wanted = DEFAULT if line is None else canonical(line_code(config, line))
     found = compiler.coverage
     rows = [_covered(code, one) for code, one in found.lines.items() if wanted in (code, *ancestors(code))]
@@ -66,7 +68,8 @@ def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
 def find_client_lines(node: Node, address: str) -> ClientLines:
     """The lines of an address, and how they came about; raises DocumentError if it is invalid."""
     client = read_parameter("address", parse_address, address)
-    match, layers = table_in_use(node).find(client), node.line_tables.current.layers
+    match = table_in_use(node).find(client)
+    layers = node.line_tables.current.layers
     matches, facts = explain_layers(layers, client)
     known = _fields(facts)
     config = node.publisher.compiled.config

@@ -77,7 +77,8 @@ class Announcements:
         destinations: Destinations = DEFAULT,
         delays: Callable[[], Iterable[float]] = lambda: chain(DELAYS, repeat(LAST_DELAY)),
     ) -> None:
-        self._node, self._delays = node, delays
+        self._node = node
+        self._delays = delays
         self._destinations = destinations
         self._known: dict[tuple[str, str], _Announced] = {}
         self._slots = defaultdict[str, asyncio.Semaphore](partial(asyncio.Semaphore, AT_ONCE))
@@ -108,7 +109,8 @@ class Announcements:
 
     def _follow(self, compiled: Compiled, group: asyncio.TaskGroup) -> None:
         """Notifies the servers of zones that have another SOA record now."""
-        before, self._known = self._known, {}
+        before = self._known
+        self._known = {}
         for zone in compiled.config.zones.values():
             records = compiled.snapshot.zones.get(text_to_wire(zone.name)) if zone.secondaries else None
             try:
@@ -143,8 +145,10 @@ class Announcements:
                 async with self._slots[server]:
                     has_responded, failure = await self._send(_message(zone, one), server)
             except Exception as error:
-                has_responded, failure = False, note_internal_error(f"NOTIFY for zone {zone} to {server}", error)
-            before, one.failure = one.failure, failure
+                has_responded = False
+                failure = note_internal_error(f"NOTIFY for zone {zone} to {server}", error)
+            before = one.failure
+            one.failure = failure
             if not failure:
                 if before:
                     log.info(f"zone {zone}: {server} has confirmed the new serial")
@@ -181,7 +185,8 @@ async def _send_to(target: Target, message: bytes) -> tuple[bool, Reason | None]
 
 def _message(zone: str, one: _Announced) -> bytes:
     """With the new SOA record, so that a server that has it already need not query it."""
-    name, (soa,) = dns.name.from_text(zone), one.soa.rdatas
+    name = dns.name.from_text(zone)
+    (soa,) = one.soa.rdatas
     message = dns.message.make_query(name, RdataType.SOA, flags=dns.flags.AA)
     message.set_opcode(Opcode.NOTIFY)
     rdata = dns.rdata.from_wire(dns.rdataclass.IN, RdataType.SOA, soa, 0, len(soa))

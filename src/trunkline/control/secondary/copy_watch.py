@@ -71,7 +71,9 @@ class CopyWatch:
         destinations: Destinations = DEFAULT,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        self._node, self._is_responsible, self._clock = node, is_responsible, clock
+        self._node = node
+        self._is_responsible = is_responsible
+        self._clock = clock
         self._sources = Sources(node.known_addresses, destinations)
         self._confirmed: dict[Copy, int] = {}
         self._awaited: dict[Copy, _Awaited] = {}
@@ -155,7 +157,8 @@ class CopyWatch:
             if await serial_at(primary, name) != serial:  # UDP can be forged
                 return False
             async with self._node.writing:
-                config, key = self._node.config, (KeptSerial.kind, name)
+                config = self._node.config
+                key = (KeptSerial.kind, name)
                 if not is_newer(serial, await asyncio.to_thread(_newest_serial, config, name)):
                     return False  # another server had a higher one
                 kept = KeptSerial(name=name, serial=serial, after=config.revision + config.serial_skip.skipped)

@@ -96,7 +96,8 @@ async def _transfer(primary: Primary, zone: Zone, *, whole: bool) -> tuple[Recor
     type_ = RdataType.AXFR if whole else RdataType.IXFR
     with dns.xfr.Inbound(found, type_, serial) as inbound:
         async with responses(primary, query) as messages:
-            context, is_complete = None, False
+            context = None
+            is_complete = False
             while not is_complete:
                 wire = await messages.next()
                 response, is_complete = await asyncio.to_thread(_process, inbound, query, wire, context)
@@ -142,7 +143,8 @@ async def responses(primary: Primary, query: dns.message.Message) -> AsyncIterat
             await target.address()  # raises CannotProbe if the destination is denied
             async with asyncio.timeout(SILENCE_TIMEOUT):
                 connection = await connect(target.endpoint, target.port, None, "", "", target.source)
-            messages, wire = Messages(connection), query.to_wire()
+            messages = Messages(connection)
+            wire = query.to_wire()
             connection.write(len(wire).to_bytes(2) + wire)
             receiving = asyncio.create_task(messages.receive())
             try:
@@ -170,7 +172,9 @@ class Messages:
     """
 
     def __init__(self, connection: Connection) -> None:
-        self._connection, self._data, self._received = connection, bytearray(), 0
+        self._connection = connection
+        self._data = bytearray()
+        self._received = 0
         self._changed = asyncio.Event()
         self._failure: TransferFailed | OSError | None = None
 

@@ -69,7 +69,9 @@ class SecondaryZones:
         destinations: Destinations = DEFAULT,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        self._node, self._is_responsible, self._clock = node, is_responsible, clock
+        self._node = node
+        self._is_responsible = is_responsible
+        self._clock = clock
         self._primaries = PrimaryServers(node, destinations)
         self._zones: Mapping[str, Zone] | None = None
         self._followed: dict[str, _Followed] = {}
@@ -104,7 +106,8 @@ class SecondaryZones:
 
     def _take_due(self) -> Sequence[_Followed]:
         if not (self._node.documents.has_documents and self._is_responsible()):
-            self._zones, self._followed = None, {}
+            self._zones = None
+            self._followed = {}
             self._node.problems.clear(PROBLEM)
             return ()
         if (zones := self._node.config.zones) is not self._zones:
@@ -116,8 +119,10 @@ class SecondaryZones:
 
     def _note(self, zones: Mapping[str, Zone]) -> None:
         """Takes over changed documents. What an operator changed is compared at once, and transferred as a whole."""
-        is_start, before = self._zones is None, self._followed
-        self._zones, self._followed = zones, {}
+        is_start = self._zones is None
+        before = self._followed
+        self._zones = zones
+        self._followed = {}
         for name, zone in zones.items():
             if not zone.primaries:
                 continue
@@ -125,14 +130,16 @@ class SecondaryZones:
             if known is None or source_of(known.zone) != source_of(zone):
                 known = _Followed(zone, self._clock(), whole=not is_start)
             elif not (known.is_running or known.zone.records is zone.records or known.zone.records == zone.records):
-                known.whole, known.due = True, self._clock()
+                known.whole = True
+                known.due = self._clock()
             known.zone = zone
             self._followed[name] = known
         self._report()
 
     async def _refresh(self, one: _Followed) -> None:
         async with self._slots[one.zone.primaries]:
-            one.is_notified, wait = False, 0
+            one.is_notified = False
+            wait = 0
             try:
                 await self._update(one)
                 one.problem = None
@@ -144,7 +151,8 @@ class SecondaryZones:
                 log.warning(f"zone {one.zone.name} not written: {error}")
             except Exception as error:
                 cause = note_internal_error(f"the transfer of zone {one.zone.name}", error)
-                one.problem, wait = not_transferred(one.zone, [cause]), LONGEST
+                one.problem = not_transferred(one.zone, [cause])
+                wait = LONGEST
         one.due = self._clock()
         if not one.is_notified:
             one.due += wait or next_check(one.zone, failed=one.problem is not None)
@@ -155,7 +163,8 @@ class SecondaryZones:
         """Transfers the zone from the first primary server that has it, if that has a newer serial."""
         server, records = await self._primaries.records(one.zone, None if one.whole else one.zone.soa_serial)
         if records is not None:
-            one.zone, one.whole = await write_records(self._node, one.zone, records, server), False
+            one.zone = await write_records(self._node, one.zone, records, server)
+            one.whole = False
 
     def _report(self) -> None:
         report(self._node.problems, PROBLEM, [one.problem for one in self._followed.values() if one.problem])

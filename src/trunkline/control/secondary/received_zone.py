@@ -26,7 +26,9 @@ class ReceivedZone(TransactionManager):
     """The transfer changes the present records of `zone`; with `whole`, it begins without any."""
 
     def __init__(self, zone: Zone, *, whole: bool) -> None:
-        self._zone, self.is_whole, self.origin = zone, whole, zone.contents.origin
+        self._zone = zone
+        self.is_whole = whole
+        self.origin = zone.contents.origin
         self.changed: Mapping[Key, Mapping[RdataType, Rdataset]] = {}
         """The changed record sets, each divided by the type that its signatures are for; empty if deleted."""
 
@@ -45,7 +47,8 @@ class ReceivedZone(TransactionManager):
     def present(self, key: Key) -> dict[RdataType, Rdataset]:
         """A record set before the transfer, divided in the same way."""
         name, type_ = key
-        found, divided = self._zone.contents.sets.get(name, {}).get(type_), dict[RdataType, Rdataset]()
+        found = self._zone.contents.sets.get(name, {}).get(type_)
+        divided: dict[RdataType, Rdataset] = {}
         for rdata in found.rdatas if found else ():
             one = divided.setdefault(rdata.covers(), Rdataset(self.get_class(), type_, rdata.covers()))
             one.add(rdata, found.ttl if found else 0)
@@ -102,7 +105,8 @@ class _Changes(Transaction):
 
     def _end_transaction(self, commit: bool) -> None:
         if commit:
-            self.manager.changed, self.manager.is_whole = self._edited, self.replacement
+            self.manager.changed = self._edited
+            self.manager.is_whole = self.replacement
 
 
 Texts = tuple[str, str, int, tuple[str, ...]]

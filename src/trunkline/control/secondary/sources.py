@@ -24,7 +24,8 @@ class Sources:
     networks that this process may connect to."""
 
     def __init__(self, addresses: Sequence[str] = (), destinations: Destinations = DEFAULT) -> None:
-        self._addresses, self._destinations = addresses, destinations
+        self._addresses = addresses
+        self._destinations = destinations
         self._accepted: dict[str, str | None] = {}
 
     def targets(self, server: str) -> Iterator[Target]:

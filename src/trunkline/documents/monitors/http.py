@@ -109,7 +109,8 @@ class WebMonitor(PortMonitor):
 
     def judge(self, reply: HttpReply) -> CheckResult:
         """The status code must be below the threshold, and the body must contain `body_text`."""
-        status, wanted = reply.status, repr(self.body_text)
+        status = reply.status
+        wanted = repr(self.body_text)
         if status >= self.status_threshold:
             return CheckResult(False, Reason("http_status", status=status, threshold=self.status_threshold))
         if not self._has_text(reply):

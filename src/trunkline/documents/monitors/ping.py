@@ -26,7 +26,8 @@ class PingMonitor(Monitor):
 
     def judge(self, reply: PingReply) -> CheckResult:
         """The check fails if the loss reaches `loss_rate`."""
-        sent, back = self.packets, len(reply.round_trips)
+        sent = self.packets
+        back = len(reply.round_trips)
         if reply.latency is None:
             return CheckResult(False, Reason("no_packet", seconds=self.timeout, cause=reply.error))
         if (sent - back) * 100 < self.loss_rate * sent:

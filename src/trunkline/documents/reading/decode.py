@@ -61,7 +61,8 @@ def encoding_of(head: bytes) -> str:
     sample = head[:_SAMPLE]
     if len(sample) % 2:  # UTF-16 has two bytes for each character, or four
         return "utf-8"
-    even, odd = sample[::2].count(0), sample[1::2].count(0)
+    even = sample[::2].count(0)
+    odd = sample[1::2].count(0)
     if max(even, odd) * 10 > len(sample) and min(even, odd) * 10 <= max(even, odd):
         return "utf-16-le" if odd > even else "utf-16-be"
     return "utf-8"

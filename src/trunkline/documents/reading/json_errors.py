@@ -44,7 +44,8 @@ def _line(text: str, position: int) -> int:
 
 
 _SPACES = "\u00a0\u2002\u2003\u2007\u2009\u200b\u202f\u3000"
-_DOUBLE, _SINGLE = "\u201c\u201d\uff02", "\u2018\u2019"
+_DOUBLE = "\u201c\u201d\uff02"
+_SINGLE = "\u2018\u2019"
 TYPED = re.compile(f"[{_SPACES}\uff1a\uff0c{_DOUBLE}{_SINGLE}]")
 
 _PARTS = re.compile(

@@ -40,7 +40,8 @@ def value_error(error: Any) -> Reason:
 
 
 def _reason_of(error: Any) -> Reason:
-    given, limits = error["input"], error.get("ctx", {})
+    given = error["input"]
+    limits = error.get("ctx", {})
     if isinstance(raised := limits.get("error"), Exception):
         return _shortened(reason_of(raised))
     code = _SAME.get(error["type"], error["type"])
@@ -92,7 +93,8 @@ def coerced_booleans(
     """A warning for each value in `data` that became a boolean when the part was read from it, such as `on`."""
     found: list[Problem] = []
     for name, given in data.items():
-        taken, at = getattr(part, name, None), (*path, name)
+        taken = getattr(part, name, None)
+        at = (*path, name)
         if isinstance(taken, bool) and not isinstance(given, bool):
             reason = Reason("read_as_boolean", given=reprlib.repr(given), value=str(taken).lower())
             found.append(Problem(locate(at), ".".join(map(str, at)), reason))

@@ -23,7 +23,8 @@ def explain(text: str, error: yaml.YAMLError) -> tuple[int | None, Reason]:
     if not isinstance(error, yaml.MarkedYAMLError) or not (mark := error.problem_mark or error.context_mark):
         return None, Reason("yaml_invalid", error=str(error))
     lines = [*text.split("\n"), ""]
-    start, stop = _place(lines, error.context_mark or mark), _place(lines, mark)
+    start = _place(lines, error.context_mark or mark)
+    stop = _place(lines, mark)
     line, reason = _cause(error.context or "", error.problem or "", start, stop)
     return line, without_text(reason) if is_near_secret(text, stop.line) else reason
 

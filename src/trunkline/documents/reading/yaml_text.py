@@ -107,7 +107,8 @@ class YamlLines:
 
     def __call__(self, path: Path) -> str:
         """Source and line of the value at `path`, or of its closest existing parent."""
-        found, line = self._whole, 1
+        found = self._whole
+        line = 1
         for step in (0, *path):
             line = self._builder.lines.get(id(found), {}).get(step, line)
             try:
@@ -147,7 +148,9 @@ class _Builder:
     def __init__(self, source: str, text: str, *, with_lines: bool = False) -> None:
         self.anchored: dict[str, tuple[Any, int]] = {}
         self.lines: dict[int, dict[str | int, int]] = {}
-        self._source, self._text, self._with_lines = source, text, with_lines
+        self._source = source
+        self._text = text
+        self._with_lines = with_lines
         self._open = [_Open([], "", 1)]
         """The first one has the whole document as its only value."""
         self._repeated = 0
@@ -201,7 +204,8 @@ class _Builder:
             raise self._refuse(line, Reason("yaml_second_document"))
 
     def _scalar(self, event: ScalarEvent, line: int) -> Any:
-        text, tag = event.value, event.tag
+        text = event.value
+        tag = event.tag
         if not text.isascii() and _PRIVATE.search(text):
             return self._decode_remark(text, line)
         if tag and tag not in ("!", "tag:yaml.org,2002:str"):

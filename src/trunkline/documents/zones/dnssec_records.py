@@ -74,7 +74,8 @@ def signing_problems(zone: Zone, parent: Zone | None, config: Config) -> FieldPr
 
 def fits(keys: ZoneKeys, record: dns.rdata.Rdata) -> bool:
     """Whether a DS record is that of one of these keys."""
-    origin, data = to_wire(parse_name(keys.name)), record.to_wire() or b""
+    origin = to_wire(parse_name(keys.name))
+    data = record.to_wire() or b""
     return any(key.ds(origin, record.digest_type) == data for key in keys.keys)  # type: ignore[attr-defined]
 
 

@@ -52,11 +52,15 @@ def not_closed(character: str) -> Reason:
 
 def read_entries(text: str) -> Iterator[Entry]:
     """All entries except empty ones; raises LexerError."""
-    began, words, depth = 0, list[str](), 0
+    began = 0
+    words: list[str] = []
+    depth = 0
     indented = False
     for number, line in enumerate(text.split("\n"), start=1):
         if not depth:
-            began, words, indented = number, [], line[:1].isspace()
+            began = number
+            words = []
+            indented = line[:1].isspace()
         if not depth and not _SPECIAL.search(line) and line.isascii():
             words = line.split()
         else:
@@ -213,7 +217,9 @@ def _format_number(found: re.Match[str], number: int) -> str:
     modifier = _MODIFIER.fullmatch(found[1])
     if modifier is None:
         raise ValueError(Reason("not_a_modifier", given=found[0]))
-    value, width, base = number + int(modifier[1]), int(modifier[2] or 0), modifier[3] or "d"
+    value = number + int(modifier[1])
+    width = int(modifier[2] or 0)
+    base = modifier[3] or "d"
     return _nibbles(value, width, base) if base in "nN" else f"{value:0{width}{base}}"
 
 

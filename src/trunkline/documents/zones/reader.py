@@ -53,7 +53,9 @@ class _PartialSet:
     __slots__ = ("location", "texts", "ttl")
 
     def __init__(self, location: str) -> None:
-        self.location, self.ttl, self.texts = location, 0, dict[str, None]()
+        self.location = location
+        self.ttl = 0
+        self.texts: dict[str, None] = {}
 
 
 class _FileState(NamedTuple):
@@ -69,7 +71,9 @@ class ZoneReader:
 
     def __init__(self, zone: dns.name.Name, include: Callable[[str], tuple[str, str]]) -> None:
         self._warnings: list[Problem] = []
-        self._zone, self._include, self._includes = zone, include, 0
+        self._zone = zone
+        self._include = include
+        self._includes = 0
         self._state = _FileState(zone, zone, {})
         self._default_ttl: int | None = None
         self._last_ttl: int | None = None
@@ -132,7 +136,8 @@ class ZoneReader:
             text = SURROGATE.sub(lambda found: f"\\{ord(found[0]) - 0xDC00:03}", text)
         try:
             for entry in lexer.read_entries(text):
-                self._location, self._last_line = f"{file}:{entry.line}", entry.last_line
+                self._location = f"{file}:{entry.line}"
+                self._last_line = entry.last_line
                 self._read_entry(entry)
         except lexer.LexerError as error:
             self._problems.append(Problem(f"{file}:{error.line}", "", reason_of(error)))
@@ -157,7 +162,8 @@ class ZoneReader:
                 raise DocumentError(self._problems) from None
 
     def _read_directive(self, words: list[str]) -> None:
-        name, values = words[0].upper(), [word.strip('"') for word in words[1:]]
+        name = words[0].upper()
+        values = [word.strip('"') for word in words[1:]]
         match name, values:
             case "$TTL", [ttl]:
                 self._default_ttl = self._limited(read_ttl(ttl))
@@ -182,10 +188,12 @@ class ZoneReader:
         if self._includes > MAX_INCLUDES:
             raise ValueError(Reason("too_many_includes", limit=MAX_INCLUDES))
         name, text = self._include(file)
-        state, location = self._state, self._location
+        state = self._state
+        location = self._location
         self._state = _FileState(origin, state.owner, {})
         self._read(text, name)
-        self._state, self._location = state, location
+        self._state = state
+        self._location = location
 
     def _read_record(self, owner: dns.name.Name, words: Sequence[str], ttls: dict[RdataType, int]) -> None:
         """`ttls` has the TTL of each type for consecutive records with the same owner: the first one applies to the
@@ -195,7 +203,8 @@ class ZoneReader:
         except UnsupportedRecord as error:
             self._skip(f"{to_text(owner)} {error.type}", reason_of(error))
             return
-        type_, data = head.type, head.data
+        type_ = head.type
+        data = head.data
         if type_ == RdataType.SOA and owner in (self._doubled_apex, dns.name.root):
             owner = self._zone  # Cloudflare exports it without the final dot, or in older exports at the root
         if type_ == RdataType.SOA and owner != self._zone:

@@ -122,6 +122,7 @@ def _unknown_type(word: str, data: Sequence[str], *, may_skip: bool) -> Exceptio
 def _is_mistyped(word: str, meant: str) -> bool:
     """Whether one character is missing, added or another one, or two are in the wrong order."""
     same = sum(1 for _ in takewhile(bool, map(eq, word, meant)))
-    found, right = word[same:], meant[same:]
+    found = word[same:]
+    right = meant[same:]
     is_swapped = found[:2] == right[:2][::-1] and found[2:] == right[2:]
     return found[1:] == right or found == right[1:] or found[1:] == right[1:] or is_swapped

@@ -197,7 +197,8 @@ def _with_names(
     sets: NamedSets, own: Contents, dynamic: Contents, names: Iterable[dns.name.Name]
 ) -> tuple[NamedSets, list[FieldProblem]]:
     """The sets with these names anew, and the problems that dynamic records cause there."""
-    changed, problems = dict[dns.name.Name, Mapping[RdataType, ParsedRecordSet]](), list[FieldProblem]()
+    changed: dict[dns.name.Name, Mapping[RdataType, ParsedRecordSet]] = {}
+    problems: list[FieldProblem] = []
     for name in names:
         present = own.sets.get(name, {})
         added = {type_: _joined(present.get(type_), one) for type_, one in dynamic.sets.get(name, {}).items()}

@@ -113,7 +113,8 @@ def with_dynamic_sets(zone: Zone, changed: NamedSets) -> Zone:
     put = {name: types for name, types in changed.items() if types}
     dynamic = Contents(before.origin, with_changes(before.sets, put, changed.keys() - put.keys()), before.problems)
     after = zone.model_copy(update={"dynamic_records": _records_after(zone, changed)})
-    own, contents = zone.own_contents, zone.contents
+    own = zone.own_contents
+    contents = zone.contents
     after.__dict__.update(own_contents=own, dynamic_contents=dynamic)
     if not contents.problems:
         after.__dict__["contents"] = with_changed_names(contents, own, dynamic, changed)
@@ -122,7 +123,8 @@ def with_dynamic_sets(zone: Zone, changed: NamedSets) -> Zone:
 
 def _records_after(zone: Zone, changed: NamedSets) -> tuple[RecordSet, ...]:
     """In canonical order, so that the same records always give the same document."""
-    origin, present = zone.dynamic_contents.origin, zone.dynamic_contents.sets
+    origin = zone.dynamic_contents.origin
+    present = zone.dynamic_contents.sets
     # By name, not by identity: the records may have been parsed for another zone that has equal ones.
     replaced = {one.source.name for name in changed for one in present.get(name, {}).values() if one.source}
     records = [one for one in zone.dynamic_records if one.name not in replaced]

@@ -42,7 +42,8 @@ def published_serial(config: Config, zone: Zone, copied: int = 0) -> int:
 
 def _revision(config: Config, zone: Zone) -> int:
     """The newest revision of the zone, with the skipped ones. There may be very many zones."""
-    name, revisions = zone.name, config.revisions
+    name = zone.name
+    revisions = config.revisions
     revision = revisions[Zone.kind, name]
     if name in config.kept_serials:
         revision = max(revision, revisions[KeptSerial.kind, name])
@@ -108,10 +109,13 @@ def kept_serials(before: Config, after: Config, *, is_written: bool = False) -> 
 
     `after` has the changed documents at the present revision. With `is_written`, the store has them already.
     """
-    put, deleted = list[KeptSerial](), list[Key]()
+    put: list[KeptSerial] = []
+    deleted: list[Key] = []
     skipped = after.serial_skip.skipped
     for name in sorted({name for _, name in differences(before, after, (Zone.kind, KeptSerial.kind))}):
-        last, kept, zone = _last_serials(before, name), after.kept_serials.get(name), after.zones.get(name)
+        last = _last_serials(before, name)
+        kept = after.kept_serials.get(name)
+        zone = after.zones.get(name)
         if last is None:
             continue
         is_answered = zone is not None and not zone.awaits_transfer
@@ -133,7 +137,8 @@ def kept_serials(before: Config, after: Config, *, is_written: bool = False) -> 
 
 def _last_serials(config: Config, name: str) -> _Last | None:
     """None if the zone is new."""
-    zone, kept = config.zones.get(name), config.kept_serials.get(name)
+    zone = config.zones.get(name)
+    kept = config.kept_serials.get(name)
     if zone is None or zone.awaits_transfer or (kept and _is_only_a_copy(zone)):
         return _Last(kept.serial, kept.serial) if kept else None
     own = zone.soa_serial
@@ -160,7 +165,9 @@ def _raised_skip(before: Config, after: Config) -> SerialSkip | None:
     """If writes may have been lost and no node has taken this into account: one of an older release was promoted, or
     two nodes at the same time, or a shared store was restored."""
     key = Promotion.kind, "primary"
-    known, skip, promotion = before.serial_skip, after.serial_skip, after.documents.get(key)
+    known = before.serial_skip
+    skip = after.serial_skip
+    promotion = after.documents.get(key)
     may_lack_writes = after.revision < before.revision or promotion != before.documents.get(key)
     if not may_lack_writes or (skip.skipped, skip.term) > (known.skipped, known.term):
         return None

@@ -39,7 +39,8 @@ def schedule(config: Config, now: float) -> Schedule:
     signed = {name: zone for name, zone in config.zones.items() if zone.dnssec}
     ttls = _steered_ttls(config) if any(not keys.newest.announced for keys in config.zone_keys.values()) else {}
     put: list[Document] = []
-    deleted, later = list[str](), list[float]()
+    deleted: list[str] = []
+    later: list[float] = []
     failures = dict[str, Reason]()
     for name, keys in config.zone_keys.items():
         try:

@@ -125,7 +125,8 @@ def missing_targets(contents: Contents, is_steered: Callable[[str], bool]) -> Fi
 
 def cname_loops(contents: Contents, is_steered: Callable[[str], bool]) -> FieldProblems:
     """CNAME records of the zone that lead back to themselves; each loop once."""
-    targets, seen = Targets(contents), set[dns.name.Name]()
+    targets = Targets(contents)
+    seen: set[dns.name.Name] = set()
     for name in [name for name, types in contents.sets.items() if RdataType.CNAME in types]:
         path = list[dns.name.Name]()
         found = targets.records(name).get(RdataType.CNAME)
@@ -180,7 +181,8 @@ def _is_doubled(name: dns.name.Name, origin: dns.name.Name) -> bool:
 
 def _written_address(name: dns.name.Name, origin: dns.name.Name) -> str:
     """The IPv4 address that was written where a name belongs, with or without a final dot; empty for other names."""
-    octets, rest = name.labels[:4], name.labels[4:]
+    octets = name.labels[:4]
+    rest = name.labels[4:]
     if rest not in ((b"",), origin.labels) or not octets[-1].isdigit():
         return ""
     try:

@@ -159,14 +159,17 @@ def changed_records(before: Records, after: Records) -> tuple[Sequence[RecordSet
         return (), ()
     first = _count_same(before, after)  # the same ends are left out, because the sets take much longer
     last = _count_same(before[first:][::-1], after[first:][::-1])
-    before, after = before[first : len(before) - last], after[first : len(after) - last]
-    old, new = {*map(id, before)}, {*map(id, after)}
+    before = before[first : len(before) - last]
+    after = after[first : len(after) - last]
+    old = {*map(id, before)}
+    new = {*map(id, after)}
     return [one for one in before if id(one) not in new], [one for one in after if id(one) not in old]
 
 
 def changed_names(before: Zone, after: Zone) -> Collection[dns.name.Name]:
     """At least all names whose records differ between two versions of a zone."""
-    old, new = before.contents, after.contents
+    old = before.contents
+    new = after.contents
     if is_copy(old.sets, new.sets):
         return changed_keys(old.sets, new.sets)
     sides = [side for field in RECORD_FIELDS for side in changed_records(getattr(before, field), getattr(after, field))]
