@@ -25,7 +25,7 @@ from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog
 from trunkline.replication.etcd_source import EtcdSource
 from trunkline.replication.replicated_store import ReplicatedStore
-from trunkline.store.contract import ClientToken, StoredChange, Write
+from trunkline.store.contract import IdempotencyKey, StoredChange, Write
 from trunkline.store.sqlite import SqliteStore
 
 HOURS = 24
@@ -59,7 +59,7 @@ async def _write(folder: Path, url: str, changes: int) -> float:
     for hour in range(1, HOURS + 1):
         for revision in range(changes // HOURS * (hour - 1) + 1, changes // HOURS * hour + 1):
             written = Write(revision, time.time(), "bench", "a change", (_change(revision),))
-            made = (await client.append(written, ClientToken.of(str(uuid4()), b""), head)).head
+            made = (await client.append(written, IdempotencyKey.of(str(uuid4()), b""), head)).head
             assert made
             head = made
         await node.catch_up()

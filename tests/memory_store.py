@@ -11,9 +11,9 @@ from trunkline.reasons.reason import Reason
 from trunkline.store.contract import (
     LIMITED,
     STATUS,
-    ClientToken,
     Contents,
     Edit,
+    IdempotencyKey,
     LogEntry,
     Recheck,
     Revision,
@@ -109,7 +109,7 @@ class MemoryStore:
         why: str,
         at: float,
         expected: Revision | None = None,
-        token: ClientToken | None = None,
+        token: IdempotencyKey | None = None,
         recheck: Recheck | None = None,
     ) -> Revision:
         """See Store.write."""
@@ -134,7 +134,7 @@ class MemoryStore:
                 self._documents[d.document] = StoredText(d.after, write.revision)
         self._writes.append(write)
 
-    async def written_with(self, token: ClientToken) -> Write | None:
+    async def written_with(self, token: IdempotencyKey) -> Write | None:
         """See Store.written_with."""
         self._refuse_if_closed()
         if token.value not in self._used:

@@ -28,7 +28,7 @@ REST = 0.5
 
 TIMEOUT = 30.0
 
-MOST_SPENT = 0.1
+MAX_SPENT = 0.1
 """Maximum CPU seconds for each table."""
 
 
@@ -100,7 +100,7 @@ def _report(ready: Any, blast: Any, swaps: list[Any]) -> str | None:
     print(f"  process memory  {ready['resident'] / mb:.0f} MB, {ready['at_last'] / mb:.0f} MB at the end")
     if blast["lost"] or blast["rcodes"].keys() != {"0"}:
         return f"queries were lost or refused: {blast['rcodes']}"
-    return None if spent < MOST_SPENT else f"a table takes more than {MOST_SPENT * 1e3:.0f} ms"
+    return None if spent < MAX_SPENT else f"a table takes more than {MAX_SPENT * 1e3:.0f} ms"
 
 
 def _read_report(server: subprocess.Popen[str]) -> Any:

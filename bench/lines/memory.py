@@ -17,7 +17,7 @@ STARTS = ("first start", "restart")
 IDLE = 3.0
 """Seconds between the start and the measurement, in which the node loads its remaining parts."""
 
-MOST_ADDED = 5.0
+MAX_ADDED = 5.0
 """Maximum MB for the provinces."""
 
 
@@ -30,7 +30,7 @@ def main() -> None:
         added = [_compare(start, upgraded, new) for start in STARTS]
         assert any(new.glob("lines/*/province.layer"))
         assert not any(upgraded.glob("lines/*/province.layer"))
-    sys.exit(None if max(added) <= MOST_ADDED else f"the provinces take more than {MOST_ADDED:g} MB")
+    sys.exit(None if max(added) <= MAX_ADDED else f"the provinces take more than {MAX_ADDED:g} MB")
 
 
 def _compare(start: str, upgraded: Path, new: Path) -> float:

@@ -35,7 +35,7 @@ from xdp.servers import SocketEcho, SocketKnot, SocketTrunkline, XdpEcho, XdpKno
 KINDS = (XdpEcho, XdpTrunkline, XdpKnot, SocketEcho, SocketTrunkline, SocketKnot)
 ADDRESSES = ("--hardware", CLIENT.hardware, "--server-hardware", SERVER.hardware)
 THROUGH_XDP = ("--any-address", "--xdp", CLIENT.interface, *ADDRESSES)
-MOST_OF_ECHO = 1.15
+MAX_RATIO_TO_ECHO = 1.15
 LEAST_ANSWERED = 0.95
 OLDER_KNOT = "This kernel lacks a function that Knot DNS needs since 3.2.2: put the knotd of 3.2.1 first in PATH.\n"
 
@@ -125,8 +125,8 @@ def _compare(rounds: Rounds) -> Iterator[str]:
         rate = median(one.answered / one.seconds for one in found)
         print(f"| {name} | {rate:,.0f} | {' | '.join(spreads)} | {lost:,} | {wrong:,}/{checked:,} |")
     print()
-    if median(ratios(XdpTrunkline.name, XdpEcho.name)) > MOST_OF_ECHO:
-        yield f"at most {MOST_OF_ECHO} times the CPU time of the AF_XDP echo"
+    if median(ratios(XdpTrunkline.name, XdpEcho.name)) > MAX_RATIO_TO_ECHO:
+        yield f"at most {MAX_RATIO_TO_ECHO} times the CPU time of the AF_XDP echo"
     if XdpKnot.name not in rounds:
         yield "less CPU time than Knot DNS with AF_XDP is not shown, because that did not start"
     elif median(ratios(XdpTrunkline.name, XdpKnot.name)) >= 1:

@@ -24,7 +24,7 @@ from trunkline.errors import NotFound, TrunklineError
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
-from trunkline.store.contract import ClientToken, Edit
+from trunkline.store.contract import Edit, IdempotencyKey
 from trunkline.store.document_codec import config_after, edit_of
 
 ACCOUNT: dict[str, Any] = {"by": given.ANN, "why": "a test"}
@@ -75,7 +75,7 @@ steps: st.SearchStrategy[Step] = st.one_of(
 )
 
 
-async def take(node: Node, step: Step, token: ClientToken | None = None) -> ApplyResult | None:
+async def take(node: Node, step: Step, token: IdempotencyKey | None = None) -> ApplyResult | None:
     """One step; None if it was refused, which leaves all as it was."""
     what, value = step
     account = {**ACCOUNT, "token": token}
@@ -149,7 +149,7 @@ def test_a_rollback_restores_declared_documents_and_keeps_the_others(story: list
 def test_a_repeated_request_returns_the_first_result(before: list[Step], step: Step, after: list[Step]) -> None:
     async def look() -> None:
         node, _ = await some_past(before)
-        token = ClientToken.of("one", repr(step).encode())
+        token = IdempotencyKey.of("one", repr(step).encode())
         first = await take(node, step, token)
         for other in after:
             await take(node, other)

@@ -156,7 +156,7 @@ async def test_delivery_results_are_logged_when_the_store_is_back(store: Notifyi
 async def test_latest_status_is_kept_when_too_many_publications_wait(
     store: NotifyingStore, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(event_entries, "MOST_ROWS", 1000)
+    monkeypatch.setattr(event_entries, "MAX_ROWS", 1000)
     change = AnswerChange("x/A", "any", (), ("192.0.2.1",), "why", text("why"))
     event_log = EventLog(HangingOutbox(), lambda: CONFIG)
     event_log.take(publication("a"))

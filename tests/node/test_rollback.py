@@ -18,7 +18,7 @@ from trunkline.control.tokens import create_token
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.errors import Conflict, DocumentError, NotFound
 from trunkline.results.documents import ChangeKind, DocumentChange
-from trunkline.store.contract import ClientToken
+from trunkline.store.contract import IdempotencyKey
 
 pytestmark = pytest.mark.anyio
 
@@ -113,7 +113,7 @@ async def test_rollback_checked_against_an_older_revision_is_a_conflict(tmp_path
 
 
 async def test_repeated_rollback_is_made_once_and_returns_the_same_result(tmp_path: Path) -> None:
-    token = ClientToken.of("one", b"rollback")
+    token = IdempotencyKey.of("one", b"rollback")
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = await switch_to_right(harness)
         first = await rollback(harness.node, before, expected=before + 1, token=token, **ACCOUNT)

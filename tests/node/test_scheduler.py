@@ -14,7 +14,7 @@ from trunkline.health.observation import Observation, Report, Task
 from trunkline.health.tally import Tally, judge
 from trunkline.probes import scheduler
 from trunkline.probes.assignment import Assignment
-from trunkline.probes.scheduler import MOST_STARTED, CheckScheduler
+from trunkline.probes.scheduler import MAX_STARTED, CheckScheduler
 from trunkline.results.checks import TaskState
 
 pytestmark = pytest.mark.anyio
@@ -209,7 +209,7 @@ async def test_checks_due_together_start_a_few_at_a_time_without_delaying_each_o
     async with busy.running():
         busy.assign(tasks)
         assert {report.task for report in await listener.next_reports(400)} == set(tasks)
-    assert most <= yields + MOST_STARTED, most  # mostly one at a time, more if this machine is busy
+    assert most <= yields + MAX_STARTED, most  # mostly one at a time, more if this machine is busy
 
 
 async def test_tasks_assigned_together_are_spread_over_the_interval(listener: Listener) -> None:

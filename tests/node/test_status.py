@@ -12,7 +12,7 @@ from trunkline.control.lookup import Referrer, references
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotFound
-from trunkline.store.contract import ClientToken
+from trunkline.store.contract import IdempotencyKey
 
 pytestmark = pytest.mark.anyio
 
@@ -59,7 +59,7 @@ async def test_frozen_recovery_reports_that_checks_pass(tmp_path: Path) -> None:
 async def test_repeated_release_is_made_once(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_until_frozen(harness)
-        once = ClientToken.of("release", b"the same request")
+        once = IdempotencyKey.of("release", b"the same request")
         first = await release_brake(harness.node, by="ops", why="it is down indeed", token=once)
         assert await release_brake(harness.node, by="ops", why="it is down indeed", token=once) == first
         with pytest.raises(NotFound):

@@ -8,9 +8,9 @@ import given
 from trunkline.documents.config import Config
 from trunkline.health.availability import Availability
 from trunkline.node.publisher import EngineUpdate
-from trunkline.node.status_tracker import MOST_LINES, StatusTracker
+from trunkline.node.status_tracker import MAX_LINES, StatusTracker
 
-NAMES = [f"server-{number:03}" for number in range(MOST_LINES + 20)]
+NAMES = [f"server-{number:03}" for number in range(MAX_LINES + 20)]
 CONFIG = given.config(
     given.monitor("web"), [given.address(name, f"10.0.0.{at}", monitors=["web"]) for at, name in enumerate(NAMES, 1)]
 )
@@ -33,7 +33,7 @@ def update(config: Config, current: Availability) -> EngineUpdate:
 
 def test_mass_change_is_summarized_in_numbers(capsys: pytest.CaptureFixture[str]) -> None:
     lines = logged(capsys, UP, DOWN)
-    assert len(lines) == MOST_LINES + 1
+    assert len(lines) == MAX_LINES + 1
     assert "and of 20 more addresses 20 are not available, the others are again" in lines[-1]
 
 

@@ -259,7 +259,7 @@ async def test_queries_leave_the_figures_after_a_minute(tmp_path: Path) -> None:
 
 
 async def test_names_beyond_the_limit_are_reported_as_left_out(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(query_rates, "MOST_NAMES", 1)
+    monkeypatch.setattr(query_rates, "MAX_NAMES", 1)
     async with serving(tmp_path, *BY_CARRIER, given.domain("rare.example.com", ["Telecom"])) as clients:
         clients.minute({MOBILE: 3})
         clients.minute({MOBILE: 2}, "rare.example.com")

@@ -160,7 +160,7 @@ async def join(tmp_path: Path) -> AsyncIterator[Callable[[str], Any]]:
 
 @pytest.mark.parametrize(
     "limits",
-    [{"etcd_source.CHECKPOINT_AFTER": 5, "etcd_log.KEPT": 2}, {"etcd_log.MOST_BYTES": 1}],
+    [{"etcd_source.CHECKPOINT_AFTER": 5, "etcd_log.KEPT": 2}, {"etcd_log.MAX_BYTES": 1}],
     ids=["many writes", "large writes"],
 )
 async def test_a_node_joins_by_a_checkpoint_after_old_writes_are_deleted(

@@ -23,7 +23,7 @@ from trunkline.replication.etcd_log import EtcdLog
 from trunkline.replication.etcd_transaction import Range
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import Writes
-from trunkline.store.contract import ClientToken
+from trunkline.store.contract import IdempotencyKey
 
 pytestmark = pytest.mark.anyio
 
@@ -33,7 +33,7 @@ NEVER = 60.0
 REQUESTS: dict[str, Callable[[ReplicatedStore], Awaitable[object]]] = {
     "write": lambda store: write(store, 2),
     "catch up": lambda store: store.catch_up(),
-    "look up a client token": lambda store: store.written_with(ClientToken.of("key", b"")),
+    "look up a client token": lambda store: store.written_with(IdempotencyKey.of("key", b"")),
 }
 
 

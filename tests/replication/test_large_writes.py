@@ -38,14 +38,14 @@ def etcd(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 async def source(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Any]:
     """It has COUNT writes, and a step may have the bytes of two or three."""
     if request.param == "a primary":
-        monkeypatch.setattr(history, "MOST_BYTES", 5000)
+        monkeypatch.setattr(history, "MAX_BYTES", 5000)
         store = MemoryStore()
         for number in range(COUNT):
             edits = [Edit("pool", "a", {"n": number, "text": TEXT})]
             await store.write(edits, by="ann", why="", at=1.0)
         yield StorePrimary(store)
         return
-    monkeypatch.setattr(etcd_log, "MOST_READ", 3000)
+    monkeypatch.setattr(etcd_log, "MAX_READ", 3000)
     log = EtcdLog(EtcdClient([request.getfixturevalue("etcd")]), f"/{uuid4()}")
     for number in range(1, COUNT + 1):
         assert (await log.append(write(number), None, await log.head())).head
@@ -74,7 +74,7 @@ async def test_each_step_is_small_and_makes_progress(source: Any) -> None:
 async def test_checkpoint_is_copied_if_it_is_shorter_than_the_writes(
     etcd: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(etcd_log, "MOST_READ", 3000)
+    monkeypatch.setattr(etcd_log, "MAX_READ", 3000)
     monkeypatch.setattr(etcd_log, "PART", 5000)
     log = EtcdLog(EtcdClient([etcd]), f"/{uuid4()}")
     for number in range(1, COUNT + 1):

@@ -18,7 +18,7 @@ from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog, Head
 from trunkline.replication.history import copy_of
 from trunkline.replication.source import Copy
-from trunkline.store.contract import ClientToken, Contents, StoredChange, StoredDocument, Write
+from trunkline.store.contract import Contents, IdempotencyKey, StoredChange, StoredDocument, Write
 from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio
@@ -80,7 +80,7 @@ async def append(log: EtcdLog) -> None:
 
 
 async def append_without_changes(log: EtcdLog) -> None:
-    token = ClientToken.of("a", b"")
+    token = IdempotencyKey.of("a", b"")
     made = (await log.append(write(1, 1), None, await log.head())).head
     assert made
     assert (await log.append(Write(1, 1.0, "ann", "", ()), token, made)).head == await log.head()
@@ -157,7 +157,7 @@ async def test_write_that_another_node_has_made_is_found_while_etcd_has_no_room(
 ) -> None:
     """Otherwise it would be attempted for ever."""
     client = EtcdClient([etcd])
-    token = ClientToken.of("a", b"")
+    token = IdempotencyKey.of("a", b"")
     log = EtcdLog(client, f"/{uuid4()}")
     first = (await log.append(write(1, 1), token, await log.head())).head
     assert first

@@ -19,7 +19,7 @@ from trunkline.errors import Conflict, StoreNotWritable, StoreReplaced, StoreUnr
 from trunkline.replication import history, roles
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.unreplicated import saved_writes
-from trunkline.store.contract import ClientToken, Edit, Store
+from trunkline.store.contract import Edit, IdempotencyKey, Store
 
 pytestmark = pytest.mark.anyio
 
@@ -182,7 +182,7 @@ async def test_replica_distinguishes_a_lost_store_from_a_revoked_token(
 
 async def test_new_replica_has_the_whole_history(join: Callable[..., Any], monkeypatch: pytest.MonkeyPatch) -> None:
     """If it replaces a lost primary, nothing else is left of it."""
-    monkeypatch.setattr(history, "MOST_CHANGES", 2)
+    monkeypatch.setattr(history, "MAX_CHANGES", 2)
     primary = await join("a")
     await write(primary, 1, 2, 3)
     await primary.write([Edit("pool", str(number), None) for number in (1, 2, 3)], **ACCOUNT)
@@ -200,8 +200,8 @@ async def test_request_that_is_sent_again_after_a_promotion_is_not_executed_agai
     """It would replace what was written since."""
     first = await join("ns1")
     second = await join("ns2", "ns1")
-    late = ClientToken("late", "z")
-    used = [ClientToken(name, name) for name in ("a", "same as before", "b")]
+    late = IdempotencyKey("late", "z")
+    used = [IdempotencyKey(name, name) for name in ("a", "same as before", "b")]
     for token, body in zip(used, ({"n": 1}, {"n": 1}, {"n": 2}), strict=True):
         revision = await first.write([Edit("pool", "a", body)], **ACCOUNT, token=token)
     await second.catch_up()
@@ -216,7 +216,7 @@ async def test_request_that_is_sent_again_after_a_promotion_is_not_executed_agai
             assert await store.write([Edit("pool", "a", {"n": 1})], **ACCOUNT, token=token) <= revision
         assert (await store.read("pool")).documents[0].body == {"n": 2}
         with pytest.raises(Conflict, match="another request"):
-            await store.written_with(ClientToken("a", "other"))
+            await store.written_with(IdempotencyKey("a", "other"))
 
 
 async def test_replica_that_learns_of_a_second_promotion_saves_no_writes_as_its_own(join: Callable[..., Any]) -> None:

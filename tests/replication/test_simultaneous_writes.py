@@ -29,7 +29,7 @@ from trunkline.node.node import Node
 from trunkline.replication import etcd_values, history, mesh
 from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog
-from trunkline.store.contract import ClientToken
+from trunkline.store.contract import IdempotencyKey
 
 pytestmark = pytest.mark.anyio
 
@@ -95,7 +95,7 @@ ACCEPTED: dict[str, tuple[Change, Change]] = {
     "another zone": (puts(given.zone("example.org")), puts(given.zone("example.net"))),
     "the same zone": (puts(given.zone("example.com", TEXT)), puts(ZONE)),
     "another name for a pool": (puts(OTHER), partial(rename, key=("pool", "Left"), new="Mobile", by=given.ANN)),
-    "a request that can be repeated": (puts(OTHER), puts(SPARE, token=ClientToken.of("a", b""))),
+    "a request that can be repeated": (puts(OTHER), puts(SPARE, token=IdempotencyKey.of("a", b""))),
     "the revision of the document": (puts(OTHER), puts(given.address("left", "192.0.2.3"), expected=1)),
     "a new document": (puts(OTHER), puts(SPARE, expected=0)),
 }
@@ -251,7 +251,7 @@ async def test_write_ends_though_others_write_during_each_check(
 
 
 async def test_large_offer_leaves_nothing_in_etcd(equal_writers: Writers, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(etcd_values, "MOST_OFFERED", 10)
+    monkeypatch.setattr(etcd_values, "MAX_OFFERED", 10)
     equal_writers.first.append(puts(OTHER))
     await put(equal_writers.far, SPARE, **ACCOUNT)
     log: Any = equal_writers.far.store

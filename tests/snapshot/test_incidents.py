@@ -130,7 +130,7 @@ def test_an_address_that_was_replaced_as_active_member_is_compared_with_its_own_
 
 
 def test_of_many_different_settings_only_some_are_examined(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("trunkline.snapshot.incidents.MOST_GROUPS", 2)
+    monkeypatch.setattr("trunkline.snapshot.incidents.MAX_GROUPS", 2)
     different = [domain(f"{end}.example.com", [*ON_LINES, own.name], **NEAR) for end, own in OWN_POOLS.items()]
     (one,) = incidents(config(servers(), OWN_POOLS.values(), different), "u")
     assert one.effect == "5 access domains affected: clients on unicom now get 192.0.2.3"

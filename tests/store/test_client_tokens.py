@@ -6,14 +6,14 @@ from typing import Any
 import pytest
 
 from trunkline.errors import Conflict, DocumentError, StoreUnreadable
-from trunkline.store.contract import ClientToken, Edit, Store
+from trunkline.store.contract import Edit, IdempotencyKey, Store
 
 pytestmark = pytest.mark.anyio
 
-TOKEN = ClientToken.of("one", b"put a")
+TOKEN = IdempotencyKey.of("one", b"put a")
 
 
-async def put(store: Store, number: int, token: ClientToken | None = TOKEN, **fields: Any) -> int:
+async def put(store: Store, number: int, token: IdempotencyKey | None = TOKEN, **fields: Any) -> int:
     account = {"by": "ann", "why": "a test", "at": 1.0, **fields}
     return await store.write([Edit("pool", "a", {"n": number})], token=token, **account)
 
@@ -32,7 +32,7 @@ async def test_a_repeated_write_skips_its_conditions(store: Store) -> None:
 
 async def test_a_token_of_another_write_is_a_conflict(store: Store) -> None:
     await put(store, 1)
-    other = ClientToken.of("one", b"put b")
+    other = IdempotencyKey.of("one", b"put b")
     for use in (put(store, 2, other), store.written_with(other)):
         with pytest.raises(Conflict, match="token one was used for another request already, answered at revision 1"):
             await use
@@ -41,7 +41,7 @@ async def test_a_token_of_another_write_is_a_conflict(store: Store) -> None:
 
 async def test_writes_with_different_tokens_are_separate(store: Store) -> None:
     await put(store, 1)
-    assert await put(store, 2, ClientToken.of("two", b"put a")) == 2
+    assert await put(store, 2, IdempotencyKey.of("two", b"put a")) == 2
 
 
 async def test_a_write_can_be_found_by_its_token(store: Store) -> None:
@@ -79,7 +79,7 @@ async def test_concurrent_writes_with_one_token_are_made_once(store: Store) -> N
 async def test_tokens_are_pruned_with_the_history(store: Store) -> None:
     if getattr(store, "source", None):
         pytest.skip("they are forgotten with the history of the primary, or by etcd after some hours")
-    later = ClientToken.of("two", b"put a")
+    later = IdempotencyKey.of("two", b"put a")
     await put(store, 1, at=1.0)
     await put(store, 2, later, at=2.0)
     await store.prune_history(2.0)
@@ -90,12 +90,12 @@ async def test_tokens_are_pruned_with_the_history(store: Store) -> None:
 @pytest.mark.parametrize("value", ["", "x" * 65, "caf\xe9", "two\nlines", "tab\t", "\x7f"])
 def test_invalid_tokens_are_refused(value: str) -> None:
     with pytest.raises(DocumentError, match=r"is not 1 to 64 printable ASCII characters \(a random UUID"):
-        ClientToken.of(value, b"")
+        IdempotencyKey.of(value, b"")
 
 
 @pytest.mark.parametrize("value", ["x", "~" * 64, "5f0c 1b\\\"'%"])
 async def test_valid_tokens_are_accepted(store: Store, value: str) -> None:
-    token = ClientToken.of(value, b"put a")
+    token = IdempotencyKey.of(value, b"put a")
     assert [await put(store, 1, token), await put(store, 2, token)] == [1, 1]
 
 

@@ -16,7 +16,7 @@ from trunkline.store.sqlite import SqliteStore
 
 STORM = """
 import asyncio, sys
-from trunkline.store.contract import ClientToken
+from trunkline.store.contract import IdempotencyKey
 from trunkline.store.contract import Edit
 from trunkline.store.sqlite import SqliteStore
 
@@ -24,7 +24,7 @@ async def storm(path, first):
     store = SqliteStore.open(path)
     for n in range(first, 100_000):  # it is killed long before
         pair = [Edit("pool", side, {"n": n, "ballast": "x" * (n * 37 % 5000)}) for side in ("left", "right")]
-        token = ClientToken.of(f"number {n}", str(pair).encode())
+        token = IdempotencyKey.of(f"number {n}", str(pair).encode())
         print(await store.write(pair, by="storm", why=f"number {n}", at=float(n), token=token), flush=True)
 
 asyncio.run(storm(sys.argv[1], int(sys.argv[2])))

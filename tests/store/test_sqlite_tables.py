@@ -2,14 +2,14 @@
 
 import sqlite3
 
-from trunkline.store.sqlite_tables import MOST_VALUES, TABLES, delete_documents, find_documents, insert
+from trunkline.store.sqlite_tables import MAX_VALUES, TABLES, delete_documents, find_documents, insert
 
 
 def test_more_rows_than_a_statement_takes_are_written_found_and_deleted() -> None:
     connection = sqlite3.connect(":memory:")
     for table in TABLES:
         connection.execute(table)
-    rows = [("pool", f"p{number}", "{}", number) for number in range(MOST_VALUES)]
+    rows = [("pool", f"p{number}", "{}", number) for number in range(MAX_VALUES)]
     keys = [row[:2] for row in rows]
     insert(connection, "INSERT INTO documents", iter(rows))
     assert sorted(find_documents(connection, [*keys, ("pool", "none"), ("address", "p1")])) == sorted(rows)

@@ -16,7 +16,7 @@ from trunkline.documents.line_names import lines_in
 from trunkline.health.availability import Availability, Health
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
-    MOST_NAMED,
+    MAX_NAMED,
     Impact,
     StatusChange,
     SubjectKey,
@@ -154,7 +154,7 @@ def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:
     pools = {ref.pool for settings in users.settings for ref in settings.pools}
     pools_of_address = situation.config.pools_of_address
     related = (load for load in situation.overloaded if not pools.isdisjoint(pools_of_address.get(load.name, ())))
-    return tuple(load.warning for load in related if load.warning)[:MOST_NAMED]
+    return tuple(load.warning for load in related if load.warning)[:MAX_NAMED]
 
 
 def _unconfirmed_lines(change: StatusChange, situation: Situation) -> tuple[str, ...]:

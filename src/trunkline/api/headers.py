@@ -16,7 +16,7 @@ from trunkline.api.access import Caller, CallerName, ThisNode, Why
 from trunkline.api.bodies import read_bytes
 from trunkline.control.tokens import LOCAL, local_name
 from trunkline.errors import BadRequest, Conflict
-from trunkline.store.contract import ClientToken
+from trunkline.store.contract import IdempotencyKey
 
 RELEVANT_HEADERS = ("content-type", "if-match", "if-none-match")
 """Headers that change what a request does."""
@@ -39,7 +39,7 @@ async def client_token(
             "and gets the same response; another request with it is a conflict",
         ),
     ] = None,
-) -> ClientToken | None:
+) -> IdempotencyKey | None:
     """The key, with a digest of everything that distinguishes the request from others; None without a key."""
     if sent is None:
         return None
@@ -47,15 +47,15 @@ async def client_token(
     request_line = "\n".join([request.method, request.url.path, request.url.query, *headers])
     body = await read_bytes(request)
 
-    def token_of(name: str) -> ClientToken:
-        return ClientToken.of(sent, f"{name}\n{request_line}\n".encode() + body)
+    def token_of(name: str) -> IdempotencyKey:
+        return IdempotencyKey.of(sent, f"{name}\n{request_line}\n".encode() + body)
 
     if caller in map(local_name, node.config.nodes):  # a promotion renames the token of the first primary
         return replace(token_of(caller), former_digest=token_of(LOCAL).digest)
     return token_of(caller)
 
 
-IdempotencyKey = Annotated[ClientToken | None, Depends(client_token)]
+IdempotencyKeyHeader = Annotated[IdempotencyKey | None, Depends(client_token)]
 
 
 @dataclass(frozen=True)
@@ -65,7 +65,7 @@ class WriteRequest:
     request: Request
     node: ThisNode
     caller: Caller
-    token: IdempotencyKey
+    token: IdempotencyKeyHeader
     why: Why = ""
 
 

@@ -7,7 +7,7 @@ from fastapi import Request
 from trunkline.alerts.attempt import send_test
 from trunkline.api.access import CallerName, ThisNode, Why
 from trunkline.api.bodies import read_json
-from trunkline.api.headers import IdempotencyKey
+from trunkline.api.headers import IdempotencyKeyHeader
 from trunkline.api.router import JSON, V1Router, schema_reference
 from trunkline.control.internal_documents import cookie_status, release_brake, rotate_cookie_secret
 from trunkline.control.roles import ADMINS, OPERATORS, VIEWERS
@@ -31,7 +31,7 @@ async def read_brake(node: ThisNode) -> BrakeStatus:
 
 
 @router.add("POST /brake/release", OPERATORS, "Release the changes that the brake holds")
-async def release(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKey, why: Why = "") -> Released:
+async def release(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKeyHeader, why: Why = "") -> Released:
     """On every node; 404 if nothing is held on this one."""
     return Released(await release_brake(node, by=caller, why=why, token=idempotency_key))
 
@@ -43,7 +43,7 @@ async def read_cookies(node: ThisNode) -> CookieStatus:
 
 
 @router.add("POST /cookies/roll", ADMINS, "Rotate the secret for DNS cookies")
-async def roll(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKey, why: Why = "") -> Rolled:
+async def roll(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKeyHeader, why: Why = "") -> Rolled:
     """On every node; cookies made with the previous secret stay valid."""
     return Rolled(await rotate_cookie_secret(node, by=caller, why=why, token=idempotency_key))
 

@@ -35,7 +35,7 @@ from trunkline.replication.promote import roles_of
 from trunkline.replication.source import REQUEST, Copy, Writes
 from trunkline.results.nodes import Member, NodeRole
 from trunkline.runtime.threads import is_set_within
-from trunkline.store.contract import ClientToken, Edit, Revision, Write
+from trunkline.store.contract import Edit, IdempotencyKey, Revision, Write
 from trunkline.store.document_codec import document_of
 from trunkline.store.edits import require_distinct
 
@@ -108,7 +108,7 @@ async def read_written(
     digest: Annotated[str, Query(max_length=64)],
 ) -> Write | None:
     """Null if there is none."""
-    return await node.store.written_with(ClientToken(token, digest))
+    return await node.store.written_with(IdempotencyKey(token, digest))
 
 
 @router.add("GET /replication/promotions", REPLICAS, "The writes that made a node the primary")

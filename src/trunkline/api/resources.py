@@ -35,7 +35,7 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.documents import ApplyResult, ChangeKind
 from trunkline.results.security import Holder
-from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
 
 router = V1Router()
 
@@ -124,7 +124,7 @@ class Resource:
     def size_of(self, data: Any) -> int:
         """The number of entries in the longest list of a document; zones always count as large."""
         if self.model is Zone or not isinstance(data, Mapping):
-            return MOST_IN_LOOP + 1
+            return MAX_OBJECTS_IN_LOOP + 1
         return max((len(value) for value in data.values() if isinstance(value, list)), default=0)
 
     async def prepared(self, sent: WriteRequest, key: str, write: Write, *, must_exist: bool = False) -> ApplyResult:

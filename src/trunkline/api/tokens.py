@@ -12,7 +12,7 @@ from pydantic import Field
 from trunkline.api.access import Caller, CallerName, ThisNode
 from trunkline.api.bodies import read_json
 from trunkline.api.errors import client_address
-from trunkline.api.headers import IdempotencyKey
+from trunkline.api.headers import IdempotencyKeyHeader
 from trunkline.api.router import JSON, Schemas, V1Router
 from trunkline.control.roles import ADMINS, ALL, VIEWERS
 from trunkline.control.tokens import create_token, list_tokens, revoke_token
@@ -67,7 +67,7 @@ async def read_tokens(node: ThisNode) -> tuple[TokenInfo, ...]:
 
 @router.add("POST /tokens", ADMINS, "Create a token", status_code=201, body=_body)
 async def make_token(
-    request: Request, node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKey
+    request: Request, node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKeyHeader
 ) -> MadeToken:
     """The secret is returned only once; the store keeps its hash."""
     new = _new_token(await read_json(request), node.config.locations)
@@ -84,7 +84,7 @@ async def make_token(
 
 
 @router.add("DELETE /tokens/{name}", ADMINS, "Revoke a token", status_code=204, response_class=Response)
-async def end_token(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKey, name: str) -> None:
+async def end_token(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKeyHeader, name: str) -> None:
     """It is invalid from now on."""
     await revoke_token(node, name, by=caller, client_token=idempotency_key)
 

@@ -20,7 +20,7 @@ from trunkline.node.upkeep import new_key
 from trunkline.reasons.reason import Reason
 from trunkline.results.security import KeyStatus, Retired, ZoneSigningStatus
 from trunkline.runtime.threads import off_loop
-from trunkline.store.contract import ClientToken, Edit
+from trunkline.store.contract import Edit, IdempotencyKey
 from trunkline.store.document_codec import edit_of
 
 DS_CACHED = 86_400
@@ -44,7 +44,7 @@ def signing_status(node: Node, name: str) -> ZoneSigningStatus:
     return ZoneSigningStatus(name, True, keys.since, usable, found, str(reason), reason)
 
 
-async def roll_key(node: Node, name: str, *, by: str, why: str, token: ClientToken | None = None) -> int:
+async def roll_key(node: Node, name: str, *, by: str, why: str, token: IdempotencyKey | None = None) -> int:
     """Adds a new key. Returns the revision when the zone is signed with both.
 
     Raises NotFound, or DocumentError if the zone is not signed or still has an old key. A request that is repeated with
@@ -63,7 +63,7 @@ async def roll_key(node: Node, name: str, *, by: str, why: str, token: ClientTok
 
 
 async def retire_old_key(
-    node: Node, name: str, lookup: parent_zone.Lookup, *, by: str, why: str, token: ClientToken | None = None
+    node: Node, name: str, lookup: parent_zone.Lookup, *, by: str, why: str, token: IdempotencyKey | None = None
 ) -> Retired:
     """Lets the old key be deleted when no cache needs it any more: when the old DS record has expired there, and the
     records that were cached before the new key signed them too (RFC 7583 sections 3.2.2 and 3.3.1).
@@ -104,7 +104,7 @@ def _refuse_if_needed(name: str, keys: ZoneKeys, rdatas: dns.rdataset.Rdataset) 
 
 
 async def _write(
-    node: Node, name: str, change: Callable[[ZoneKeys], ZoneKeys], *, by: str, why: str, token: ClientToken | None
+    node: Node, name: str, change: Callable[[ZoneKeys], ZoneKeys], *, by: str, why: str, token: IdempotencyKey | None
 ) -> int:
     """Writes the changed keys of a signed zone. Returns the revision when the answers follow."""
 

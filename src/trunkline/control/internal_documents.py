@@ -14,7 +14,7 @@ from trunkline.errors import NotFound
 from trunkline.node.node import Node
 from trunkline.node.upkeep import new_cookie_secret
 from trunkline.results.security import CookieStatus
-from trunkline.store.contract import ClientToken, Edit, Store
+from trunkline.store.contract import Edit, IdempotencyKey, Store
 from trunkline.store.document_codec import edit_of
 
 
@@ -39,7 +39,7 @@ def cookie_status(node: Node) -> CookieStatus:
     return CookieStatus(node.config.settings.dns.cookies, found.made if found else None)
 
 
-async def rotate_cookie_secret(node: Node, *, by: str, why: str, token: ClientToken | None = None) -> int:
+async def rotate_cookie_secret(node: Node, *, by: str, why: str, token: IdempotencyKey | None = None) -> int:
     """Creates a new secret for all nodes. Cookies made with the previous one stay valid. Returns the revision; raises
     NotFound if there is no secret."""
 
@@ -52,7 +52,7 @@ async def rotate_cookie_secret(node: Node, *, by: str, why: str, token: ClientTo
     return await write_internal(node, rotated, by=by, why=why, token=token)
 
 
-async def release_brake(node: Node, *, by: str, why: str, token: ClientToken | None = None) -> int:
+async def release_brake(node: Node, *, by: str, why: str, token: IdempotencyKey | None = None) -> int:
     """Releases the changes that the brake holds, on all nodes. Returns the revision when the answers follow; raises
     NotFound if nothing is held on this node."""
 

@@ -35,7 +35,7 @@ from trunkline.store.json_object import fields_of
 
 T = TypeVar("T", bound=Logged)
 
-MOST_NAMES = 500
+MAX_NAMES = 500
 """Access domains that are listed for a moment, in equal parts for its changes."""
 
 _LOGS: Mapping[type[Logged], tuple[str, TypeAdapter[Any], Mapping[str, str]]] = {
@@ -96,7 +96,7 @@ def _moment(entry: LogEntry, first: str) -> LoggedMoment:
         return ChangedAnswers(*answers, group["because"], reason, len(names), tuple(listed[:most]))
 
     body = entry.body
-    most = MOST_NAMES // len(body["changes"])
+    most = MAX_NAMES // len(body["changes"])
     counted = body["count"], body["is_complete"], tuple(map(changed, body["changes"])), body["left_out"]
     return LoggedMoment(entry.number, entry.at, entry.kind, entry.key, *counted)
 

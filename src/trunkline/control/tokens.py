@@ -15,7 +15,7 @@ from trunkline.errors import Conflict, NotFound, StillReferenced, StoreUnreadabl
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.security import Holder, TokenInfo
-from trunkline.store.contract import ClientToken, Contents, Edit
+from trunkline.store.contract import Contents, Edit, IdempotencyKey
 from trunkline.store.document_codec import edit_of
 
 LOCAL = "local"
@@ -58,7 +58,7 @@ async def create_token(
     by: str,
     role: Role = Role.ADMIN,
     place: str | None = None,
-    client_token: ClientToken | None = None,
+    client_token: IdempotencyKey | None = None,
 ) -> str | None:
     """Creates a token and returns its secret, which cannot be read again; raises Conflict if the name is taken.
 
@@ -88,7 +88,7 @@ def _info(node: Node, token: Token) -> TokenInfo:
     return TokenInfo(token.name, token.created, token.expires, expired, token.role, token.place, *use)
 
 
-async def revoke_token(node: Node, name: str, *, by: str, client_token: ClientToken | None = None) -> None:
+async def revoke_token(node: Node, name: str, *, by: str, client_token: IdempotencyKey | None = None) -> None:
     """Revokes a token at once; raises NotFound, or StillReferenced for that of the state folder, which the next start
     would restore."""
     if name == LOCAL:

@@ -23,7 +23,7 @@ Subject = Literal["address", "pool"]
 SubjectKey = tuple[Subject, str]
 """Kind and name of an address or a pool."""
 
-MOST_NAMED = 10
+MAX_NAMED = 10
 """Maximum number of names in a list. The message says how many more there are."""
 
 
@@ -298,11 +298,11 @@ def users_of(pools: Iterable[str], config: Config) -> Users:
     domains = config.access_domains
     keys = sorted({key for pool in pools for key in config.domains_of_pool.get(pool, ())})
     enabled = (key for key in keys if domains[key].enabled)
-    return Users(Counter(domains[key].settings for key in keys), [*islice(enabled, MOST_NAMED)])
+    return Users(Counter(domains[key].settings for key in keys), [*islice(enabled, MAX_NAMED)])
 
 
 def _listed(code: str, without: str, names: Sequence[str], count: int = 0) -> Reason:
-    """The first MOST_NAMED names, and how many more there are, or of `count`. `without` is the code for no name."""
+    """The first MAX_NAMED names, and how many more there are, or of `count`. `without` is the code for no name."""
     if not names:
         return Reason(without)
-    return Reason(code, names=tuple(names[:MOST_NAMED]), more=max(0, (count or len(names)) - MOST_NAMED) or None)
+    return Reason(code, names=tuple(names[:MAX_NAMED]), more=max(0, (count or len(names)) - MAX_NAMED) or None)

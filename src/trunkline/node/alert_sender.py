@@ -19,13 +19,13 @@ from trunkline.store.contract import ALERT, DELIVERY, LogEntry, Store
 RESEND_WINDOW = 3600.0
 """Undelivered alerts are sent after a restart if they are not older than this many seconds."""
 
-MOST_REMEMBERED = 100_000
+MAX_REMEMBERED = 100_000
 """Maximum number of remembered alerts that were already sent."""
 
 HELD = 60.0
 """Seconds for which a node keeps alerts that another node should send."""
 
-MOST_HELD = 10_000
+MAX_HELD = 10_000
 """Maximum number of these alerts."""
 
 ALL_NODES = "all"
@@ -58,7 +58,7 @@ class AlertSender:
         self._delivery = delivery
         self._config = config
         self._sent: dict[AlertId, None] = {}
-        self._held: deque[tuple[Alert, Sequence[ContactGroup]]] = deque(maxlen=MOST_HELD)
+        self._held: deque[tuple[Alert, Sequence[ContactGroup]]] = deque(maxlen=MAX_HELD)
         self.is_sender: Callable[[], bool] = lambda: True
         self.last = 0.0
         self.console_url = ""
@@ -84,14 +84,14 @@ class AlertSender:
         that the former sender sent an alert for."""
         since = max(after, time.time() - HELD)
         held = list(self._held)
-        self._held = deque(maxlen=MOST_HELD)
+        self._held = deque(maxlen=MAX_HELD)
         for alert, groups in held:
             if alert.at > since + (NOTICED_WITHIN if alert.key == ALL_NODES else 0.0):
                 self._hand_over(alert, groups)
 
     def _hand_over(self, alert: Alert, groups: Sequence[ContactGroup]) -> None:
         self._sent[_id(alert)] = None
-        if len(self._sent) > MOST_REMEMBERED:
+        if len(self._sent) > MAX_REMEMBERED:
             del self._sent[next(iter(self._sent))]
         if (alert.kind != NODE or alert.key == ALL_NODES) and not self.is_sender():
             self._held.append((alert, groups))

@@ -19,7 +19,7 @@ from trunkline.node.journal import Journal, Row
 from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.logs import log
-from trunkline.runtime.threads import MOST_IN_LOOP, in_background
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, in_background
 from trunkline.store.contract import Contents, Revision, Store, StoredChange, StoredDocument, Write
 from trunkline.store.document_codec import body_of
 from trunkline.store.json_object import JsonObject, encode
@@ -71,7 +71,7 @@ class DocumentsFile:
         self._problems.clear(PROBLEM)
         async for written in store.watch(revision):
             # The store still has a small write in memory, so this need not wait until it has to be read again.
-            run = asyncio.to_thread if len(written.changes) <= MOST_IN_LOOP else in_background
+            run = asyncio.to_thread if len(written.changes) <= MAX_OBJECTS_IN_LOOP else in_background
             await run(self._append, written)
             del written  # it may be large
             if self._journal.is_too_large:

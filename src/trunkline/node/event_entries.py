@@ -22,11 +22,11 @@ from trunkline.results.answers import AnswerChange
 from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry
 
-MOST_WAITING, MOST_ROWS = 1000, 100_000
+MAX_WAITING, MAX_ROWS = 1000, 100_000
 """Maximum number of publications that wait, and of their log entries. Above this, only the last statuses and alerts of
 the oldest ones are kept."""
 
-MOST_ALERTS = 10_000
+MAX_ALERTS = 10_000
 """Maximum number of alerts that are kept of these oldest publications."""
 
 ROWS_AT_ONCE = 10_000
@@ -49,7 +49,7 @@ class PendingEvents:
 
     def joined(self, later: PendingEvents) -> PendingEvents:
         """Combines this with later events. The changed answers of this one are dropped."""
-        alerts = (*self.alerts, *later.alerts)[-MOST_ALERTS:]
+        alerts = (*self.alerts, *later.alerts)[-MAX_ALERTS:]
         return PendingEvents(later.at, self.statuses | later.statuses, alerts, later.switches)
 
 
@@ -84,7 +84,7 @@ class PendingQueue:
 
     def _bound(self) -> None:
         waiting = self._waiting
-        while len(waiting) > MOST_WAITING or (len(waiting) > 1 and _rows(waiting) > MOST_ROWS):
+        while len(waiting) > MAX_WAITING or (len(waiting) > 1 and _rows(waiting) > MAX_ROWS):
             waiting.appendleft(waiting.popleft().joined(waiting.popleft()))
 
 

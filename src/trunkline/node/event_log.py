@@ -18,7 +18,7 @@ from trunkline.errors import StoreUnreadable
 from trunkline.health.events import StatusChange
 from trunkline.node.alert_sender import ALL_NODES, RESEND_WINDOW, AlertDelivery, AlertSender, logged_alerts
 from trunkline.node.event_entries import (
-    MOST_ROWS,
+    MAX_ROWS,
     ROWS_AT_ONCE,
     PendingEvents,
     PendingQueue,
@@ -76,7 +76,7 @@ class EventLog:
         self._creating_alerts: asyncio.Task[None] | None = None
         self._pending = PendingQueue()
         self._due = asyncio.Event()
-        self._delivered: deque[tuple[float, DeliveryResult]] = deque(maxlen=MOST_ROWS)
+        self._delivered: deque[tuple[float, DeliveryResult]] = deque(maxlen=MAX_ROWS)
         self._numbers: dict[int, int] = {}
         """The log numbers of alerts that were sent before they were logged, by their temporary numbers."""
 
@@ -219,7 +219,7 @@ class EventLog:
 
     def _remember_numbers(self, alerts: Iterable[Alert], numbers: Iterable[int]) -> None:
         self._numbers.update(zip((alert.number for alert in alerts), numbers, strict=False))
-        while len(self._numbers) > MOST_ROWS:
+        while len(self._numbers) > MAX_ROWS:
             del self._numbers[next(iter(self._numbers))]
 
 

@@ -13,7 +13,7 @@ from trunkline.reasons.causes import causes_in
 from trunkline.results.answers import AnswerChange
 from trunkline.store.contract import MOMENT, LogEntry
 
-MOST_GROUPS = 100
+MAX_GROUPS = 100
 """Different changes that are kept of one moment, those of the most access domains."""
 
 
@@ -23,7 +23,7 @@ def moment_entry(at: float, changes: Sequence[AnswerChange]) -> LogEntry:
     groups: dict[Hashable, list[AnswerChange]] = {}
     for one in changes:
         groups.setdefault((one.line, one.before, one.after, causes(one.reason)), []).append(one)
-    largest = sorted(groups.values(), key=lambda group: (-len(group), group[0].line))[:MOST_GROUPS]
+    largest = sorted(groups.values(), key=lambda group: (-len(group), group[0].line))[:MAX_GROUPS]
     body = {
         "count": len({one.access_domain for one in changes}),
         "is_complete": len(changes) < MAX_CHANGES,

@@ -38,10 +38,10 @@ from trunkline.runtime.supervise import uninterrupted
 LAST_PUBLICATION = 60.0
 """Seconds that a stopping node waits until the last write is published."""
 
-MOST_TOUCHED = 1000
+MAX_TOUCHED = 1000
 """After a publication that concerns more documents, the status of every document counts as changed."""
 
-MOST_NAMED = 5
+MAX_NAMED = 5
 """Names of documents in a problem."""
 
 RETRY_DELAY = 1.0
@@ -131,7 +131,7 @@ class PublishLoop:
 
     def touch(self, update: EngineUpdate) -> None:
         """Adds the documents whose status may have changed, for the notification after the update."""
-        if self._touched is None or len(update.keys) + len(update.reevaluated) > MOST_TOUCHED:
+        if self._touched is None or len(update.keys) + len(update.reevaluated) > MAX_TOUCHED:
             self._touched = None
         else:
             self._touched.update(update.reevaluated, ((AccessDomain.kind, key) for key in update.keys))
@@ -307,7 +307,7 @@ class PublishLoop:
         failures = self._publisher.compiled.failures
         causes = [
             Reason("problem_of_record", place=Reason("document", kind=kind, name=name), problem=reason)
-            for (kind, name), reason in islice(failures.items(), MOST_NAMED)
+            for (kind, name), reason in islice(failures.items(), MAX_NAMED)
         ]
         if causes:
             more = len(failures) - len(causes) or None

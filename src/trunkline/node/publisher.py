@@ -26,7 +26,7 @@ from trunkline.node.state_file import HealthChange
 from trunkline.reasons.reason import Reason
 from trunkline.results.answers import AnswerChange
 from trunkline.runtime.logs import log
-from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
 from trunkline.snapshot.changes import FirstChanges, first_answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.dead_ends import DeadEnds, find_dead_ends
@@ -321,7 +321,7 @@ def _is_decisive(before: Status | None, after: Status | None) -> bool:
 
 def _count_domains(addresses: Collection[str], config: Config) -> int:
     """At most so many access domains depend on these addresses. Only estimated if there are many."""
-    if len(addresses) > MOST_IN_LOOP:
+    if len(addresses) > MAX_OBJECTS_IN_LOOP:
         return len(config.access_domains)
     pools = (pool for name in addresses for pool in config.pools_of_address.get(name, ()))
     return sum(len(config.domains_of_pool.get(pool, ())) for pool in pools)

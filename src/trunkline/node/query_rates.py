@@ -26,7 +26,7 @@ EVERY = 10.0
 FRESH = 2.0
 """Seconds for which a sample is new enough for readers."""
 
-MOST_NAMES = 10_000
+MAX_NAMES = 10_000
 """Access domains that are followed: those with the most queries since the process started."""
 
 
@@ -100,7 +100,7 @@ class QueryMeter:
             steps.popleft()
 
     def _gained(self, seconds: float) -> Counted:
-        named, others = self._engine.top_names(MOST_NAMES)
+        named, others = self._engine.top_names(MAX_NAMES)
         names: dict[SteeredKey, _Counters] = {}
         counts: dict[tuple[str, Lines], Sequence[int]] = {}
         for wire, type_, times in named:

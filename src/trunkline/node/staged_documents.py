@@ -20,10 +20,10 @@ from trunkline.documents.staged import applies_later, delayed, is_staged, staged
 from trunkline.reasons.reason import Reason, several
 from trunkline.runtime.logs import log
 
-MOST_WAITING = 16
+MAX_WAITING = 16
 """Maximum number of revisions that wait. Older ones are kept because the first nodes may have skipped the newest."""
 
-MOST_URGENT = 1000
+MAX_URGENT = 1000
 """Maximum number of remembered revisions that changed nothing that has to wait."""
 
 
@@ -80,9 +80,9 @@ class StagedDocuments:
         self._node = node
         self._clock = clock
         self._newest = Config()
-        self._waiting = deque[WaitingRevision](maxlen=MOST_WAITING)
+        self._waiting = deque[WaitingRevision](maxlen=MAX_WAITING)
         self._waits_since = 0.0
-        self._urgent = deque[int](maxlen=MOST_URGENT)
+        self._urgent = deque[int](maxlen=MAX_URGENT)
 
     @property
     def waits(self) -> bool:
@@ -152,7 +152,7 @@ class StagedDocuments:
             return False
         if not self.has_documents:  # without earlier documents, do not wait for unreachable nodes
             self._waiting.append(replace(self._waiting.pop(), skipped=self.first_nodes.unreachable(time.time())))
-        self._waiting = deque(map(self._without_missing, self._waiting), MOST_WAITING)
+        self._waiting = deque(map(self._without_missing, self._waiting), MAX_WAITING)
         found = self.first_nodes.choose(tuple(self._waiting))
         if isinstance(found, Reason):
             self._reason = found

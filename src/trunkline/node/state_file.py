@@ -41,7 +41,7 @@ RETRY_DELAY = 10.0
 RECORD_TIMEOUT = 0.2
 """Maximum seconds that a failover waits until it is recorded, so that a hanging disk does not delay it."""
 
-MOST_WAITING = 10
+MAX_WAITING = 10
 """Maximum number of records that wait for a hanging disk, because each keeps a snapshot in memory."""
 
 PROBLEM = "state_file"
@@ -54,7 +54,7 @@ changes of health in it."""
 MOST = 0.5
 """Maximum size of all changes relative to the whole snapshot. Above it the snapshot is written whole again."""
 
-MOST_ADDED = 1000
+MAX_ADDED = 1000
 """Maximum number of steered names in a change that is written by `add`, because a failover waits for this."""
 
 Mark = tuple[int, int, int]
@@ -100,7 +100,7 @@ class StateFile:
         self._problems = problems or Problems()
         self._one_at_a_time = threading.Lock()
         self._recorder = ThreadPoolExecutor(1, thread_name_prefix="state")
-        self._waiting = deque[asyncio.Future[None]](maxlen=MOST_WAITING)
+        self._waiting = deque[asyncio.Future[None]](maxlen=MAX_WAITING)
 
     def load(self, engine: Engine, *, is_loaded: bool = False) -> None:
         """Loads the last snapshot into the engine, unless `is_loaded`, and reads the state.
@@ -120,7 +120,7 @@ class StateFile:
 
     async def record(self, change: HealthChange, tallies: Tallies, reports: tuple[Report, ...]) -> None:
         """Records a change of health. Called before it is published."""
-        if len(self._waiting) == MOST_WAITING and not self._waiting[0].done():
+        if len(self._waiting) == MAX_WAITING and not self._waiting[0].done():
             return
         recording = asyncio.get_running_loop().run_in_executor(self._recorder, self._record, change, tallies, reports)
         self._waiting.append(recording)
@@ -240,7 +240,7 @@ class SnapshotFile:
         Returns False if the file has neither of them or the change is large. The next `keep` writes it then.
         """
         is_known = self._holds is after or (self._holds is before and after.steps)  # a large change has no steps
-        change = self._change_to(after, MOST_ADDED) if is_known else None
+        change = self._change_to(after, MAX_ADDED) if is_known else None
         if change is None:
             return False
         self._append(after, change, sync=False)
@@ -248,7 +248,7 @@ class SnapshotFile:
 
     def keep(self, snapshot: Snapshot) -> None:
         """Writes a snapshot with fsync. If this raises OSError, the file still has the one before."""
-        change = self._change_to(snapshot, max(MOST_ADDED, int(MOST * len(snapshot.steered))))
+        change = self._change_to(snapshot, max(MAX_ADDED, int(MOST * len(snapshot.steered))))
         if change is not None:
             self._append(snapshot, change, sync=True)
             return

@@ -18,7 +18,7 @@ from trunkline.node.publisher import EngineUpdate
 from trunkline.results.answers import AnswerChange
 from trunkline.runtime.logs import log
 
-MOST_LINES = 100
+MAX_LINES = 100
 """Maximum lines of one kind in the log for each update. Further changes are only counted."""
 
 Statuses = dict[SubjectKey, StatusRecord]
@@ -136,13 +136,13 @@ def _log_statuses(changed: Statuses, before: Mapping[SubjectKey, StatusRecord], 
             for (subject, name), now in changed.items()
             if subject == kind and _reach(now) != _reach(was := before.get((subject, name)))
         ]
-        for name, was, now in found[:MOST_LINES]:
+        for name, was, now in found[:MAX_LINES]:
             where = f" ({config.addresses[name].endpoint})" if kind == "address" else ""
             was_known = was is not None and was.because != UNKNOWN.detail
             state = "is available again" if now.available else f"is {'no longer' if was_known else 'not'} available"
             text = f"is {now.because}" if now.status.is_split else f"{state}: {now.because}"
             (log.info if _reach(now) == _reach(None) else log.warning)(f"{kind} {name}{where} {text}")
-        if rest := found[MOST_LINES:]:
+        if rest := found[MAX_LINES:]:
             out = sum(not now.available for _, _, now in rest)
             log.warning(f"and of {len(rest)} more {plural} {out} are not available, the others are again")
 
@@ -154,10 +154,10 @@ def _reach(status: StatusRecord | None) -> tuple[bool, tuple[str, ...]]:
 
 def log_answers(changes: Sequence[AnswerChange], others: int) -> None:
     """Logs the lines whose clients get another answer, and the number of `others`."""
-    for change in changes[:MOST_LINES]:
+    for change in changes[:MAX_LINES]:
         line = "all clients" if change.line == "any" else f"clients on {change.line}"
         now = f"now get {', '.join(change.after)}" if change.after else "are no longer steered"
         before = ", ".join(change.before) or "not steered"
         log.info(f"{change.access_domain}: {line} {now}, until now {before}: {change.because}")
-    if more := len(changes[MOST_LINES:]) + others:
+    if more := len(changes[MAX_LINES:]) + others:
         log.info(f"and {more} more lines of access domains are answered otherwise")

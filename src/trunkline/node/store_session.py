@@ -22,8 +22,8 @@ from trunkline.node.problems import Problems
 from trunkline.reasons.reason import Reason, reason_of
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
-from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
-from trunkline.store.contract import ClientToken, Contents, Edit, Recheck, Revision, Store, StoredDocument, Write
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
+from trunkline.store.contract import Contents, Edit, IdempotencyKey, Recheck, Revision, Store, StoredDocument, Write
 from trunkline.store.document_codec import Parsed, config_after, config_of, edit_of
 
 T = TypeVar("T", bound=Exception)
@@ -46,7 +46,7 @@ CONFLICT_DELAY = 0.1
 SYSTEM_USER = "trunkline"
 """The author of changes that the node itself writes, as shown in the history."""
 
-MOST_FORMER = 10
+MAX_FORMER = 10
 """Earlier changes of the same document that are remembered while the store takes none."""
 
 PROBLEM = "store"
@@ -178,7 +178,7 @@ class StoreSession:
         *,
         by: str,
         why: str,
-        token: ClientToken | None,
+        token: IdempotencyKey | None,
         recheck: Recheck | None = None,
     ) -> Revision:
         """See Store.write. `candidate` has the documents after the edits, so that they need not be parsed again, and
@@ -207,7 +207,7 @@ class StoreSession:
         for key, document in changes.items():
             earlier = self._unwritten.get(key)
             replaces = earlier.replaces if earlier else self.config.revisions.get(key, 0)
-            former = (earlier.document, *earlier.former)[:MOST_FORMER] if earlier else ()
+            former = (earlier.document, *earlier.former)[:MAX_FORMER] if earlier else ()
             self._unwritten[key] = _UnwrittenChange(document, replaces, former)
         self.config = self.config.changed(put, deleted, self.config.revision)
         self._has_new_changes.set()
@@ -288,9 +288,11 @@ class StoreSession:
         config = self.config
         parsed = self._parsed
         candidate = self._candidate
-        is_parsed = len(write.changes) <= MOST_IN_LOOP and all((one.kind, one.key) in parsed for one in write.changes)
+        is_parsed = len(write.changes) <= MAX_OBJECTS_IN_LOOP and all(
+            (one.kind, one.key) in parsed for one in write.changes
+        )
         return await off_loop(
-            lambda: config_after(config, write, parsed, candidate), 0 if is_parsed else MOST_IN_LOOP + 1
+            lambda: config_after(config, write, parsed, candidate), 0 if is_parsed else MAX_OBJECTS_IN_LOOP + 1
         )
 
     async def _write_changes(self, store: Store) -> None:

@@ -26,7 +26,7 @@ _FOLDED = (" ", "\t")
 _LISTS = ("content-length", "transfer-encoding")
 """Headers that frame the body. If they are repeated, all their values count (RFC 9110 section 5.3)."""
 
-MOST_SHOWN = 50
+MAX_SHOWN = 50
 """Maximum number of characters of a response that a reason quotes."""
 
 TLS_RECORDS = (b"\x15\x03", b"\x16\x03")
@@ -95,7 +95,7 @@ def _headers(lines: Iterable[str]) -> dict[str, str]:
             if name:
                 headers[name] = f"{headers[name]} {line.strip()}"
         elif line.strip():
-            raise _not_http("header_without_colon", repr(line.strip()[:MOST_SHOWN]))
+            raise _not_http("header_without_colon", repr(line.strip()[:MAX_SHOWN]))
     return headers
 
 
@@ -108,9 +108,9 @@ def _length(written: str | None) -> int | None:
     found = [_LENGTH.match(one) for one in written.split(",")]
     lengths = {int(one[1]) for one in found if one}
     if None in found:
-        raise _not_http("invalid_length", repr(written[:MOST_SHOWN]))
+        raise _not_http("invalid_length", repr(written[:MAX_SHOWN]))
     if len(lengths) > 1:
-        raise _not_http("different_lengths", written[:MOST_SHOWN])
+        raise _not_http("different_lengths", written[:MAX_SHOWN])
     return lengths.pop()
 
 
@@ -175,7 +175,7 @@ def _require_size_line(data: bytes) -> None:
     """Raises BadReply if no such line can begin so."""
     line = data.lstrip(b"\r\n")
     if b"\n" in line or len(data) > LONGEST_SIZE_LINE:
-        raise _not_http("invalid_chunk_size", repr(line.rstrip()[:MOST_SHOWN])[1:])
+        raise _not_http("invalid_chunk_size", repr(line.rstrip()[:MAX_SHOWN])[1:])
 
 
 def _not_http(code: str, given: str) -> BadReply:

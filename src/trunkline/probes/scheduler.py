@@ -39,7 +39,7 @@ PACE = 0.0005
 """One more check is started for each so many seconds that an iteration of the event loop takes. These are milliseconds
 while other threads compute."""
 
-MOST_STARTED = 64
+MAX_STARTED = 64
 """Maximum number of checks that are started at the same time."""
 
 Tallies = Mapping[tuple[Task, str], Tally]
@@ -227,7 +227,7 @@ class CheckScheduler:
         """
         now = time.monotonic()
         took = now - max(self._planned_at, self._starts_at)
-        for _ in range(min(self._free, 1 + int(took / PACE), MOST_STARTED)):
+        for _ in range(min(self._free, 1 + int(took / PACE), MAX_STARTED)):
             check = self._queue.take(now)
             if check and not check.removed:
                 check.under_way = self._group.create_task(self._run(check))

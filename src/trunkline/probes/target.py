@@ -16,7 +16,7 @@ from trunkline.probes.resolver import resolver
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.destinations import DEFAULT, Destinations
 
-MOST_ADDRESSES = 16
+MAX_ADDRESSES = 16
 """Maximum number of addresses of a name that are tried. A redirect can lead to a name with any number of them."""
 
 _is_address = lru_cache(65_536)(is_address)
@@ -50,7 +50,7 @@ class Target:
         return self.chosen or (await self.addresses_of(self.endpoint))[0]
 
     async def addresses_of(self, host: str) -> Sequence[str]:
-        """The IP addresses of a host that this process may connect to, at least one and at most MOST_ADDRESSES.
+        """The IP addresses of a host that this process may connect to, at least one and at most MAX_ADDRESSES.
 
         Connect to these, not to the name, which may have others by then. Raises socket.gaierror if the name cannot be
         resolved, and CannotProbe if this process may connect to none of them.
@@ -58,7 +58,7 @@ class Target:
         found = (host,) if _is_address(host) else await resolver().resolve(host, _FAMILY[self.ip_version])
         denied = self.destinations.network_that_denies
         if permitted := [address for address in found if not denied(address)]:
-            return permitted[:MOST_ADDRESSES]
+            return permitted[:MAX_ADDRESSES]
         raise CannotProbe(Reason("destination_denied", address=found[0], network=str(denied(found[0]))))
 
 

@@ -27,7 +27,7 @@ from trunkline.results.diagnostics import ProbeRow
 AT_ONCE = 8
 """Questions that wait for the other server at the same time."""
 
-MOST_QUESTIONS = 40
+MAX_QUESTIONS = 40
 """Questions about one name on one line, if the answers are drawn by weight."""
 
 UNLIKELY = 0.001
@@ -170,7 +170,7 @@ class Comparer:
         shares = self._shares(config, question, row)
         if shares.keys() <= ours:
             return False
-        for number in range(1, MOST_QUESTIONS + 1):
+        for number in range(1, MAX_QUESTIONS + 1):
             missing = [share for data, share in shares.items() if data not in seen]
             if seen - shares.keys() or any((1 - share) ** number < UNLIKELY for share in missing):
                 return False

@@ -47,7 +47,7 @@ PROTOCOLS = {
 ALIAS_TTL = 60
 """Seconds. Aliases have the TTL of their target, which is 60 for load balancers."""
 
-MOST_ALIASES = 8
+MAX_ALIASES = 8
 """Aliases that are followed from one name."""
 
 _OCTAL = re.compile(r"\\([0-3][0-7]{2})")
@@ -76,7 +76,7 @@ class _Zone:
             )
             self.conversion.record(name, type, first.get("TTL"), _values(first))
         else:
-            groups, policy = self.groups(key, MOST_ALIASES)
+            groups, policy = self.groups(key, MAX_ALIASES)
             ttl = min((one["TTL"] for one in self.sets[key] if one.get("TTL")), default=ALIAS_TTL)
             if len(groups) == 1 and groups[0].type == "domain" and name in self.conversion.zones:
                 target = groups[0].servers[0].endpoint

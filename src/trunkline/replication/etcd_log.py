@@ -27,7 +27,7 @@ from trunkline.replication.etcd_compaction import Compaction
 from trunkline.replication.etcd_transaction import Item, Range, Result, Transaction
 from trunkline.replication.etcd_values import PART, EtcdOffers, EtcdValues, Offer, encoded_json, id_of_parts
 from trunkline.replication.source import COPY, WRITE, Copy, Writes, digest_of
-from trunkline.store.contract import ClientToken, Contents, Revision, UsedToken, Write
+from trunkline.store.contract import Contents, IdempotencyKey, Revision, UsedToken, Write
 
 WAIT = 25.0
 """Seconds to wait for the next write."""
@@ -35,7 +35,7 @@ WAIT = 25.0
 AT_ONCE = 100
 """Writes that are read together at most."""
 
-MOST_READ = 2_000_000
+MAX_READ = 2_000_000
 """Bytes that are read together at most, so that a slow connection transfers them within the time limit."""
 
 FEW_AT_ONCE = 10
@@ -50,7 +50,7 @@ TOKENS_LAST = 4 * 3600
 LEASE_LASTS = 3600.0
 """Seconds for which new tokens share one lease."""
 
-MOST_BYTES = 200_000_000
+MAX_BYTES = 200_000_000
 """Above this size of etcd's database, all writes in the checkpoint are deleted. etcd's default limit is 2 GB."""
 
 LOST_AFTER = 3600.0
@@ -169,7 +169,7 @@ class EtcdLog:
         return Writes(tuple(writes))
 
     async def append(
-        self, written: Write, token: ClientToken | None, head: Head, offer: Offer | None = None
+        self, written: Write, token: IdempotencyKey | None, head: Head, offer: Offer | None = None
     ) -> Appended:
         """Adds the write that follows `head`, if that is still the last one and the client token was not used. The
         token of a write without changes is stored too.
@@ -210,7 +210,7 @@ class EtcdLog:
         use = _use_in(used, known) if result.found or not known else await self.use_of(known)
         return Appended(None, use, await self._written(others))
 
-    async def use_of(self, token: ClientToken) -> UsedToken | None:
+    async def use_of(self, token: IdempotencyKey) -> UsedToken | None:
         """The write that was made with that token. Raises Conflict if the token belongs to another request."""
         item = await self._values.get(f"tokens/{token.value}")
         return _use_in([item] if item.changed else [], token)
@@ -242,7 +242,7 @@ class EtcdLog:
 
     async def is_large(self) -> bool:
         """Whether etcd's database needs a checkpoint soon."""
-        return await self._etcd.used_bytes() > MOST_BYTES
+        return await self._etcd.used_bytes() > MAX_BYTES
 
     async def save_checkpoint(self, copy: Copy) -> None:
         """Stores all documents, and deletes older writes that are no longer needed."""
@@ -292,17 +292,17 @@ class EtcdLog:
         (head, found), _ = await self._etcd.read(self._values.range("head"), writes)
         self.seen = _head_in(head)
         size = sum(len(one.value) for one in found) // max(len(found), 1)
-        self._step = min(max(MOST_READ // max(size, 1), 2), 2 * writes.limit, AT_ONCE)
+        self._step = min(max(MAX_READ // max(size, 1), 2), 2 * writes.limit, AT_ONCE)
         return self.seen, [*found]
 
     async def _written(self, items: Iterable[Item]) -> list[Write]:
-        """The first of these writes, of at most MOST_READ bytes unless a single one has more."""
+        """The first of these writes, of at most MAX_READ bytes unless a single one has more."""
         found: list[Write] = []
         size = 0
         for one in items:
             value = await self._values.whole(one.value)
             size += len(value)
-            if found and size > MOST_READ:
+            if found and size > MAX_READ:
                 break
             found.append(WRITE.validate_json(value))
             self._bytes_read = size
@@ -310,7 +310,7 @@ class EtcdLog:
 
     async def _is_copy_shorter(self, after: Revision, writes: Sequence[Write]) -> bool:
         """Whether the last checkpoint has fewer bytes than all writes up to it, judging by the next ones."""
-        if self._bytes_read < MOST_READ // 2:
+        if self._bytes_read < MAX_READ // 2:
             return False  # a few small writes are copied soon
         found = _checkpoint_in(await self._values.get("checkpoint"))
         return found.count * PART < (found.revision - after) * self._bytes_read / len(writes)
@@ -393,7 +393,7 @@ def _checkpoint_in(item: Item) -> Checkpoint:
     return Checkpoint(**json.loads(item.value)) if item.changed else Checkpoint()
 
 
-def _use(token: ClientToken | None, written: Write) -> dict[str, bytes]:
+def _use(token: IdempotencyKey | None, written: Write) -> dict[str, bytes]:
     if token is None:
         return {}
     account = {"at": written.at, "by": written.by, "why": written.why}
@@ -401,7 +401,7 @@ def _use(token: ClientToken | None, written: Write) -> dict[str, bytes]:
     return {f"tokens/{token.value}": encoded_json(use)}
 
 
-def _use_in(items: Iterable[Item], token: ClientToken | None) -> UsedToken | None:
+def _use_in(items: Iterable[Item], token: IdempotencyKey | None) -> UsedToken | None:
     """The use of a token, if there is one. Raises Conflict if the token belongs to another request."""
     for one in items:
         found = UsedToken(token.value if token else "", **json.loads(one.value))

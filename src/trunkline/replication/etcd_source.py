@@ -30,7 +30,7 @@ from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import Copy, WriteRequest
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
-from trunkline.store.contract import ClientToken, Recheck, Revision, Write
+from trunkline.store.contract import IdempotencyKey, Recheck, Revision, Write
 from trunkline.store.document_codec import config_of, edit_of
 from trunkline.store.edits import require_store_revision
 from trunkline.store.sqlite import SqliteStore
@@ -97,7 +97,7 @@ class EtcdSource:
         """See Source.earlier_writes. They are deleted when they are in a checkpoint."""
         return ()
 
-    async def written_with(self, token: ClientToken) -> Write | None:
+    async def written_with(self, token: IdempotencyKey) -> Write | None:
         """See Source.written_with."""
         use = await self.shared.use_of(token)
         if use is None:
@@ -160,7 +160,7 @@ class EtcdSource:
         token = request.token
         expected = request.expected
         offer = None
-        known = request.token or ClientToken.of(str(uuid4()), b"")
+        known = request.token or IdempotencyKey.of(str(uuid4()), b"")
         offered = replace(request, token=known) if recheck or expected is None else None
         for attempt in itertools.count():
             head = await self._current_head()

@@ -23,7 +23,7 @@ from trunkline.errors import TrunklineError
 from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_transaction import Item, Range, Transaction
 from trunkline.replication.source import REQUEST, WriteRequest
-from trunkline.store.contract import ClientToken
+from trunkline.store.contract import IdempotencyKey
 
 PART = 1_000_000
 """Maximum bytes of a value. etcd accepts requests of up to 1.5 MB."""
@@ -32,7 +32,7 @@ LARGE = b"#"
 """The first byte of a value that is stored in parts; their id and number follow."""
 
 
-MOST_OFFERED = 100_000
+MAX_OFFERED = 100_000
 """Larger requests are stored in parts: with a write they would exceed the limit of etcd."""
 
 FEW = 10
@@ -121,7 +121,7 @@ def _cut(value: bytes) -> Iterator[bytes]:
 class Offer:
     """A request as it is stored, and its client token."""
 
-    token: ClientToken
+    token: IdempotencyKey
     value: bytes
 
 
@@ -140,7 +140,7 @@ class EtcdOffers:
         with suppress(TrunklineError):
             self._lease = await self._etcd.lease(LASTS)
 
-    def key(self, token: ClientToken) -> str:
+    def key(self, token: IdempotencyKey) -> str:
         """Where a request is stored."""
         return self._values.key(f"requests/{token.value}")
 
@@ -150,9 +150,9 @@ class EtcdOffers:
         if request.token is None or not (is_late or len(request.edits) <= FEW):
             return None
         value = REQUEST.dump_json(request)
-        if len(value) > MOST_OFFERED and not is_late:
+        if len(value) > MAX_OFFERED and not is_late:
             return None
-        return Offer(request.token, await self._values.stored(value, MOST_OFFERED))
+        return Offer(request.token, await self._values.stored(value, MAX_OFFERED))
 
     def placing(self, offer: Offer) -> Transaction | None:
         """Stores the offer, unless it was made already: an old copy of this transaction may arrive late."""

@@ -35,7 +35,7 @@ STATUS_GAP = 0.1
 RETRY_DELAY = 1.0
 """Seconds between attempts while the primary cannot be reached."""
 
-MOST_GAP = 1.0
+MAX_GAP = 1.0
 """The longest time in seconds between two status messages while one of the nodes is behind."""
 
 HEARTBEAT = 5.0
@@ -107,7 +107,7 @@ class Exchange:
         await self._share_table(other.table_since)
         is_settled = not self._members.lagging(self._node.config.revision)
         is_changed = await self._node.wait_for_change(changes, HEARTBEAT if is_settled else self._gap)
-        self._gap = GAP if is_settled or is_changed else min(1.2 * self._gap, MOST_GAP)
+        self._gap = GAP if is_settled or is_changed else min(1.2 * self._gap, MAX_GAP)
         await asyncio.sleep(STATUS_GAP)
 
     async def _send_own_status(self) -> tuple[Member, ...]:

@@ -25,14 +25,14 @@ AT_ONCE = 100
 """Maximum number of writes in one response."""
 
 
-MOST_BYTES = 2_000_000
+MAX_BYTES = 2_000_000
 """Of the documents in one response with writes."""
 
-MOST_CHANGES = 2000
+MAX_CHANGES = 2000
 """Changes in one response with earlier writes."""
 
 
-MOST_TOKENS, FEW_TOKENS = 2000, 20
+MAX_TOKENS, FEW_TOKENS = 2000, 20
 """Client tokens in one response: with documents or writes, and without."""
 
 
@@ -40,7 +40,7 @@ async def copy_of(store: Store) -> Copy:
     """All current documents and the last write."""
     contents = await store.read()
     last = await store.history(limit=1, before=contents.revision + 1)
-    tokens = await store.newest_tokens(MOST_TOKENS) if isinstance(store, SqliteStore | ReplicatedStore) else ()
+    tokens = await store.newest_tokens(MAX_TOKENS) if isinstance(store, SqliteStore | ReplicatedStore) else ()
     return Copy(contents, last[0] if last else None, tokens)
 
 
@@ -50,7 +50,7 @@ async def used_tokens(store: Store, after: Revision, writes: Sequence[Write]) ->
     if not isinstance(store, SqliteStore | ReplicatedStore):
         return ()
     last = writes[-1].revision if writes else after
-    return await store.tokens_between(after, last, MOST_TOKENS if writes else FEW_TOKENS)
+    return await store.tokens_between(after, last, MAX_TOKENS if writes else FEW_TOKENS)
 
 
 async def is_known(store: Store, revision: Revision, digest: str) -> bool:
@@ -66,12 +66,12 @@ async def is_known(store: Store, revision: Revision, digest: str) -> bool:
 
 
 async def earlier_writes(store: Store, before: Revision) -> tuple[Write, ...]:
-    """The last writes before that revision, newest first: at most AT_ONCE, and no more than have MOST_CHANGES and
-    MOST_BYTES in all, unless a single one has more."""
+    """The last writes before that revision, newest first: at most AT_ONCE, and no more than have MAX_CHANGES and
+    MAX_BYTES in all, unless a single one has more."""
     counted = await store.history(limit=AT_ONCE, before=before, changes=1)
     sizes = accumulate(len(one.changes) + one.left_out for one in counted)
-    found = await store.history(limit=max(sum(size <= MOST_CHANGES for size in sizes), 1), before=before)
-    fitting = takewhile(lambda size: size <= MOST_BYTES, accumulate(map(_size_of, found)))
+    found = await store.history(limit=max(sum(size <= MAX_CHANGES for size in sizes), 1), before=before)
+    fitting = takewhile(lambda size: size <= MAX_BYTES, accumulate(map(_size_of, found)))
     return found[: max(len([*fitting]), 1)]
 
 
@@ -87,7 +87,7 @@ def older_source(found: Revision, revision: Revision) -> Conflict:
 
 
 async def next_writes(store: Store, after: Revision) -> tuple[Write, ...]:
-    """The writes after that revision: at most AT_ONCE, and of at most MOST_BYTES unless a single one has more. A slow
+    """The writes after that revision: at most AT_ONCE, and of at most MAX_BYTES unless a single one has more. A slow
     connection then keeps what it has transferred."""
     count = min(await store.revision() - after, AT_ONCE)
     watch: AsyncIterator[Write] = store.watch(after)
@@ -97,7 +97,7 @@ async def next_writes(store: Store, after: Revision) -> tuple[Write, ...]:
         write = await anext(watch)
         write = replace(write, changes=tuple(map(_without_large_before, write.changes)))
         size += _size_of(write)
-        if found and size > MOST_BYTES:
+        if found and size > MAX_BYTES:
             break
         found.append(write)
     return tuple(found)

@@ -19,7 +19,7 @@ from trunkline.replication.source import COPY, REQUEST, WRITES, WRITTEN, Copy, W
 from trunkline.results.nodes import Member
 from trunkline.runtime.destinations import shown_url
 from trunkline.runtime.threads import in_daemon_thread
-from trunkline.store.contract import ClientToken, Recheck, Revision, Write
+from trunkline.store.contract import IdempotencyKey, Recheck, Revision, Write
 
 if TYPE_CHECKING:
     from trunkline.client.http import HttpConnection
@@ -91,7 +91,7 @@ class PrimaryNode:
     async def write(self, request: WriteRequest, recheck: Recheck | None = None) -> Revision:
         """See Source.write. The other node checks the write. The token makes it safe to repeat the request after a
         connection error."""
-        request = replace(request, token=request.token or ClientToken.of(str(uuid4()), b""))
+        request = replace(request, token=request.token or IdempotencyKey.of(str(uuid4()), b""))
         sent: dict[str, Any] = {"content": REQUEST.dump_json(request), "headers": {"Content-Type": "application/json"}}
         return await in_daemon_thread(lambda: self._http.write(int, "POST", "/v1/replication/writes", **sent))
 
@@ -99,7 +99,7 @@ class PrimaryNode:
         """See Source.revision."""
         return await self._request(self._http, REVISION, "GET", "/revision")
 
-    async def written_with(self, token: ClientToken) -> Write | None:
+    async def written_with(self, token: IdempotencyKey) -> Write | None:
         """See Source.written_with."""
         query = {"token": token.value, "digest": token.digest}
         try:
@@ -107,7 +107,7 @@ class PrimaryNode:
         except Conflict:
             if not token.former_digest:
                 raise
-        return await self.written_with(ClientToken(token.value, token.former_digest))
+        return await self.written_with(IdempotencyKey(token.value, token.former_digest))
 
     async def earlier_writes(self, before: Revision) -> tuple[Write, ...]:
         """See Source.earlier_writes."""

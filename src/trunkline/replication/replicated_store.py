@@ -24,8 +24,8 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.replication.source import Copy, Source, WriteRequest, digest_of
 from trunkline.runtime.deadline import deadline
 from trunkline.runtime.logs import log
-from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
-from trunkline.store.contract import ClientToken, Edit, Recheck, Revision, UsedToken, Write
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
+from trunkline.store.contract import Edit, IdempotencyKey, Recheck, Revision, UsedToken, Write
 from trunkline.store.edits import require_distinct
 from trunkline.store.json_object import JsonObject, encode
 from trunkline.store.sqlite import KnownWrites, SqliteStore
@@ -123,11 +123,11 @@ class ReplicatedStore:
         why: str,
         at: float,
         expected: Revision | None = None,
-        token: ClientToken | None = None,
+        token: IdempotencyKey | None = None,
         recheck: Recheck | None = None,
     ) -> Revision:
         """See Store.write. Raises StoreNotWritable while the source accepts no writes."""
-        is_large = work_for(edits) > MOST_IN_LOOP
+        is_large = work_for(edits) > MAX_OBJECTS_IN_LOOP
         async with self._deadline(LARGE_WRITE_TIMEOUT if is_large else WRITE_TIMEOUT):
             await self.writable.wait()
             source = self._writes_to()
@@ -141,7 +141,7 @@ class ReplicatedStore:
         await self.wait_until_copied(revision)
         return revision
 
-    async def written_with(self, token: ClientToken) -> Write | None:
+    async def written_with(self, token: IdempotencyKey) -> Write | None:
         """See Store.written_with."""
         source = self._writes_to()
         async with self._deadline(WRITE_TIMEOUT):

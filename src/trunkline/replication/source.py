@@ -10,7 +10,7 @@ from typing import Protocol
 from pydantic import TypeAdapter
 
 from trunkline.reasons.reason import Reason
-from trunkline.store.contract import ClientToken, Contents, Edit, Recheck, Revision, UsedToken, Write
+from trunkline.store.contract import Contents, Edit, IdempotencyKey, Recheck, Revision, UsedToken, Write
 from trunkline.store.json_object import encode, quoted
 
 
@@ -47,7 +47,7 @@ class WriteRequest:
     why: str
     at: float
     expected: Revision | None
-    token: ClientToken | None
+    token: IdempotencyKey | None
     rechecked: bool = False
 
 
@@ -81,7 +81,7 @@ class Source(Protocol):
         """See Store.write."""
         ...
 
-    async def written_with(self, token: ClientToken) -> Write | None:
+    async def written_with(self, token: IdempotencyKey) -> Write | None:
         """See Store.written_with."""
         ...
 

@@ -24,7 +24,7 @@ from trunkline.store.json_object import fields_of
 PREFIX = "unreplicated-"
 SUFFIX = ".yaml"
 
-MOST_OF_ITS_OWN = 100
+MAX_OWN_REVISIONS = 100
 """Writes that a new primary may have made before its promotion, and that no other node has."""
 
 ENTRY = "# revision "
@@ -55,7 +55,7 @@ async def _not_in_common(
     backup, and have made some writes before it was promoted. Raises Conflict if these are too many."""
     found = deque(writes)
     before = [last]
-    while before and len(found) < len(writes) + MOST_OF_ITS_OWN:
+    while before and len(found) < len(writes) + MAX_OWN_REVISIONS:
         try:
             await primary.require_write(before[0].revision, digest_of(before[0]))
         except Conflict:

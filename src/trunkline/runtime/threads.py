@@ -24,7 +24,7 @@ several times."""
 LOWEST = 19
 """See nice(1). On Linux each thread has a priority of its own."""
 
-MOST_IN_LOOP = 64
+MAX_OBJECTS_IN_LOOP = 64
 """Up to this many access domains or other documents are processed in the event loop."""
 
 LONGEST_WAIT = 20.0
@@ -45,7 +45,7 @@ T = TypeVar("T")
 
 async def off_loop(work: Callable[[], T], count: int) -> T:
     """Runs `work` in a thread if it processes many documents, so that it does not delay health checks."""
-    return await asyncio.to_thread(work) if count > MOST_IN_LOOP else work()
+    return await asyncio.to_thread(work) if count > MAX_OBJECTS_IN_LOOP else work()
 
 
 async def repeat(look: Callable[[], Awaitable[None]], interval: float) -> None:

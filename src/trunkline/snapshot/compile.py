@@ -38,7 +38,7 @@ from trunkline.steering.choice import Choice, ChosenPool, Draw
 from trunkline.steering.choose import active_member, choose_for_each, configured_lines, ranking_of, split_lines
 from trunkline.steering.client_groups import LineUse, LocationLines, depends_on_locations, location_lines
 
-MOST_PASSING_VIEWS = 256
+MAX_PASSING_VIEWS = 256
 
 MAX_CACHED_GROUPINGS = 4096
 
@@ -192,7 +192,7 @@ class Compiler:
     @cached_property
     def _passing_views(self) -> Callable[[frozenset[str]], Views]:
         """The views for lines that matter because of health. These change, so few are kept."""
-        return lru_cache(MOST_PASSING_VIEWS)(partial(Views.of, self.table))
+        return lru_cache(MAX_PASSING_VIEWS)(partial(Views.of, self.table))
 
     @cached_property
     def _grouping(self) -> Callable[[LineUse], Grouping]:

@@ -34,15 +34,15 @@ from trunkline.snapshot.dead_ends import causes, find_dead_ends
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose_for_each
 
-MOST_EXAMPLES, MOST_CHANGES = 5, 10
+MAX_EXAMPLES, MAX_CHANGES = 5, 10
 """Maximum number of access domains and of changes that are listed for each incident."""
 
-MOST_GROUPS = 1000
+MAX_GROUPS = 1000
 """Number of groups of access domains with the same settings that are examined, the largest first: to determine what
 clients would get otherwise takes about 0.4 ms for each. In the other groups, all access domains that use the address
 count as affected."""
 
-MOST_SHOWN = 3
+MAX_SHOWN = 3
 """Maximum number of changes, lines and addresses in a sentence."""
 
 ANY = "any"
@@ -76,7 +76,7 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
         keys = dead_ends.users[name]
         unavailable = sum(not dead_ends.access_domains[key].available for key in keys)
         addresses[name] = _Cause("down", reason)
-        of_addresses[name] = Effect(len(keys), unavailable, nsmallest(MOST_EXAMPLES, keys))
+        of_addresses[name] = Effect(len(keys), unavailable, nsmallest(MAX_EXAMPLES, keys))
     found = [
         *(_incident("address", name, cause, of_addresses[name], config) for name, cause in addresses.items()),
         *(_incident("pool", name, cause, of_pools[name], config) for name, cause in pools.items()),
@@ -171,7 +171,7 @@ def _incident(kind: str, name: str, cause: _Cause, effect: Effect, config: Confi
 @dataclass
 class Effect:
     """Adds up the effect of one cause; see Incident. `counts` has the number of access domains with each change.
-    `unexamined` access domains are in none of them: see MOST_GROUPS."""
+    `unexamined` access domains are in none of them: see MAX_GROUPS."""
 
     access_domains: int = 0
     unavailable: int = 0
@@ -186,14 +186,14 @@ class Effect:
         self.access_domains += count
         self.unavailable += 0 if available else count
         self.unexamined += 0 if examined else count
-        self.examples = nsmallest(MOST_EXAMPLES, [*self.examples, *group.examples])
+        self.examples = nsmallest(MAX_EXAMPLES, [*self.examples, *group.examples])
         self.counts.update(dict.fromkeys(changes, count))
 
     @property
     def changes(self) -> tuple[AnswerEffect, ...]:
         """The most frequent changes."""
         ordered = sorted(self.counts.items(), key=lambda one: (-one[1], one[0]))
-        return tuple(AnswerEffect(*change, count) for change, count in ordered[:MOST_CHANGES])
+        return tuple(AnswerEffect(*change, count) for change, count in ordered[:MAX_CHANGES])
 
     @property
     def reason(self) -> Reason:
@@ -201,7 +201,7 @@ class Effect:
         if not self.access_domains:
             return Reason("effect_none" if self.is_used else "effect_unused")
         examined = self.access_domains - self.unexamined
-        shown = tuple(_change_reason(one, examined) for one in self.changes[:MOST_SHOWN])
+        shown = tuple(_change_reason(one, examined) for one in self.changes[:MAX_SHOWN])
         count = self.access_domains
         changes = shown or None
         more = len(self.counts) - len(shown) or None
@@ -212,8 +212,8 @@ class Effect:
 
 def _change_reason(change: AnswerEffect, affected: int) -> Reason:
     code = "all" if change.lines == (ANY,) else "clients"
-    after = change.after[:MOST_SHOWN]
-    lines = change.lines[:MOST_SHOWN]
+    after = change.after[:MAX_SHOWN]
+    lines = change.lines[:MAX_SHOWN]
     return Reason(
         f"{code}_{'still' if change.before == change.after else 'now'}_get",
         lines=None if code == "all" else lines,
@@ -240,7 +240,7 @@ class _Group:
 
     @cached_property
     def examples(self) -> list[str]:
-        return nsmallest(MOST_EXAMPLES, self.keys)
+        return nsmallest(MAX_EXAMPLES, self.keys)
 
 
 class EffectFinder:
@@ -261,7 +261,7 @@ class EffectFinder:
         concerned = {pool for name in self._down for pool in config.pools_of_address.get(name, ())}
         for number, group in enumerate(self._groups(concerned | empty)):
             is_available = any(self._availability.pools[ref.pool].anywhere.available for ref in group.domain.pools)
-            examined = number < MOST_GROUPS
+            examined = number < MAX_GROUPS
             for name, changes in self._changes(group, is_available, is_detailed=examined).items():
                 addresses[name].add(group, changes, available=is_available, examined=examined)
             for name in empty.intersection(ref.pool for ref in group.domain.pools):

@@ -84,7 +84,7 @@ class Write:
 
 
 @dataclass(frozen=True, slots=True)
-class ClientToken:
+class IdempotencyKey:
     """A client's key for a write, so that a repeated request is executed once.
 
     `value` is 1 to 64 printable ASCII characters; `digest` identifies the content of the request.
@@ -199,7 +199,7 @@ class Store(Protocol):
         why: str,
         at: float,
         expected: Revision | None = None,
-        token: ClientToken | None = None,
+        token: IdempotencyKey | None = None,
         recheck: Recheck | None = None,
     ) -> Revision:
         """Makes all edits or none. Returns the revision of the store once the write is durable.
@@ -215,7 +215,7 @@ class Store(Protocol):
         """
         ...
 
-    async def written_with(self, token: ClientToken) -> Write | None:
+    async def written_with(self, token: IdempotencyKey) -> Write | None:
         """The write with this token, without changes if it had no effect; None if there is none.
 
         Raises Conflict if the token belongs to another request. Tokens are pruned with the history.

@@ -65,7 +65,7 @@ class SqliteStore:
         """Number of requested writes. What was found after the last one is still true, because no other process writes
         to the file."""
         self._last: tuple[int, contract.Revision] = -1, 0
-        self._unused: tuple[int, contract.ClientToken | None] = -1, None
+        self._unused: tuple[int, contract.IdempotencyKey | None] = -1, None
         self._work_began = math.inf
         """When the thread began its present work, in monotonic time; infinite while it is idle."""
 
@@ -111,7 +111,7 @@ class SqliteStore:
         why: str,
         at: float,
         expected: contract.Revision | None = None,
-        token: contract.ClientToken | None = None,
+        token: contract.IdempotencyKey | None = None,
         recheck: contract.Recheck | None = None,
     ) -> contract.Revision:
         """See Store.write."""
@@ -127,7 +127,7 @@ class SqliteStore:
         edits: Sequence[contract.Edit],
         account: tuple[float, str, str],
         expected: contract.Revision | None,
-        token: contract.ClientToken | None,
+        token: contract.IdempotencyKey | None,
         copied: Sequence[contract.UsedToken],
     ) -> contract.Revision:
         loop = asyncio.get_running_loop()
@@ -155,7 +155,7 @@ class SqliteStore:
         before: contract.Revision,
         edits: Sequence[contract.Edit],
         account: tuple[float, str, str],
-        token: contract.ClientToken | None,
+        token: contract.IdempotencyKey | None,
         copied: Sequence[contract.UsedToken],
     ) -> tuple[contract.Revision, tuple[contract.StoredChange, ...]]:
         changes: tuple[contract.StoredChange, ...] = ()
@@ -266,7 +266,7 @@ class SqliteStore:
         of_changes = {"kind = ?": kind, "key = ?": key, "instr(lower(key), lower(?))": contains}
         return await self._run(lambda: sqlite_history.newest(self._connection, of_writes, of_changes, limit, changes))
 
-    async def written_with(self, token: contract.ClientToken) -> contract.Write | None:
+    async def written_with(self, token: contract.IdempotencyKey) -> contract.Write | None:
         """See Store.written_with."""
         requested = self._requested
         if self._unused == (requested, token):

@@ -213,7 +213,7 @@ def _entries_of(change: contract.StoredChange) -> tuple[str | None, str | None]:
     return entries_of(before, after, replaced_by(before, after))
 
 
-def used(connection: sqlite3.Connection, token: contract.ClientToken) -> contract.UsedToken | None:
+def used(connection: sqlite3.Connection, token: contract.IdempotencyKey) -> contract.UsedToken | None:
     """The write with that token; raises Conflict if it belongs to another request."""
     row = connection.execute(f"SELECT {_TOKEN} FROM client_tokens WHERE value = ?", (token.value,)).fetchone()
     if row is None:
@@ -253,7 +253,7 @@ def _used_token(row: Sequence[Any]) -> contract.UsedToken:
     return contract.UsedToken(value, digest, revision, bool(made), *account)
 
 
-def written_with(connection: sqlite3.Connection, token: contract.ClientToken) -> contract.Write | None:
+def written_with(connection: sqlite3.Connection, token: contract.IdempotencyKey) -> contract.Write | None:
     """See Store.written_with."""
     use = used(connection, token)
     if use is None:

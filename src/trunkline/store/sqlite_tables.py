@@ -56,7 +56,7 @@ INDEXES: Iterable[str] = (
 UPGRADES: Mapping[int, Iterable[str]] = {1: _LOGS_AND_TOKENS}
 """The statements that upgrade tables of that version to the next."""
 
-MOST_VALUES = 999
+MAX_VALUES = 999
 """Every version of SQLite allows so many variables in a statement."""
 
 _WANTED = """(VALUES {}) AS wanted CROSS JOIN documents
@@ -91,5 +91,5 @@ def _parts(rows: Iterable[Sequence[object]]) -> Iterator[tuple[str, list[object]
     rows = iter(rows)
     for first in rows:
         row = f"({', '.join('?' * len(first))})"
-        part = [first, *islice(rows, MOST_VALUES // len(first) - 1)]
+        part = [first, *islice(rows, MAX_VALUES // len(first) - 1)]
         yield ", ".join([row] * len(part)), [*chain.from_iterable(part)]

@@ -43,7 +43,7 @@ START_TIMEOUT = 60.0
 CATCH_UP = 30.0
 """Seconds after which all nodes must be alike once nothing fails any more."""
 
-MOST_EXCUSED = 0.75
+MAX_EXCUSED = 0.75
 """The part of a moment that does not count if the node waited for a processor in it: on a machine that is busy all the
 time limits are four times as long, and not without end."""
 
@@ -253,7 +253,7 @@ class Bed:
     def _excused(self, site: Site) -> list[Interruption]:
         """When a node could not know better, or had to wait for a processor."""
         down = self._down[site.number]
-        waiting = [replace(one, seconds=MOST_EXCUSED * one.seconds) for one in site.node.interruptions]
+        waiting = [replace(one, seconds=MAX_EXCUSED * one.seconds) for one in site.node.interruptions]
         old = outvoted(self._presence.silences(site.number), REPORTS_LAST, [one.ends for one in down])
         return [*self._servers.interruptions, *waiting, *down, *old]
 

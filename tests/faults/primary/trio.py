@@ -14,7 +14,7 @@ from typing import Any
 import dns.message
 import dns.query
 
-from faults.cluster.bed import DETECTION, MOST_EXCUSED, REPORTS_LAST
+from faults.cluster.bed import DETECTION, MAX_EXCUSED, REPORTS_LAST
 from faults.cluster.network import BED, Network, access_address, cluster_address, inside
 from faults.cluster.silent_failures import DeadAnswer, StatusWatch, dead_answers
 from faults.testbed.clock import Clock, library
@@ -118,7 +118,7 @@ class Trio:
 
     def dead_answers(self, number: int) -> list[DeadAnswer]:
         """The readings of a node's status, since the start, that have to report a problem."""
-        waiting = [replace(one, seconds=MOST_EXCUSED * one.seconds) for one in self.nodes[number].interruptions]
+        waiting = [replace(one, seconds=MAX_EXCUSED * one.seconds) for one in self.nodes[number].interruptions]
         lost_time = LostTime([*waiting, *self.servers.interruptions])
         readings = [*self._statuses[number].readings]
         return dead_answers(self.servers.periods, self._queries[number].answers, readings, DOCUMENTED, lost_time)

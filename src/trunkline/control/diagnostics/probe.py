@@ -43,7 +43,7 @@ TIMEOUT = 1.0
 GAP = 0.05
 """Seconds between two queries."""
 
-MOST_ZONES = 8
+MAX_ZONES = 8
 """Maximum number of zones that are asked for in turn."""
 
 UNKNOWN_CLIENT = "192.0.2.1"
@@ -161,7 +161,7 @@ async def query_self(node: Node) -> str:
     attempt = 0
     ends = monotonic() + TIMEOUT
     while True:
-        zones = nsmallest(MOST_ZONES, node.publisher.compiled.snapshot.zones)
+        zones = nsmallest(MAX_ZONES, node.publisher.compiled.snapshot.zones)
         zone = dns.name.from_wire(zones[attempt % len(zones)], 0)[0] if zones else dns.name.root
         query = dns.message.make_query(zone, "SOA")
         try:

@@ -16,7 +16,7 @@ from trunkline.runtime.supervise import note_internal_error
 AT_ONCE = 64
 """Requests over UDP that are answered at the same time. Further ones are ignored, and their clients send them again."""
 
-MOST, MOST_PER_CLIENT = 64, 16
+MOST, MAX_PER_CLIENT = 64, 16
 """The largest number of connections, and of those from one address."""
 
 SEND_TIMEOUT = 30.0
@@ -143,7 +143,7 @@ class Connections:
         """Returns False if all connections are in use."""
         of_client = {task for task, one in self._clients.items() if one == client}
         among: Container[asyncio.Task[None] | None]
-        if len(of_client) >= MOST_PER_CLIENT:
+        if len(of_client) >= MAX_PER_CLIENT:
             among = of_client
         elif len(self._clients) >= MOST:
             among = self._clients

@@ -37,7 +37,7 @@ from trunkline.errors import DocumentError, Problem, TrunklineError
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult
 from trunkline.runtime.logs import LogLimit, log
-from trunkline.store.contract import ClientToken
+from trunkline.store.contract import IdempotencyKey
 from trunkline.store.document_codec import edit_of
 
 REMEDIES = {
@@ -116,7 +116,7 @@ async def _write(node: Node, name: str, message: bytes, key: str, client: str, n
     A message that arrives again gets the first result: clients repeat those that are not answered soon.
     """
     update = read_update(message)
-    token = ClientToken.of(f"update {hashlib.sha256(message).hexdigest()[:48]}", message)
+    token = IdempotencyKey.of(f"update {hashlib.sha256(message).hexdigest()[:48]}", message)
 
     async def attempt() -> ApplyResult:
         if first := await node.store.written_with(token):

@@ -40,7 +40,7 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
 from trunkline.runtime.threads import off_loop
-from trunkline.store.contract import ClientToken, Edit
+from trunkline.store.contract import Edit, IdempotencyKey
 from trunkline.store.document_codec import edit_of
 
 WITHIN = 0.6
@@ -55,7 +55,7 @@ async def apply(
     why: str,
     prune: bool = False,
     expected: int | None = None,
-    token: ClientToken | None = None,
+    token: IdempotencyKey | None = None,
 ) -> ApplyResult:
     """Creates or replaces these documents in one write. `prune` deletes all others, except overrides.
 
@@ -94,7 +94,7 @@ async def put(
     by: Holder,
     why: str,
     expected: int | None = None,
-    token: ClientToken | None = None,
+    token: IdempotencyKey | None = None,
 ) -> ApplyResult:
     """Creates or replaces one document. `expected` is the document's revision, 0 if it must not exist."""
     documents = await read_ahead(node, [document])
@@ -121,7 +121,7 @@ async def delete(
     by: Holder,
     why: str,
     expected: int | None = None,
-    token: ClientToken | None = None,
+    token: IdempotencyKey | None = None,
 ) -> ApplyResult:
     """Deletes one document, an address with its override. Raises NotFound, or StillReferenced with the documents that
     refer to it."""
@@ -138,7 +138,7 @@ async def delete(
 
 
 async def delete_dynamic_records(
-    node: Node, name: str, type_: str | None = None, *, by: Holder, why: str, token: ClientToken | None = None
+    node: Node, name: str, type_: str | None = None, *, by: Holder, why: str, token: IdempotencyKey | None = None
 ) -> ApplyResult:
     """Deletes the records of a name that came from dynamic updates, such as those that a tool has forgotten, or only
     one type of them. Raises NotFound if there are none."""

@@ -26,8 +26,8 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Parameter, Reason, reason_of
 from trunkline.results.documents import ApplyResult, DocumentChange
 from trunkline.results.security import Holder
-from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
-from trunkline.store.contract import ClientToken, Edit, Revision
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
+from trunkline.store.contract import Edit, IdempotencyKey, Revision
 from trunkline.store.document_codec import edit_of
 
 PUBLISH_WITHIN = 10.0
@@ -37,7 +37,7 @@ MAX_NAMED = 10
 """Documents that an error message names; of the others it gives the number."""
 
 
-async def recorded_result(node: Node, token: ClientToken | None) -> ApplyResult | None:
+async def recorded_result(node: Node, token: IdempotencyKey | None) -> ApplyResult | None:
     """The result of an earlier request with this client token; None if there was none. The caller holds `node.writing`.
 
     Waits first until this node has read all earlier writes, also those made at other nodes. Call this before all other
@@ -61,7 +61,7 @@ async def commit(
     *,
     by: Holder,
     why: str,
-    token: ClientToken | None,
+    token: IdempotencyKey | None,
     expected: Revision | None = None,
 ) -> ApplyResult:
     """Writes a change, which `published` completes. `change` has all documents before it, and as they will be.
@@ -78,7 +78,7 @@ async def commit(
     candidate, edits = await off_loop(partial(with_notes, before, candidate, edits), size)
     # Warnings about a few documents must not delay them. Those about many are found before the node begins to check new
     # servers, which would make the search several times as slow.
-    found = await warnings(node, candidate, changes) if len(changes) > MOST_IN_LOOP else ()
+    found = await warnings(node, candidate, changes) if len(changes) > MAX_OBJECTS_IN_LOOP else ()
     edits = await off_loop(partial(with_stored_revisions, edits, before), size)
     recheck = partial(check_again, node, edits) if expected is None else None
     del before
@@ -99,7 +99,7 @@ async def published(node: Node, result: ApplyResult) -> ApplyResult:
     is_published = result.published or (
         node.ready and await node.wait_for_revision(result.revision, within=PUBLISH_WITHIN)
     )
-    found = await warnings(node, node.config, result.documents) if len(result.documents) <= MOST_IN_LOOP else ()
+    found = await warnings(node, node.config, result.documents) if len(result.documents) <= MAX_OBJECTS_IN_LOOP else ()
     return replace(result, published=is_published, warnings=(*result.warnings, *found))
 
 

@@ -19,7 +19,7 @@ from trunkline.errors import Conflict, TrunklineError, WriteTimeout
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
-from trunkline.store.contract import ClientToken, Edit, Revision
+from trunkline.store.contract import Edit, IdempotencyKey, Revision
 from trunkline.store.document_codec import edit_of
 
 ATTEMPTS = 20
@@ -39,7 +39,7 @@ def no_condition(_: Config) -> bool:
 
 async def change(
     node: Node,
-    token: ClientToken | None,
+    token: IdempotencyKey | None,
     attempt: Attempt,
     is_expected: Condition = no_condition,
     *,
@@ -62,7 +62,7 @@ async def change_to(
     by: Holder,
     why: str,
     expected: Revision | None = None,
-    token: ClientToken | None = None,
+    token: IdempotencyKey | None = None,
     of_all: bool = False,
 ) -> ApplyResult:
     """Writes what `derive` makes of the documents; see `change`. `expected` is the revision of the store."""
@@ -89,7 +89,7 @@ def _edits(present: Config, candidate: Config) -> list[Edit]:
 
 async def stored_change(
     node: Node,
-    token: ClientToken | None,
+    token: IdempotencyKey | None,
     attempt: Attempt,
     is_expected: Condition = no_condition,
     *,
@@ -103,7 +103,7 @@ async def stored_change(
 
 
 async def prepared(
-    node: Node, token: ClientToken | None, attempt: Attempt, is_expected: Condition = no_condition
+    node: Node, token: IdempotencyKey | None, attempt: Attempt, is_expected: Condition = no_condition
 ) -> ApplyResult:
     """The same for an `attempt` that reads `node.config` to prepare a change, and then makes it by `change`."""
     return await _on_newest(node, attempt, lambda: wait_for_recorded_result(node, token), is_expected)
@@ -124,7 +124,7 @@ async def read_ahead(node: Node, documents: Sequence[Document]) -> Sequence[Docu
     return await asyncio.to_thread(lambda: [read(one) if isinstance(one, Zone) else one for one in documents])
 
 
-async def wait_for_recorded_result(node: Node, token: ClientToken | None) -> ApplyResult | None:
+async def wait_for_recorded_result(node: Node, token: IdempotencyKey | None) -> ApplyResult | None:
     """As `recorded_result`, for callers that do not hold `node.writing`."""
     async with node.writing:
         first = await recorded_result(node, token)
@@ -132,7 +132,13 @@ async def wait_for_recorded_result(node: Node, token: ClientToken | None) -> App
 
 
 async def write_internal(
-    node: Node, make: Callable[[Config], Edit], *, by: str, why: str, token: ClientToken | None, published: bool = True
+    node: Node,
+    make: Callable[[Config], Edit],
+    *,
+    by: str,
+    why: str,
+    token: IdempotencyKey | None,
+    published: bool = True,
 ) -> Revision:
     """Writes a document that no file has, such as a token. Returns its revision when the answers follow, or without
     `published` when this node has it. `make` gets the present documents, in a thread."""

@@ -27,7 +27,7 @@ from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Conflict, Problem
 from trunkline.lines.catalogue import published_codes
 from trunkline.node.node import Node
-from trunkline.runtime.threads import MOST_IN_LOOP, off_loop
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
 from trunkline.store.contract import Edit, Revision, StoredChange
 from trunkline.store.document_codec import document_of
 from trunkline.store.edits import require_document_revision
@@ -93,7 +93,7 @@ async def check_again(node: Node, edits: Sequence[Edit], revision: Revision) -> 
 
 def work_for(changed: Sequence[Edit | Document | StoredChange]) -> int:
     """The number of documents, for `off_loop`. A zone may be large, so it counts as many."""
-    return MOST_IN_LOOP + 1 if any(one.kind == Zone.kind for one in changed) else len(changed)
+    return MAX_OBJECTS_IN_LOOP + 1 if any(one.kind == Zone.kind for one in changed) else len(changed)
 
 
 def _refuse_misfits(edits: Sequence[Edit], present: Config) -> None:

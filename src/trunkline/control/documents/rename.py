@@ -16,7 +16,7 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
-from trunkline.store.contract import ClientToken, Edit, Revision
+from trunkline.store.contract import Edit, IdempotencyKey, Revision
 from trunkline.store.document_codec import edit_of
 
 
@@ -29,7 +29,7 @@ async def rename(
     why: str = "",
     document_revision: Revision | None = None,
     expected: Revision | None = None,
-    token: ClientToken | None = None,
+    token: IdempotencyKey | None = None,
 ) -> ApplyResult:
     """Renames one document. `document_revision` is its own expected revision, `expected` that of the store.
 

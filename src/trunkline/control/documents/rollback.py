@@ -15,7 +15,7 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
-from trunkline.store.contract import ClientToken, Revision
+from trunkline.store.contract import IdempotencyKey, Revision
 from trunkline.store.document_codec import config_of
 
 
@@ -44,7 +44,7 @@ async def rollback(
     by: Holder,
     why: str,
     expected: Revision | None = None,
-    token: ClientToken | None = None,
+    token: IdempotencyKey | None = None,
 ) -> ApplyResult:
     """Restores every document of that revision in one write, and deletes those created since.
 

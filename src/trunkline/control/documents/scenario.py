@@ -20,7 +20,7 @@ from trunkline.results.documents import ApplyResult
 from trunkline.results.security import Holder
 from trunkline.scenarios.presets import next_steps
 from trunkline.scenarios.scenario import Scenario, ServerScenario
-from trunkline.store.contract import ClientToken
+from trunkline.store.contract import IdempotencyKey
 from trunkline.store.document_codec import edit_of
 
 
@@ -35,7 +35,7 @@ class SetUp:
 
 
 async def set_up(
-    node: Node, scenario: Scenario, *, by: Holder, why: str = "", token: ClientToken | None = None
+    node: Node, scenario: Scenario, *, by: Holder, why: str = "", token: IdempotencyKey | None = None
 ) -> SetUp:
     """Writes all documents or none. Raises DocumentError with every document that exists already."""
 
