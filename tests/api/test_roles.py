@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack
+from dataclasses import replace
 from typing import Any
 
 import httpx
@@ -258,8 +259,18 @@ def test_a_viewer_can_preview_but_not_create_a_scenario(gtm: Client, viewer: Cli
 
 
 def test_a_token_shows_its_own_role(gtm: Client, viewer: Client) -> None:
-    assert gtm.me() == Holder("local", Role.ADMIN)
-    assert viewer.me() == Holder("viewer", Role.VIEWER)
+    assert replace(gtm.me(), permissions=None) == Holder("local", Role.ADMIN)
+    assert replace(viewer.me(), permissions=None) == Holder("viewer", Role.VIEWER)
+
+
+def test_a_token_shows_what_it_may_do(gtm: Client, viewer: Client) -> None:
+    of_admin = gtm.me().permissions
+    of_viewer = viewer.me().permissions
+    assert of_admin and of_viewer
+    assert set(of_admin.writable_kinds) == set(SECTION_OF)
+    assert of_viewer.writable_kinds == ()
+    assert {"GET /status", "POST /logins"} <= set(of_viewer.routes) < set(of_admin.routes)
+    assert {"POST /apply", "DELETE /tokens/{name}"} <= set(of_admin.routes) - set(of_viewer.routes)
 
 
 def test_tokens_without_a_role_are_admins(gtm: Client) -> None:

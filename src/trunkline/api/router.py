@@ -5,13 +5,13 @@ A misspelled filter must not return everything, so an unknown parameter is an er
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from typing import Annotated, Any, TypeVar
 
 from fastapi import APIRouter, Depends, Query, Request
 from fastapi.dependencies.models import Dependant
 from fastapi.routing import APIRoute
-from starlette.routing import compile_path
+from starlette.routing import BaseRoute, compile_path
 
 from trunkline.api.access import Caller
 from trunkline.api.errors import ERROR_RESPONSES
@@ -79,6 +79,16 @@ class V1Router(APIRouter):
         )
 
 
+def allowed_routes(routes: Iterable[BaseRoute], role: Role) -> tuple[str, ...]:
+    """The routes under /v1 that the role may use, each as method and path, such as "GET /status"."""
+    allowed = []
+    for route in routes:
+        if isinstance(route, LateRoute) and role in route.roles:
+            path = route.path_format.removeprefix(PREFIX)
+            allowed += [f"{method} {path}" for method in route.methods or ()]
+    return tuple(allowed)
+
+
 def schema_reference(model: type) -> dict[str, str]:
     """The schema of a type that OpenAPI has already, because it is that of a response."""
     return {"$ref": f"#/components/schemas/{model.__name__}"}
@@ -105,6 +115,8 @@ class LateRoute(APIRoute):
         self.methods = set(options["methods"] or ["GET"])
         self.include_in_schema: bool = options["include_in_schema"]
         self.path_regex, self.path_format, self.param_convertors = compile_path(path)
+        extra = options["openapi_extra"] or {}
+        self.roles: list[Role] = extra.get("x-roles", [])
 
     def __getattr__(self, name: str) -> Any:
         """Called for an attribute that is not set, so before the route is built."""

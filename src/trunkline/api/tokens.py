@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Container
+from dataclasses import replace
 from typing import Any
 
 from fastapi import Request, Response
@@ -13,16 +14,17 @@ from trunkline.api.access import Caller, CallerName, ThisNode
 from trunkline.api.bodies import read_json
 from trunkline.api.errors import client_address
 from trunkline.api.headers import IdempotencyKeyHeader
-from trunkline.api.router import JSON, Schemas, V1Router
-from trunkline.control.roles import ADMINS, ALL, VIEWERS
+from trunkline.api.router import JSON, Schemas, V1Router, allowed_routes
+from trunkline.control.roles import ADMINS, ALL, VIEWERS, writers
 from trunkline.control.tokens import create_token, list_tokens, revoke_token
 from trunkline.documents.check import invisible_characters
 from trunkline.documents.document import Name, Part
+from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.reading.read import read_document
 from trunkline.documents.token import Role
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
-from trunkline.results.security import Holder, MadeToken, TokenInfo
+from trunkline.results.security import Holder, MadeToken, Permissions, TokenInfo
 
 router = V1Router("tokens")
 
@@ -48,9 +50,11 @@ def _body() -> Schemas:
 
 
 @router.add("GET /me", ALL, "The caller's token")
-async def read_me(caller: Caller) -> Holder:
-    """The token's name, its role, and when it expires."""
-    return caller
+async def read_me(request: Request, caller: Caller) -> Holder:
+    """The token's name, its role, when it expires, and what it may do."""
+    kinds = tuple(kind for kind in SECTION_OF if caller.role in writers(kind))
+    routes = allowed_routes(request.app.routes, caller.role)
+    return replace(caller, permissions=Permissions(kinds, routes))
 
 
 @router.add("POST /logins", VIEWERS, "Record a login to the console", status_code=204, response_class=Response)

@@ -91,11 +91,22 @@ class MadeToken:
 
 
 @dataclass(frozen=True)
+class Permissions:
+    """What a role may do: the kinds of objects that it may write, and the routes under /v1 that it may use, each as
+    method and path, such as "DELETE /tokens/{name}"."""
+
+    writable_kinds: tuple[str, ...] = ()
+    routes: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
 class Holder:
     """Who sends a request: the name of the token, its role, and when it expires (seconds since the epoch; None is
-    never). `place` is the only location that it may report for, if there is one."""
+    never). `place` is the only location that it may report for, if there is one. `permissions` are those of the
+    role; older nodes do not send them."""
 
     name: str
     role: Role
     expires: float | None = None
     place: str | None = None
+    permissions: Permissions | None = None
