@@ -74,22 +74,22 @@ test-load: install
 
 SHORT ?=
 faults: install ## test a node with failures of the disk, store, clock, network and others (needs root); SHORT=1: for two minutes
-	PYTHONPATH=tests $(BIN)/python -m faults $(if $(SHORT),--short)
+	$(BIN)/python -m tests.faults $(if $(SHORT),--short)
 
 SECONDS_LONG ?= 3600
 SEED ?= 0
 cluster-faults: install ## test a primary with replicas, and three nodes over etcd with random failures for SECONDS_LONG (needs root); SHORT=1: for two minutes, SEED=: those of one run again
-	PYTHONPATH=tests $(BIN)/python -m faults.primary --seed $(SEED) & primary=$$!; \
-	PYTHONPATH=tests $(BIN)/python -m faults.cluster --seed $(SEED) $(if $(SHORT),,--seconds $(SECONDS_LONG)); \
+	$(BIN)/python -m tests.faults.primary --seed $(SEED) & primary=$$!; \
+	$(BIN)/python -m tests.faults.cluster --seed $(SEED) $(if $(SHORT),,--seconds $(SECONDS_LONG)); \
 	equal=$$?; wait $$primary && exit $$equal
 
 SAMPLES ?= 50
 test-carriers: install ## test health by line with real packets, in SAMPLES random combinations of broken paths; SEED=: those of one run again
-	PYTHONPATH=tests:examples/carriers $(BIN)/python -m carriers --samples $(SAMPLES) --seed $(SEED)
+	PYTHONPATH=examples/carriers $(BIN)/python -m tests.carriers --samples $(SAMPLES) --seed $(SEED)
 
 CHANGES ?= 300
 secondaries: install ## compare BIND, Knot DNS, NSD and PowerDNS with a node that they copy zones from, through CHANGES random changes; SEED=: those of one run again
-	PYTHONPATH=tests:tests/stories $(BIN)/python -m secondaries --seed $(SEED) --changes $(CHANGES)
+	$(BIN)/python -m tests.secondaries --seed $(SEED) --changes $(CHANGES)
 
 check: lint types ## run the checks that CI runs before the tests: format, lint, types, layers
 

@@ -21,10 +21,10 @@ from pathlib import Path
 
 from control_plane.workload import SHARING, write_workload
 from dns_client import encode
-from late_checks_node import MEASURED, RECORD
-
 from documents import CLIENTS, name_of
+from late_checks_node import MEASURED, RECORD
 from node import Node, print_row, wait_for, web_server
+
 from trunkline.results.status import AddressStatus
 
 ADDRESSES = 2000

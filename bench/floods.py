@@ -14,9 +14,8 @@ import threading
 from collections.abc import Mapping
 from pathlib import Path
 
-from well_behaved_clients import TIMEOUT, Clients
-
 from node import Node, print_row, wait_for
+from well_behaved_clients import TIMEOUT, Clients
 
 NAME = "www.bench.example"
 ANSWER = "192.0.2.1"

@@ -12,8 +12,8 @@ import time
 from collections.abc import Iterator
 
 import dns.message
-
 from node import print_row
+
 from trunkline.control.diagnostics.explain import client_query, read_response
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document

@@ -21,7 +21,6 @@ import dns.query
 import dns.tsig
 import dns.update
 from dns.rcode import Rcode
-
 from node import Node
 
 SIZES = (200, 200_000)

@@ -21,8 +21,8 @@ from pathlib import Path
 from typing import TypeVar
 
 from dns_client import DnsClient, Question, encode
-
 from documents import CARRIERS, CLIENTS, DOMAINS, GROUPS, endpoint, expected, name_of, write_documents
+
 from trunkline.client import Client
 from trunkline.results.status import AddressStatus
 

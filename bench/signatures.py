@@ -29,9 +29,9 @@ import dns.rdatatype
 import knot
 from cryptography.hazmat.primitives.asymmetric import ec
 from knot import Address
+from node import print_row
 from shared_zones import CLIENT_CLASSES, zone_of
 
-from node import print_row
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Answer, Change, Draw, Group, Plan, Steered, ZoneKey
 

@@ -20,12 +20,12 @@ from pathlib import Path
 
 import httpx
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "tests"))
+sys.path.insert(0, str(Path(__file__).parents[1]))
 
-from etcd_process import running_etcd
-from faults.testbed.machine import raise_priority
-from ports import free_port
-from slow_connection import SlowConnection
+from tests.faults.testbed.machine import raise_priority
+from tests.support.etcd_process import running_etcd
+from tests.support.ports import free_port
+from tests.support.slow_connection import SlowConnection
 from trunkline.client import Client
 from trunkline.documents.pool import Address
 from trunkline.errors import TrunklineError

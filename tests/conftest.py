@@ -10,8 +10,8 @@ from collections.abc import Iterator
 import pytest
 from hypothesis import settings
 
-from forked_worker import fork_workers
-from normal_priority import keep_priority
+from tests.support.forked_worker import fork_workers
+from tests.support.normal_priority import keep_priority
 
 keep_priority()
 fork_workers()

@@ -14,10 +14,10 @@ from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
 from dns_client import encode
+from node import print_row
 
 from console.documents import CANVAS, NAMES
 from console.setup import Setup
-from node import print_row
 
 RATE = 40_000
 """Queries a second that do not use all CPU time of the node."""

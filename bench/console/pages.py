@@ -5,11 +5,11 @@ from __future__ import annotations
 import statistics
 from collections.abc import Callable
 
+from node import print_row, wait_for
 from playwright.sync_api import Page
 
 from console.documents import CANVAS, FIFTY, NAMES
 from console.setup import Setup, opened
-from node import print_row, wait_for
 from trunkline.results.status import AddressStatus
 
 TIMES = 9

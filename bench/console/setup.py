@@ -13,10 +13,10 @@ from pathlib import Path
 from urllib.parse import quote
 
 from chromium import MISSING, find_chromium
+from node import Node, wait_for, worked
 from playwright.sync_api import Browser, BrowserContext, Page, sync_playwright
 
 from console.documents import FAILING, write_documents
-from node import Node, wait_for, worked
 from trunkline.results.status import AddressStatus
 
 BROWSER = """\

@@ -15,9 +15,10 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from node import TRUNKLINE, Node, web_server
+
 from control_plane.measure import PARTS, Subject
 from control_plane.workload import SHARING, write_workload
-from node import TRUNKLINE, Node, web_server
 
 SMALLEST = 1000
 

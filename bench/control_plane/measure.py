@@ -12,11 +12,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 from dns_client import DnsClient
+from documents import CLIENTS
+from node import Node, wait_for
 
 from control_plane.pages import measure_pages
 from control_plane.workload import OFTEN, SHARING, answers, endpoint, expected, names_of
-from documents import CLIENTS
-from node import Node, wait_for
 from trunkline.client import Client
 from trunkline.errors import TrunklineError
 from trunkline.results.status import AddressStatus, TaskStatus

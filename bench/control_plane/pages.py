@@ -8,10 +8,10 @@ from contextlib import ExitStack
 
 from console.pages import FIRST
 from console.setup import log_in, opened, start_browser, start_console
+from node import Node, worked
 from playwright.sync_api import BrowserContext, TimeoutError
 
 from control_plane.workload import names_of
-from node import Node, worked
 
 TIMES = 3
 """How often each page is opened; the median counts."""

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from given import monitor
+from tests.support.given import monitor
 from trunkline.agents import agent as agent_module
 from trunkline.agents.agent import Agent, NodeLink
 from trunkline.documents.monitors.monitor import Monitor

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from given import monitor
+from tests.support.given import monitor
 from trunkline.agents.agent import Outbox
 from trunkline.health.observation import Report, Task
 from trunkline.probes.agent_protocol import CheckReport, decode_assignments, encode_assignments

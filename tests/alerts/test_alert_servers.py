@@ -6,10 +6,10 @@ import logging
 import socket
 
 import pytest
-from local_servers import MailServer, Webhook
-from sent_alerts import Clock, Results, alert, group, running
 from structlog.testing import capture_logs
 
+from tests.alerts.sent_alerts import Clock, Results, alert, group, running
+from tests.support.local_servers import MailServer, Webhook
 from trunkline.alerts.attempt import send_test, sender
 from trunkline.alerts.delivery import Delivery
 from trunkline.documents.contact_group import Channel, ContactGroup, Event

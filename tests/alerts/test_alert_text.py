@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 from hypothesis import given as for_all
 from hypothesis import strategies as st
-from sent_alerts import alert
 
+from tests.alerts.sent_alerts import alert
 from trunkline.alerts.limits import TextLimit, characters, json_bytes, sms_size, utf8_bytes
 from trunkline.alerts.text import Alert, message_of_all
 from trunkline.documents.contact_group import Event

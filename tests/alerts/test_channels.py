@@ -1,8 +1,8 @@
 """Apprise accepts the URLs in our error messages, and error messages contain no secrets."""
 
 import pytest
-from sent_alerts import group
 
+from tests.alerts.sent_alerts import group
 from trunkline.alerts.channels import FORMS, channel_problems, title_of, url_of
 from trunkline.alerts.send import known_schemes, plugin_of
 from trunkline.documents.alert_services import CHATS

@@ -6,8 +6,8 @@ from urllib.parse import unquote_plus
 
 import pytest
 import requests
-from sent_alerts import alert
 
+from tests.alerts.sent_alerts import alert
 from trunkline.alerts.send import error_of
 from trunkline.alerts.text import message_of_all
 

@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from sent_alerts import Clock, Results, alert, group, running
 
+from tests.alerts.sent_alerts import Clock, Results, alert, group, running
 from trunkline.alerts.attempt import Write
 from trunkline.alerts.delivery import GAPS, MAX_WAITING, Delivery
 from trunkline.alerts.limits import TextLimit

@@ -4,9 +4,9 @@ import asyncio
 
 import pytest
 from apprise.manager_plugins import NotificationManager
-from local_servers import Webhook
-from sent_alerts import alert, group
 
+from tests.alerts.sent_alerts import alert, group
+from tests.support.local_servers import Webhook
 from trunkline.alerts.attempt import send, send_test
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.text import message_of_all

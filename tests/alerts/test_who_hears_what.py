@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.alerts.compose import Situation, alerts_for
 from trunkline.alerts.gate import Gate
 from trunkline.alerts.limits import TextLimit

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 import httpx
 import pytest
 
-from api.node_process import NodeProcess, running_node
-from given import TUTORIAL
+from tests.support.given import TUTORIAL
+from tests.support.node_process import NodeProcess, running_node
 from trunkline.client import Client
 from trunkline.documents.document import Document
 from trunkline.documents.reading.read import read_texts

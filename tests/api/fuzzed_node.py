@@ -14,7 +14,7 @@ from pathlib import Path
 
 import uvicorn
 
-import given
+from tests.support import given
 from trunkline.api.app import create_app
 from trunkline.control.internal_documents import create_internal_documents
 from trunkline.documents.monitors.monitor import Monitor

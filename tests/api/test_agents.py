@@ -10,8 +10,8 @@ from typing import Any
 import httpx
 import pytest
 
-from api.node_process import NodeProcess
-from given import address, monitor
+from tests.support.given import address, monitor
+from tests.support.node_process import NodeProcess
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from given import address, domain, pool, records, zone
+from tests.support.given import address, domain, pool, records, zone
 from trunkline.client import Client
 from trunkline.results.status import DomainStatus
 

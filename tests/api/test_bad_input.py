@@ -8,7 +8,7 @@ from typing import Any
 import httpx
 import pytest
 
-from given import address, domain, pool, records, zone
+from tests.support.given import address, domain, pool, records, zone
 from trunkline.client import Client
 from trunkline.reasons.reason import read_reason
 

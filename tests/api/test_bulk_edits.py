@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from given import address, domain, pool, zone
+from tests.support.given import address, domain, pool, zone
 from trunkline.client import Client
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.bulk_edit import BulkEdit, edited

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from given import address, records, zone
+from tests.support.given import address, records, zone
 from trunkline.control.documents.changes import changed_fields
 from trunkline.documents.document import Document
 

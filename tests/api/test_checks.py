@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from given import address, monitor
+from tests.support.given import address, monitor
 from trunkline.client import Client
 from trunkline.documents.pool import Address
 from trunkline.errors import DocumentError, NotFound

@@ -10,7 +10,7 @@ import httpx
 import pytest
 from fastapi import FastAPI
 
-from given import address, override
+from tests.support.given import address, override
 from trunkline import errors
 from trunkline.api.errors import STATUS, AccessLog, translate_errors
 from trunkline.client import Client, Rows, is_local

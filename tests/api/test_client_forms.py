@@ -16,8 +16,8 @@ import httpx
 import pytest
 import yaml
 
-from api.node_process import NodeProcess
-from guides.pages import PAGES, PYTHON
+from tests.guides.pages import PAGES, PYTHON
+from tests.support.node_process import NodeProcess
 from trunkline import results
 from trunkline.client import Client, Rows
 from trunkline.errors import NotFound

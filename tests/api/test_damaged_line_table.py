@@ -6,7 +6,7 @@ from typing import Any
 
 import httpx
 
-from api.node_process import NodeProcess
+from tests.support.node_process import NodeProcess
 from trunkline.client import Client
 from trunkline.client.line_table import run_job
 

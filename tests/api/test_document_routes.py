@@ -7,7 +7,7 @@ from typing import Any
 import httpx
 import pytest
 
-from given import address, addresses, config, domain, monitor, override, pool, zone
+from tests.support.given import address, addresses, config, domain, monitor, override, pool, zone
 from trunkline.client import Client
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document

@@ -13,8 +13,8 @@ import dns.query
 import httpx
 import pytest
 
-from api.node_process import NodeProcess, running_node
-from given import TUTORIAL, address, domain, monitor, override, pool, zone
+from tests.support.given import TUTORIAL, address, domain, monitor, override, pool, zone
+from tests.support.node_process import NodeProcess, running_node
 from trunkline.client import Client
 from trunkline.documents.reading.read import read_texts
 from trunkline.documents.zones.zone import Zone

@@ -10,8 +10,8 @@ from uuid import uuid4
 import httpx
 import pytest
 
-from api.node_process import running_node
-from given import address
+from tests.support.given import address
+from tests.support.node_process import running_node
 from trunkline.client import ONCE, Client, http
 from trunkline.errors import Conflict, NotFound, Unreachable
 

@@ -9,8 +9,8 @@ import time
 import dns.message
 import dns.query
 
-from api.node_process import NodeProcess
-from given import address, monitor
+from tests.support.given import address, monitor
+from tests.support.node_process import NodeProcess
 from trunkline.client import Client
 from trunkline.results.status import AddressStatus, Changes
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import httpx
 import pytest
 
-from given import address, domain, pool, zone
+from tests.support.given import address, domain, pool, zone
 from trunkline.client import Client
 from trunkline.documents.line import CustomLine
 

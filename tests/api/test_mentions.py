@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import httpx
 
-from given import address, domain, override, pool, zone
+from tests.support.given import address, domain, override, pool, zone
 from trunkline.client import Client
 
 ON_LINES = [{"pool": "East", "lines": ["cn_telecom_guangdong"]}, {"pool": "West", "lines": ["default"]}]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import httpx
 
-from given import monitor
+from tests.support.given import monitor
 from trunkline.api.app import create_app
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import PROTOCOLS

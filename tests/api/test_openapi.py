@@ -9,7 +9,7 @@ from typing import Any
 import httpx
 import pytest
 
-from api.node_process import NodeProcess
+from tests.support.node_process import NodeProcess
 from trunkline.api.app import create_app
 from trunkline.documents.kinds import SECTIONS
 from trunkline.scenarios.presets import SCENARIOS

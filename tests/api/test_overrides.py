@@ -7,10 +7,10 @@ from typing import Any
 
 import httpx
 import pytest
-from processes import eventually
 
-from api.node_process import NodeProcess
-from given import address, domain, override, pool, zone
+from tests.support.given import address, domain, override, pool, zone
+from tests.support.node_process import NodeProcess
+from tests.support.processes import eventually
 from trunkline.client import Client
 from trunkline.documents.document import Document
 from trunkline.errors import DocumentError, StillReferenced

@@ -7,7 +7,7 @@ from typing import Any
 import httpx
 import pytest
 
-from given import address, addresses, domain, monitor, override, pool, zone
+from tests.support.given import address, addresses, domain, monitor, override, pool, zone
 from trunkline.client import Client
 from trunkline.results.status import AddressStatus, DirectReferrers, DomainStatus, StatusCount, ZoneStatus
 

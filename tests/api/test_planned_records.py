@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from given import address, domain, pool, records, zone
+from tests.support.given import address, domain, pool, records, zone
 from trunkline.client import Client
 
 WWW = records("www", "A", "192.0.2.1")

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from given import address, override, pool
+from tests.support.given import address, override, pool
 from trunkline.client import Client
 from trunkline.documents.maintenance import Maintenance
 from trunkline.errors import DocumentError, StillReferenced

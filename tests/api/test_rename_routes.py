@@ -5,7 +5,7 @@ from __future__ import annotations
 import httpx
 import pytest
 
-from given import address, domain, override, pool, zone
+from tests.support.given import address, domain, override, pool, zone
 from trunkline.client import Client
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.settings import Settings

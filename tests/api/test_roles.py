@@ -10,9 +10,9 @@ from typing import Any
 import httpx
 import pytest
 
-from api.node_process import NodeProcess
-from api.route_roles import roles_by_route
-from given import address, monitor
+from tests.api.route_roles import roles_by_route
+from tests.support.given import address, monitor
+from tests.support.node_process import NodeProcess
 from trunkline.api.router import PREFIX
 from trunkline.cli.files import documents_of
 from trunkline.client import Client

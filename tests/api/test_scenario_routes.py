@@ -8,7 +8,7 @@ from typing import Any
 import httpx
 import pytest
 
-from given import pool, records, zone
+from tests.support.given import pool, records, zone
 from trunkline.client import Client
 from trunkline.documents.reading.read import read_data
 from trunkline.errors import DocumentError, NotFound

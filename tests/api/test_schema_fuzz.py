@@ -23,8 +23,8 @@ from schemathesis.specs.openapi.checks import (
     status_code_conformance,
 )
 
-from api.fuzzed_node import SECRET, fuzzed_node
-from given import tutorial_config
+from tests.api.fuzzed_node import SECRET, fuzzed_node
+from tests.support.given import tutorial_config
 from trunkline.api.app import create_app
 
 EXAMPLES = int(os.environ.get("TRUNKLINE_FUZZ", "0"))

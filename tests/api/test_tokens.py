@@ -8,7 +8,7 @@ import time
 import httpx
 import pytest
 
-from api.node_process import NodeProcess
+from tests.support.node_process import NodeProcess
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import Conflict, DocumentError, Forbidden, NotFound, StillReferenced, Unauthorized

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from given import address, override, pool, records, zone
+from tests.support.given import address, override, pool, records, zone
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings

@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-import pytest
-
-sys.path.append(str(Path(__file__).parents[1] / "conformance"))
-
 import compare.load
 import compare.servers.echo
+import pytest
 
 from trunkline.engine import Engine
 

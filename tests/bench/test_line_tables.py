@@ -9,7 +9,7 @@ import pytest
 from lines.raw import main
 from lines.workload import DOMAINS, MOVING, config, size_of, tables
 
-from given import KNOWN_LINES
+from tests.support.given import KNOWN_LINES
 from trunkline.documents.check import check
 from trunkline.lines.embedded import embedded
 

@@ -16,8 +16,8 @@ from typing import Any
 import dns.edns
 import dns.message
 import pytest
-from hosting import answer, change, client_table, group, steered, zone
 
+from tests.support.hosting import answer, change, client_table, group, steered, zone
 from trunkline.engine import Engine
 
 ZONE = zone("example.com", "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\n")

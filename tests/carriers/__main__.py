@@ -7,7 +7,7 @@ import time
 
 from network import NoNamespacesError, running
 
-from three_carriers import CARRIERS, broken_paths, expected, reached
+from tests.support.three_carriers import CARRIERS, broken_paths, expected, reached
 
 LIMIT = 3.0
 """Seconds until every answer must be right."""

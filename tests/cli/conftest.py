@@ -9,8 +9,8 @@ import pytest
 from typer import Typer
 from typer.testing import CliRunner, Result
 
-from api.conftest import gtm, node, tutorial, tutorial_documents
-from api.node_process import NodeProcess
+from tests.api.conftest import gtm, node, tutorial, tutorial_documents
+from tests.support.node_process import NodeProcess
 from trunkline.cli.app import create_cli
 from trunkline.client import Client
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from cli.conftest import Run
-from given import TUTORIAL, address, addresses, domain, pool, records, zone
+from tests.cli.conftest import Run
+from tests.support.given import TUTORIAL, address, addresses, domain, pool, records, zone
 from trunkline.client import Client
 from trunkline.documents.line import CustomLine
 from trunkline.documents.reading.read import read_texts

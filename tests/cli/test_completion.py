@@ -5,11 +5,11 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-import forked
 import pytest
 
-from api.node_process import NodeProcess
-from given import address
+from tests.support import forked
+from tests.support.given import address
+from tests.support.node_process import NodeProcess
 from trunkline.client import Client
 
 COMPLETED = {

@@ -9,8 +9,8 @@ from collections.abc import Callable, Iterator
 
 import pytest
 
-from cli.conftest import Run
-from given import override
+from tests.cli.conftest import Run
+from tests.support.given import override
 from trunkline.client import Client
 
 pytestmark = pytest.mark.usefixtures("tutorial")

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from cli.conftest import Run
-from given import address
+from tests.cli.conftest import Run
+from tests.support.given import address
 from trunkline.cli.errors import EXIT_CODE_OF, EXIT_CODES, TEST_FAILED, exit_code_of
 from trunkline.client import Client
 from trunkline.errors import TrunklineError

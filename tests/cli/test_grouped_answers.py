@@ -10,8 +10,8 @@ from typing import Any, cast
 import pytest
 from rich.console import Console
 
-from cli.conftest import Run
-from given import domain
+from tests.cli.conftest import Run
+from tests.support.given import domain
 from trunkline.cli.apply import render_plan
 from trunkline.cli.log import answers
 from trunkline.cli.session import Session

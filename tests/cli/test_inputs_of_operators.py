@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from given import KNOWN_LINES
+from tests.support.given import KNOWN_LINES
 from trunkline.cli.check import check_paths
 from trunkline.errors import DocumentError
 

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import typer
 
-from cli.conftest import Run
+from tests.cli.conftest import Run
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
 from trunkline.documents.contact_group import ContactGroup

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from api.node_process import NodeProcess
+from tests.support.node_process import NodeProcess
 from trunkline.cli.files import read_paths
 from trunkline.client import Client
 from trunkline.documents.pool import Address

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from cli.conftest import Run
+from tests.cli.conftest import Run
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
 from trunkline.documents.line import CustomLine

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from cli.conftest import Run
+from tests.cli.conftest import Run
 from trunkline.client import Client
 
 GOOGLE = "8.8.8.0/24\n"

@@ -7,8 +7,8 @@ import re
 
 import pytest
 
-from cli.conftest import Run
-from given import address, monitor
+from tests.cli.conftest import Run
+from tests.support.given import address, monitor
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.status import AddressStatus

@@ -14,7 +14,7 @@ import pytest
 from typer import BadParameter, Typer
 from typer.testing import CliRunner, Result
 
-from api.node_process import NodeProcess
+from tests.support.node_process import NodeProcess
 from trunkline.cli import node_address, node_client
 from trunkline.cli.node_address import read_token_file
 from trunkline.client import plain_http_warning

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import typer
 
-from cli.conftest import Run
+from tests.cli.conftest import Run
 from trunkline.__main__ import command_line
 
 FLAGS = {

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from cli.conftest import Run
-from given import address, domain, monitor, override, pool, records, zone
+from tests.cli.conftest import Run
+from tests.support.given import address, domain, monitor, override, pool, records, zone
 from trunkline.cli import drain
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client

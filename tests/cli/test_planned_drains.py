@@ -6,7 +6,7 @@ from datetime import datetime
 
 import pytest
 
-from cli.conftest import Run
+from tests.cli.conftest import Run
 from trunkline.client import Client
 
 pytestmark = pytest.mark.usefixtures("tutorial")

@@ -11,11 +11,11 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-import forked
 import pytest
 import typer
 
-from given import TUTORIAL
+from tests.support import forked
+from tests.support.given import TUTORIAL
 from trunkline import __main__, __version__
 from trunkline.serve import options
 

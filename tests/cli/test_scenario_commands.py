@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from cli.conftest import Run
+from tests.cli.conftest import Run
 from trunkline.client import Client
 from trunkline.scenarios.presets import SCENARIOS
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import typer
 
-from cli.conftest import Run
+from tests.cli.conftest import Run
 from trunkline.cli.node_address import read_token_file, read_url
 from trunkline.replication.etcd_source import PASSWORD, EtcdUrl
 from trunkline.runtime.destinations import plain_http_warning, shown_url

@@ -14,8 +14,8 @@ from pathlib import Path
 
 import pytest
 
-from api.node_process import NodeProcess
-from given import address
+from tests.support.given import address
+from tests.support.node_process import NodeProcess
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
 from trunkline.reasons.reason import Reason

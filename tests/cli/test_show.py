@@ -6,8 +6,8 @@ import re
 
 import pytest
 
-from cli.conftest import Run
-from given import override, pool
+from tests.cli.conftest import Run
+from tests.support.given import override, pool
 from trunkline.cli import watch
 from trunkline.client import Client
 

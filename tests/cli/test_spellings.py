@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from cli.conftest import Run
-from given import address, domain, pool, zone
+from tests.cli.conftest import Run
+from tests.support.given import address, domain, pool, zone
 from trunkline.client import Client
 
 

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from rich.console import Console
 
-from cli.conftest import Run
-from given import override
+from tests.cli.conftest import Run
+from tests.support.given import override
 from trunkline.cli.output import Escaped
 from trunkline.cli.status import duration, render
 from trunkline.client import Client

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from cli.conftest import Run
-from given import records, zone
+from tests.cli.conftest import Run
+from tests.support.given import records, zone
 from trunkline.cli.check import check_paths
 from trunkline.cli.files import read_paths
 from trunkline.client import Client

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 
 import pytest
-from example_zones import CLIENTS, CONDUCT, STEERED, ZONES
-from hosting import Host, Serve, change, client_table
 from veth import CLIENTS_PREFIX, SERVER
 
-import through_xdp
+from tests.conformance.example_zones import CLIENTS, CONDUCT, STEERED, ZONES
+from tests.support import through_xdp
+from tests.support.hosting import Host, Serve, change, client_table
 from trunkline.engine import Engine
 
 

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from hosting import FAILURE, answer, group, names, steered, zone
-
+from tests.support.hosting import FAILURE, answer, group, names, steered, zone
 from trunkline.snapshot.snapshot import Draw, ServerOptions
 
 EXAMPLE_COM = """

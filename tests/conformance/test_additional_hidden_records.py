@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from hosting import Host, Serve, change, zone
 
+from tests.support.hosting import Host, Serve, change, zone
 from trunkline.engine import Engine
 
 PARENT = """

@@ -5,7 +5,8 @@ from __future__ import annotations
 import dns.message
 import dns.rcode
 import pytest
-from hosting import Host, data, is_authoritative, scope, texts
+
+from tests.support.hosting import Host, data, is_authoritative, scope, texts
 
 
 def test_chain_is_followed_to_a_steered_name(host: Host) -> None:

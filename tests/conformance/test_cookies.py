@@ -7,8 +7,8 @@ import dns.edns
 import dns.message
 import dns.rcode
 import pytest
-from hosting import Host, change, data, header, options_of, wire
 
+from tests.support.hosting import Host, change, data, header, options_of, wire
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import ServerOptions
 

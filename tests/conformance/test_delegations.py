@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import dns.rcode
 import pytest
-from hosting import Host, data, is_authoritative, is_truncated, texts
+
+from tests.support.hosting import Host, data, is_authoritative, is_truncated, texts
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import dns.rcode
 import pytest
-from hosting import Host, data, is_authoritative, is_truncated, texts
+
+from tests.support.hosting import Host, data, is_authoritative, is_truncated, texts
 
 ALIASED = "moved.example.com. 60 IN DNAME tree.example.com."
 ALIAS = "a.deep.moved.example.com. 60 IN CNAME a.deep.tree.example.com."

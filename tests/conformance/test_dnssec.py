@@ -15,10 +15,10 @@ import dns.rcode
 import dns.rdatatype
 import pytest
 from dns.rdatatype import RdataType
-from example_zones import CLIENTS, CONDUCT, STEERED, ZONES
-from hosting import Serve, change, client_table, is_authoritative, is_truncated, scope, texts, zone
-from signing import NXNAME, Validator, listed_types, make_key, signed
 
+from tests.conformance.example_zones import CLIENTS, CONDUCT, STEERED, ZONES
+from tests.conformance.signing import NXNAME, Validator, listed_types, make_key, signed
+from tests.support.hosting import Serve, change, client_table, is_authoritative, is_truncated, scope, texts, zone
 from trunkline.engine import Engine
 from trunkline.node.state_file import SnapshotFile
 from trunkline.snapshot.snapshot import Snapshot, ZoneRecords

@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterator
 import dns.dnssec
 import dns.name
 import pytest
-from hosting import Serve, answer, change, client_table, group, steered, zone
-from signing import ALGORITHM, SIGNING_KEY, make_key, public_key, signed
 
+from tests.conformance.signing import ALGORITHM, SIGNING_KEY, make_key, public_key, signed
+from tests.support.hosting import Serve, answer, change, client_table, group, steered, zone
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Draw, ZoneKey
 

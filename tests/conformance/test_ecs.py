@@ -8,7 +8,8 @@ import dns.edns
 import dns.message
 import dns.rcode
 import pytest
-from hosting import Host, data, header, scope, wire
+
+from tests.support.hosting import Host, data, header, scope, wire
 
 
 @pytest.mark.parametrize(

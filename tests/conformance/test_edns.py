@@ -7,7 +7,8 @@ import dns.flags
 import dns.message
 import dns.rcode
 import pytest
-from hosting import Host, header, wire
+
+from tests.support.hosting import Host, header, wire
 
 
 def test_opt_is_returned_only_if_sent(host: Host) -> None:

@@ -7,8 +7,8 @@ import dns.message
 import dns.opcode
 import dns.rcode
 import pytest
-from hosting import Host, options_of, scope
 
+from tests.support.hosting import Host, options_of, scope
 from trunkline.engine import Engine
 
 EDE = dns.edns.OptionType.EDE

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from ipaddress import ip_address
 
 import pytest
-from hosting import Host, Serve, answer, change, client_table, data, group, is_truncated, steered, zone
 
+from tests.support.hosting import Host, Serve, answer, change, client_table, data, group, is_truncated, steered, zone
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Draw, Group
 

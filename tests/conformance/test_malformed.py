@@ -7,9 +7,10 @@ import dns.message
 import dns.opcode
 import dns.rcode
 import pytest
-from hosting import SILENCE, Host, header, wire
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+
+from tests.support.hosting import SILENCE, Host, header, wire
 
 QUESTION = wire("www.example.com") + b"\x00\x01\x00\x01"
 SUBNET = b"\x00\x08\x00\x07\x00\x01\x18\x00\x0a\x01\x02"

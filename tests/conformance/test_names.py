@@ -6,7 +6,8 @@ import dns.flags
 import dns.message
 import dns.rcode
 import pytest
-from hosting import Host, data, is_authoritative, texts
+
+from tests.support.hosting import Host, data, is_authoritative, texts
 
 
 def test_zone_answers_authoritatively(host: Host) -> None:

@@ -6,10 +6,10 @@ import dns.message
 import dns.rcode
 import dns.rdatatype
 import pytest
-from hosting import Host, change, client_table, is_authoritative, zone
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from tests.support.hosting import Host, change, client_table, is_authoritative, zone
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Change
 

@@ -7,8 +7,8 @@ import dns.message
 import dns.rcode
 import dns.rdataclass
 import pytest
-from hosting import Host, data, is_authoritative, options_of
 
+from tests.support.hosting import Host, data, is_authoritative, options_of
 from trunkline.engine import Engine
 
 NSID = dns.edns.GenericOption(dns.edns.OptionType.NSID, b"")

@@ -5,7 +5,8 @@ from __future__ import annotations
 import dns.message
 import dns.rcode
 import pytest
-from hosting import Host, data, is_authoritative, is_truncated, scope
+
+from tests.support.hosting import Host, data, is_authoritative, is_truncated, scope
 
 FAILING = "10.0.0.0/24"
 

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 import dns.name
 import dns.rdatatype
 import pytest
-from hosting import Host, Serve, answer, change, client_table, data, group, is_truncated, steered, zone
 
+from tests.support.hosting import Host, Serve, answer, change, client_table, data, group, is_truncated, steered, zone
 from trunkline.engine import Engine
 
 SERVICES = """

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import dns.rcode
 import pytest
-from hosting import Host, data, is_authoritative, scope, texts
+
+from tests.support.hosting import Host, data, is_authoritative, scope, texts
 
 CNAME = "cname.example.com. 60 IN CNAME gtm.example.com."
 GTM = "gtm.example.com. 30 IN A 198.51.100.10"

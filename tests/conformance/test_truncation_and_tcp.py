@@ -9,7 +9,8 @@ import struct
 import dns.message
 import dns.query
 import pytest
-from hosting import TIMEOUT, Host, data, is_truncated
+
+from tests.support.hosting import TIMEOUT, Host, data, is_truncated
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import dns.rcode
 import pytest
-from hosting import Host, data, texts
+
+from tests.support.hosting import Host, data, texts
 
 
 @pytest.mark.parametrize("name", ["a.wild.example.com", "b.a.wild.example.com", "*.wild.example.com"])

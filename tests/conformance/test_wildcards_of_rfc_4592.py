@@ -5,8 +5,8 @@ from __future__ import annotations
 import dns.message
 import dns.rcode
 import pytest
-from hosting import change, client_table, is_authoritative, zone
 
+from tests.support.hosting import change, client_table, is_authoritative, zone
 from trunkline.engine import Engine
 
 EXAMPLE = """

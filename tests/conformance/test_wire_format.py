@@ -8,8 +8,8 @@ import dns.message
 import dns.name
 import dns.rdatatype
 import pytest
-from hosting import Host, Serve, change, client_table
 
+from tests.support.hosting import Host, Serve, change, client_table
 from trunkline.documents.zones.zone_file import read_zone_file, write_zone_file
 from trunkline.engine import Engine
 from trunkline.snapshot.zone import compile_zone

@@ -9,12 +9,12 @@ from typing import Any
 import pytest
 from chromium import MISSING, find_chromium
 from playwright.sync_api import Browser, Page, expect, sync_playwright
-from processes import eventually, example, running_node, running_servers
-from tutorial import Tutorial
 
-from console.console_server import TutorialConsole, running_console
-from console.recorded_day import record_day
-from ports import free_port
+from tests.console.console_server import TutorialConsole, running_console
+from tests.console.recorded_day import record_day
+from tests.support.ports import free_port
+from tests.support.processes import eventually, example, running_node, running_servers
+from tests.support.tutorial import Tutorial
 
 CHROMIUM = find_chromium(windowless=True)
 

@@ -14,10 +14,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import quote
 
-from forked import ForkedProcess
 from playwright.sync_api import Page
-from processes import TIMEOUT
-from tutorial import Tutorial
+
+from tests.support.forked import ForkedProcess
+from tests.support.processes import TIMEOUT
+from tests.support.tutorial import Tutorial
 
 READY = "window.did_handshake === true"
 """Of NiceGUI's script: the page is connected, so clicks have an effect."""

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 import pytest
 from playwright.sync_api import Page, expect
-from processes import CLIENTS, MOBILE, TELECOM, UNICOM
 
-from console.conftest import Open
-from console.console_server import READY, TutorialConsole
-from console.test_zone_previews import CLIENT, agree, button, in_both_languages, preview
-from given import address, domain, pool, zone
+from tests.console.conftest import Open
+from tests.console.console_server import READY, TutorialConsole
+from tests.console.translated_steps import CLIENT, agree, button, in_both_languages, preview
+from tests.support.given import address, domain, pool, zone
+from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
 from trunkline.results.status import DomainStatus

@@ -4,17 +4,12 @@ from __future__ import annotations
 
 import re
 
-from playwright.sync_api import Locator, Page, expect
-from processes import eventually
+from playwright.sync_api import expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
-
-CANVAS = "/domains/gtm.example.com/A"
-
-
-def card(page: Page, column: str, name: str) -> Locator:
-    return page.get_by_role("region", name=column).get_by_role("button", name=re.compile(f"^{name} "))
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import CANVAS, card
+from tests.support.processes import eventually
 
 
 def test_failover_and_recovery_of_a_line_are_shown(open_page: Open, console: TutorialConsole) -> None:

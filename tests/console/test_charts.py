@@ -10,10 +10,10 @@ from zoneinfo import ZoneInfo
 import pytest
 from playwright.sync_api import expect
 
-from console.accessibility import findings_in_both_themes
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from console.test_every_page import IS_AS_WIDE_AS_THE_WINDOW, PHONE
+from tests.console.accessibility import findings_in_both_themes
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE
 from trunkline.console.charts import SHORTEST, Axis, Curve, Mark, round_up, time_chart
 from trunkline.console.i18n import Translator, zone_of
 from trunkline.console.series_panels import line_curves, name_curves, uptime_strip

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from console.console_server import Console, TutorialConsole, running_console
+from tests.console.console_server import Console, TutorialConsole, running_console
 from trunkline.console.app import is_internal
 from trunkline.errors import NotFound
 

@@ -13,13 +13,13 @@ from pathlib import Path
 
 import httpx
 import trustme
-from certificates import renew, tls_options
 from playwright.sync_api import Browser, expect
-from processes import Node, eventually, running_node
 
-from console.console_server import Console, TutorialConsole, running_console
-from given import zone
-from ports import free_port
+from tests.console.console_server import Console, TutorialConsole, running_console
+from tests.support.certificates import renew, tls_options
+from tests.support.given import zone
+from tests.support.ports import free_port
+from tests.support.processes import Node, eventually, running_node
 
 PAGES = ("/zones", "/lines", "/probe", "/simulate", "/zones/example.com")
 """Pages that need further requests to the node."""

@@ -13,8 +13,8 @@ from typing import Any
 import pytest
 from playwright.sync_api import expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
 from trunkline.client import Client
 from trunkline.console.contacts import SERVICES, USUAL, channel_of
 from trunkline.console.i18n import CHINESE

@@ -9,15 +9,14 @@ from zoneinfo import ZoneInfo
 
 import pytest
 from playwright.sync_api import Locator, Page, expect
-from processes import MOBILE, UNICOM, eventually
 
-from console.accessibility import findings, findings_in_both_themes
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from console.test_canvas import CANVAS, card
-from console.test_events_page import EVERY_CHANGE
-from given import address, domain, monitor, override
-from ports import free_port
+from tests.console.accessibility import findings, findings_in_both_themes
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import CANVAS, EVERY_CHANGE, card, enter
+from tests.support.given import address, domain, monitor, override
+from tests.support.ports import free_port
+from tests.support.processes import MOBILE, UNICOM, eventually
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
 from trunkline.results.logs import LoggedAlert
@@ -44,11 +43,6 @@ def client(console: TutorialConsole) -> Iterator[Client]:
 
 def button(within: Page | Locator, name: str) -> Locator:
     return within.get_by_role("button", name=name, exact=True)
-
-
-def enter(field: Locator, text: str) -> None:
-    field.fill(text)
-    field.press("Enter")
 
 
 def test_a_server_is_taken_out_with_three_clicks_and_put_back_with_two(

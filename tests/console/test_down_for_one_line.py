@@ -6,12 +6,11 @@ import re
 import httpx
 import pytest
 from playwright.sync_api import expect
-from processes import eventually
 
-import given
-from console.accessibility import findings_in_both_themes
-from console.test_canvas import CANVAS, card
-from console.test_daily_work import enter
+from tests.console.accessibility import findings_in_both_themes
+from tests.console.steps import CANVAS, card, enter
+from tests.support import given
+from tests.support.processes import eventually
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.series_panels import failures

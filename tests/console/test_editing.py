@@ -7,10 +7,9 @@ import re
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from console.accessibility import findings
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from console.test_canvas import CANVAS, card
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import CANVAS, agree, card, choose, details, plan, serious
 from trunkline.client import Client
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.reference import AddressReference
@@ -19,26 +18,6 @@ from trunkline.documents.reference import AddressReference
 @pytest.fixture
 def client(console: TutorialConsole) -> Client:
     return Client(f"http://127.0.0.1:{console.tutorial.node.http}", console.token)
-
-
-def details(page: Page) -> Locator:
-    return page.get_by_role("complementary", name="Details")
-
-
-def choose(page: Page, column: str, name: str) -> Locator:
-    card(page, column, name).click()
-    expect(details(page).get_by_role("heading", name=name)).to_be_focused()
-    return details(page)
-
-
-def plan(page: Page) -> Locator:
-    return page.get_by_role("dialog", name="Preview changes")
-
-
-def agree(page: Page) -> None:
-    """Applies the plan, and waits until its dialog has closed, so that the next one is not mistaken for it."""
-    plan(page).get_by_role("button", name="Apply").click()
-    expect(plan(page)).to_have_count(0)
 
 
 def begin_drain(page: Page, name: str) -> Locator:
@@ -288,10 +267,6 @@ def test_the_canvas_its_forms_and_its_plan_have_no_serious_axe_finding(open_page
     page.get_by_role("button", name="Review and apply").click()
     expect(plan(page)).to_be_visible()
     assert serious(page) == []
-
-
-def serious(page: Page, within: str = "html") -> list[str]:
-    return findings(page, within)
 
 
 def test_the_canvas_reports_that_its_access_domain_was_deleted(open_page: Open, client: Client) -> None:

@@ -8,19 +8,16 @@ from zoneinfo import ZoneInfo
 
 import pytest
 from playwright.sync_api import Locator, Page, expect
-from processes import eventually
 
-from console.accessibility import findings, findings_in_both_themes
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from given import domain, monitor, override
-from ports import free_port
+from tests.console.accessibility import findings, findings_in_both_themes
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import EVERY_CHANGE
+from tests.support.given import domain, monitor, override
+from tests.support.ports import free_port
+from tests.support.processes import eventually
 from trunkline.documents.monitors.monitor import Location
-from trunkline.documents.settings import AlertSettings, Settings
 from trunkline.results.logs import LoggedAlert
-
-EVERY_CHANGE = Settings(alerts=AlertSettings(flapping_seconds=0))
-"""Other tests let the same servers fail."""
 
 SHANGHAI = ZoneInfo("Asia/Shanghai")
 

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import Any
 
 import pytest
-from playwright.sync_api import Browser, Page, ViewportSize, expect
-from processes import MOBILE, eventually
+from playwright.sync_api import Browser, Page, expect
 
-from console.accessibility import findings, findings_in_both_themes
-from console.console_server import TutorialConsole
-from given import domain
+from tests.console.accessibility import findings, findings_in_both_themes
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, SIZES, TABLES_THAT_SCROLL
+from tests.support.given import domain
+from tests.support.processes import MOBILE, eventually
 from trunkline.console.page import all_pages
 
 EXAMPLES = {
@@ -54,23 +54,12 @@ FORMS = {
 }
 """Objects with a form that says how long a failover takes."""
 
-IS_AS_WIDE_AS_THE_WINDOW = "document.documentElement.scrollWidth <= document.documentElement.clientWidth"
-
-TABLES_THAT_SCROLL = """[...document.querySelectorAll("main table")]
-  .filter((one) => one.checkVisibility() && one.scrollWidth > one.parentElement.clientWidth + 1)
-  .map((one) => one.innerText.slice(0, 80))"""
 
 NOTE_VIOLATIONS = """
 window.refused = [];
 addEventListener("securitypolicyviolation", (one) => refused.push(`${one.effectiveDirective} ${one.blockedURI}`));
 """
 """What the content security policy forbids, a page must not need."""
-
-PHONE: ViewportSize = {"width": 390, "height": 844}
-SIZES: dict[str, dict[str, Any]] = {
-    "laptop": {"viewport": {"width": 1280, "height": 800}, "color_scheme": "light", "locale": "en-US"},
-    "phone": {"viewport": PHONE, "color_scheme": "dark", "locale": "zh-CN"},
-}
 
 
 @pytest.fixture(scope="module")

@@ -8,8 +8,8 @@ from typing import Any
 
 from playwright.sync_api import expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
 from trunkline.console.i18n import Translator
 from trunkline.console.pages.explain import NOT_SELECTED, SELECTED, UNAVAILABLE, explain_graph
 from trunkline.console.pages.simulate import sankey

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from given import address, domain, monitor, pool, records, zone
+from tests.support.given import address, domain, monitor, pool, records, zone
 from trunkline.console.drafts.summary import planned_change
 from trunkline.console.event_markup import differences
 from trunkline.console.forms.field_names import change_line, field_title

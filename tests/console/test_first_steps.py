@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, Page, expect
-from processes import CLIENTS, MOBILE, TELECOM, UNICOM, eventually, running_node, running_servers
 
-from console.console_server import READY, Console, running_console
-from ports import free_port
+from tests.console.console_server import READY, Console, running_console
+from tests.support.ports import free_port
+from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, eventually, running_node, running_servers
 from trunkline.console.i18n import CHINESE
 from trunkline.console.pages.getting_started import FIELDS, SUMMARIES, TITLES
 from trunkline.scenarios.presets import SCENARIOS

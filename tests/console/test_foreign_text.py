@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from playwright.sync_api import expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from given import override
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.support.given import override
 
 REVERSING = "disks \u202eswapped"
 

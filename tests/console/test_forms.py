@@ -7,11 +7,9 @@ from typing import Any
 import pytest
 from playwright.sync_api import Page, expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from console.test_canvas import card
-from console.test_editing import serious
-from console.test_every_page import PHONE
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import PHONE, card, serious
 from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.drafts.draft import Draft, values_of
 from trunkline.console.forms.layout import LAYOUTS, NEW_LABELS, Field

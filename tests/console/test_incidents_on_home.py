@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from playwright.sync_api import expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from console.test_editing import serious
-from given import domain
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import serious
+from tests.support.given import domain
 
 NAMES = 200
 

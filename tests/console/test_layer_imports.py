@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
 from trunkline.client.line_table import import_file, layer_name
 from trunkline.console.i18n import Translator
 from trunkline.console.line_table import counts_text, created_text, step_text

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from playwright.sync_api import expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
 from trunkline.console.i18n import Translator
 from trunkline.console.line_table import age_text
 from trunkline.console.pages.lines import document_of, facts_text, share

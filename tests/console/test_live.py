@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 from playwright.sync_api import expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.frame import Notice, notices
 from trunkline.console.i18n import Translator, zone_of

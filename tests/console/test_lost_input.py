@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from playwright.sync_api import expect
 
-from console.conftest import Open
-from console.test_canvas import CANVAS
+from tests.console.conftest import Open
+from tests.console.steps import CANVAS
 
 LOSE_ALL = "socket.io.engine.transport.ws.send = () => {}"
 """What the page sends from now on is lost, as on a connection that the console has closed already."""

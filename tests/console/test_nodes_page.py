@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 from playwright.sync_api import Browser, expect
-from processes import eventually, running_node
 
-from console.console_server import Console, running_console
+from tests.console.console_server import Console, running_console
+from tests.support.processes import eventually, running_node
 from trunkline.console.pages.nodes import BEHIND, DIFFERS, HELD, UNREACHABLE, node_states
 from trunkline.console.parts.state import UP, State
 from trunkline.results.nodes import Member, NodeRole, RolloutState

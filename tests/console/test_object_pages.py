@@ -6,10 +6,10 @@ import re
 
 from playwright.sync_api import Locator, Page, expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from console.test_editing import serious
-from given import monitor
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import serious
+from tests.support.given import monitor
 
 
 def row(page: Page, name: str) -> Locator:

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from playwright.sync_api import Page, expect
 
-from console.conftest import Open
-from console.test_every_page import SIZES
+from tests.console.conftest import Open
+from tests.console.steps import SIZES
 
 FRAMEWORK = "**/vue.*.js"
 

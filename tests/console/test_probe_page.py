@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
 from trunkline.console.diagnostics.regions import MAINLAND, MAP_ROWS, PROVINCES, answer_text, region_layout
 from trunkline.console.i18n import Translator
 from trunkline.console.pages.probe import ProbeRun, same_answers

@@ -8,10 +8,9 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Page, expect
 
-from console.conftest import Open
-from console.console_server import READY, TutorialConsole, running_console
-from console.test_canvas import CANVAS, card
-from console.test_editing import agree, choose, plan
+from tests.console.conftest import Open
+from tests.console.console_server import READY, TutorialConsole, running_console
+from tests.console.steps import CANVAS, agree, card, choose, plan
 from trunkline.client import Client
 
 RARE_UPDATES = "from trunkline.console import feed; feed.MIN_PAUSE = 60.0; from trunkline.__main__ import main; main()"

@@ -10,10 +10,9 @@ from typing import Any
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from console.console_server import Console, TutorialConsole, running_console
-from console.test_canvas import CANVAS
-from console.test_editing import choose
-from console.test_zone_draft import WWW, body, draft, marks
+from tests.console.console_server import Console, TutorialConsole, running_console
+from tests.console.steps import CANVAS, choose
+from tests.console.zone_drafts import WWW, body, draft, marks
 from trunkline.console.drafts.zone import RecordInput, ZoneDraft
 from trunkline.documents.zones.zone import Zone
 

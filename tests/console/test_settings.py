@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from playwright.sync_api import Page, expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
 from trunkline.client import Client
 from trunkline.console.forms.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
 from trunkline.console.i18n import CHINESE, Translator

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 
 from playwright.sync_api import Page, expect
 
-from console.conftest import Open
+from tests.console.conftest import Open
 
 HOLD = """() => {
   window.held = [];

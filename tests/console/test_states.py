@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.console.canvas.graph import Card, Edge, Graph
 from trunkline.console.i18n import Translator
 from trunkline.console.pages.access_domain import line_path

@@ -7,13 +7,13 @@ from typing import Any
 
 import pytest
 from playwright.sync_api import Locator, expect
-from processes import CLIENTS, eventually
 
-from console.accessibility import findings, findings_in_both_themes
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from console.test_every_page import IS_AS_WIDE_AS_THE_WINDOW, PHONE, TABLES_THAT_SCROLL
-from given import address
+from tests.console.accessibility import findings, findings_in_both_themes
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, TABLES_THAT_SCROLL
+from tests.support.given import address
+from tests.support.processes import CLIENTS, eventually
 
 NUMBER = r"([\d.]+)"
 

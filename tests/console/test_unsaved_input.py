@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from playwright.sync_api import Dialog, Page, expect
 
-from console.conftest import Open
-from console.test_canvas import CANVAS, card
+from tests.console.conftest import Open
+from tests.console.steps import CANVAS, card
 
 
 def answered_by_staying(page: Page) -> list[str]:

@@ -3,32 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Any
 
 import pytest
 
+from tests.console.zone_drafts import body, draft, marks
 from trunkline.console.drafts.zone import RecordInput, ZoneDraft, absolute, as_number, relative
 from trunkline.console.pages.zones import first_document
 from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import read_zone_file, write_zone_file
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import text
-
-NS = {"name": "@", "type": "NS", "data": ["ns1"]}
-NS1 = {"name": "ns1", "type": "A", "data": ["192.0.2.53"]}
-WWW = {"name": "www.example.com.", "type": "a", "ttl": 60, "data": ["192.0.2.1", "192.0.2.2"]}
-
-
-def body(*records: Any) -> Any:
-    return Zone.model_validate({"name": "example.com", "records": [NS, NS1, WWW, *records]}).model_dump(mode="json")
-
-
-def draft(*records: Any) -> ZoneDraft:
-    return ZoneDraft.of(Zone(**body(*records)), 7)
-
-
-def marks(found: ZoneDraft) -> dict[str, str]:
-    return {f"{row.shown.name} {row.shown.type}": row.mark for row in found.rows if row.mark}
 
 
 @pytest.mark.parametrize(

@@ -6,32 +6,16 @@ import re
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Locator, Page, expect
+from playwright.sync_api import expect
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from console.test_editing import serious
-from given import address, override, pool, records, zone
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.console.steps import serious
+from tests.console.translated_steps import CLIENT, agree, button, in_both_languages, preview
+from tests.support.given import address, override, pool, records, zone
 from trunkline.console.drafts.summary import past_change, planned_change
 from trunkline.console.i18n import Translator
 from trunkline.documents.document import Document
-
-CLIENT = "192.0.2.99"
-
-in_both_languages = pytest.mark.parametrize("t", [Translator("en"), Translator("zh")], ids=["en", "zh"])
-
-
-def button(within: Page | Locator, label: str) -> Locator:
-    return within.get_by_role("button", name=label, exact=True)
-
-
-def preview(page: Page, t: Translator) -> Locator:
-    return page.get_by_role("dialog", name=t("Preview changes"))
-
-
-def agree(page: Page, t: Translator) -> None:
-    button(preview(page, t), t("Apply")).click()
-    expect(preview(page, t)).to_have_count(0)
 
 
 @in_both_languages

@@ -6,13 +6,13 @@ import re
 from pathlib import Path
 
 from playwright.sync_api import Locator, Page, expect
-from processes import eventually
 
-from console.conftest import Open
-from console.console_server import TutorialConsole
-from given import records, zone
-from knot_process import running_knot
-from ports import free_port
+from tests.console.conftest import Open
+from tests.console.console_server import TutorialConsole
+from tests.support.given import records, zone
+from tests.support.knot_process import running_knot
+from tests.support.ports import free_port
+from tests.support.processes import eventually
 
 ZONE = "/zones/example.com"
 

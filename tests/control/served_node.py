@@ -11,8 +11,8 @@ from pathlib import Path
 import dns.asyncquery
 import dns.message
 from dns.rcode import Rcode
-from in_process_node import TIMEOUT, NodeHarness
 
+from tests.support.in_process_node import TIMEOUT, NodeHarness
 from trunkline.control.dns_requests.receive import DnsRequests
 from trunkline.documents.document import Document
 

@@ -12,9 +12,9 @@ import dns.message
 import dns.rcode
 import dns.rrset
 import pytest
-from in_process_node import NodeHarness
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness
 from trunkline.control.documents.apply import apply
 from trunkline.control.secondary import copy_watch
 from trunkline.control.secondary.copy_watch import LATE_AFTER, PROBLEM, CopyWatch

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from control.loopback_server import name_server
-from given import config, records, zone
+from tests.support.given import config, records, zone
+from tests.support.loopback_server import name_server
 from trunkline.control.diagnostics.delegation import check_delegation
 from trunkline.control.diagnostics.parent_zone import Lookup
 from trunkline.results.diagnostics import Delegation

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.control.diagnostics.decision import DecisionState, drain_or_disable, find_decision
 from trunkline.documents.document import Document
 from trunkline.health.availability import Availability

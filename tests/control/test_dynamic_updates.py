@@ -11,10 +11,10 @@ import dns.message
 import pytest
 from dns.rcode import Rcode
 from dns.update import UpdateMessage
-from in_process_node import NodeHarness
 from structlog.testing import capture_logs
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness
 from trunkline.control.diagnostics.explain import explain
 from trunkline.control.dns_requests import update
 from trunkline.control.dns_requests.dispatch import Dispatch

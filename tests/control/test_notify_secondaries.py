@@ -13,9 +13,9 @@ import dns.message
 import pytest
 from dns.opcode import Opcode
 from dns.rcode import Rcode
-from in_process_node import NodeHarness
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness
 from trunkline.control.dns_requests.tsig import key_of
 from trunkline.control.documents.apply import apply
 from trunkline.control.secondary.announce import Announcements

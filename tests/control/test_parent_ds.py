@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-from control.loopback_server import name_server
-from given import config, zone
+from tests.support.given import config, zone
+from tests.support.loopback_server import name_server
 from trunkline.control.diagnostics.parent_zone import Lookup, check_parent_ds
 from trunkline.documents.zones.keys import ZoneKeys, ds_text
 from trunkline.errors import NotFound

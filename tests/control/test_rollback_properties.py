@@ -13,8 +13,8 @@ from hypothesis import given as for_all
 from hypothesis import settings
 from hypothesis import strategies as st
 
-import given
-from memory_store import MemoryStore
+from tests.support import given
+from tests.support.memory_store import MemoryStore
 from trunkline.control.documents.apply import apply, delete, is_declared, put
 from trunkline.control.documents.rollback import config_at, revision_at, rollback
 from trunkline.documents.config import Config, Key

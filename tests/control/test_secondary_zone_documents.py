@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.control.secondary.follow import LONGEST, SHORTEST, next_check
 from trunkline.documents.differences import field_changes
 from trunkline.documents.reading.read import read_data

@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import NodeHarness
 
-import given
-from knot_process import KEY, Knot, running_knot
+from tests.support import given
+from tests.support.in_process_node import NodeHarness
+from tests.support.knot_process import KEY, Knot, running_knot
 from trunkline.control.documents.apply import apply
 from trunkline.control.documents.plan import plan
 from trunkline.control.documents.rollback import rollback

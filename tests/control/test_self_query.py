@@ -10,9 +10,9 @@ import dns.flags
 import dns.message
 import dns.rcode
 import pytest
-from in_process_node import NodeHarness
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness
 from trunkline.control.diagnostics import probe
 from trunkline.control.diagnostics.probe import query_self
 from trunkline.documents.zones.zone import Zone

@@ -14,10 +14,10 @@ import dns.message
 import dns.tsig
 import pytest
 from dns.rcode import Rcode
-from in_process_node import TIMEOUT
-from served_node import Served, served
 
-import given
+from tests.control.served_node import Served, served
+from tests.support import given
+from tests.support.in_process_node import TIMEOUT
 from trunkline.control.dns_requests.tsig import key_of
 from trunkline.documents.document import Document
 from trunkline.documents.zones.primaries import TsigKey

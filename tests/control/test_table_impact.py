@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-import given
-from line_table import table
+from tests.support import given
+from tests.support.line_table import table
 from trunkline.control.line_table.impact import impact_on_answers
 from trunkline.documents.document import Document
 from trunkline.lines.table_diff import diff_tables

@@ -16,9 +16,9 @@ import dns.rrset
 import pytest
 import typer
 from dns.rcode import Rcode
-from in_process_node import NodeHarness
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness
 from trunkline.control.documents.apply import apply
 from trunkline.control.secondary.announce import Announcements
 from trunkline.control.secondary.follow import PROBLEM, SecondaryZones

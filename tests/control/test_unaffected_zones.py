@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import TIMEOUT, NodeHarness
 
-import given
+from tests.support import given
+from tests.support.in_process_node import TIMEOUT, NodeHarness
 from trunkline.control.documents.apply import apply, put
 from trunkline.control.documents.rollback import rollback
 from trunkline.control.secondary import announce, fetch

@@ -24,8 +24,8 @@ from dns.rcode import Rcode
 from dns.rdataclass import RdataClass
 from dns.rdatatype import RdataType
 
-import given
-from ports import free_port
+from tests.support import given
+from tests.support.ports import free_port
 from trunkline.control.dns_requests.changed_records import ChangedRecords, Served, check_prerequisites
 from trunkline.control.dns_requests.update_message import UpdateRefused, read_update
 from trunkline.documents.config import Config

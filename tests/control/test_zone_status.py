@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from given import config, domain, zone
+from tests.support.given import config, domain, zone
 from trunkline.control.status import domains_by_zone
 
 

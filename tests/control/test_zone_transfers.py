@@ -14,9 +14,9 @@ import dns.zone
 import pytest
 from dns.rcode import Rcode
 from dns.rdatatype import RdataType
-from in_process_node import NodeHarness
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness
 from trunkline.control.dns_requests.transfer import Copies, respond
 from trunkline.control.dns_requests.tsig import Keys, key_of
 from trunkline.control.documents.apply import apply, delete

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from given import (
+from tests.support.given import (
     TUTORIAL,
     address,
     addresses,

@@ -4,7 +4,7 @@ import sys
 
 import pytest
 
-import given
+from tests.support import given
 
 DOCUMENTS = [
     given.pool("P", ["a", "b"]),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from given import address, addresses, config, domain, monitor, override, pool, zone
+from tests.support.given import address, addresses, config, domain, monitor, override, pool, zone
 from trunkline.documents.config import Config, Key, affected_domains, differences
 from trunkline.documents.document import Document
 

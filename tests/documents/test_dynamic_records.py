@@ -8,7 +8,7 @@ import dns.name
 import pytest
 from dns.rdatatype import RdataType
 
-import given
+from tests.support import given
 from trunkline.control.documents.changes import changed_fields
 from trunkline.documents.differences import field_changes
 from trunkline.documents.reading.read import read_data

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-import given
-from given import KNOWN_LINES, config, records
+from tests.support import given
+from tests.support.given import KNOWN_LINES, config, records
 from trunkline.documents import check, warn
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import FieldProblem

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from given import address, domain, monitor, records, zone
+from tests.support.given import address, domain, monitor, records, zone
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.differences import body_changes, change_text, field_changes
 from trunkline.documents.document import Document

@@ -2,7 +2,7 @@
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.check import check
 from trunkline.store.document_codec import body_of, document_of
 

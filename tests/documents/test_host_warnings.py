@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-import given
-from given import address, config, domain, pool, records, warnings
+from tests.support import given
+from tests.support.given import address, config, domain, pool, records, warnings
 from trunkline.documents.document import Document
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone import Zone

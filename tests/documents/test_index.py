@@ -5,8 +5,8 @@ from __future__ import annotations
 from hypothesis import given as for_all
 from hypothesis import strategies as st
 
-import given
-from random_configs import Situation, changes, situations
+from tests.support import given
+from tests.support.random_configs import Situation, changes, situations
 from trunkline.documents.config import Config, Key, differences
 from trunkline.documents.document import Document
 from trunkline.documents.index import Index

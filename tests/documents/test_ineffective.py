@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from given import address, config, domain, monitor, pool
+from tests.support.given import address, config, domain, monitor, pool
 from trunkline.documents.document import Document
 from trunkline.documents.settings import Settings
 from trunkline.documents.warn import warn

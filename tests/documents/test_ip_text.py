@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.endpoint import normalize_endpoint
 from trunkline.documents.ip_text import read_address, read_network
 from trunkline.documents.line import CustomLine

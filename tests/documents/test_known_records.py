@@ -6,7 +6,7 @@ from dns.name import Name
 from hypothesis import given
 from hypothesis import strategies as st
 
-import given as build
+from tests.support import given as build
 from trunkline.documents.zones.records import NamedSets, read_records
 from trunkline.documents.zones.zone import MANY_RECORDS, RecordSet, Zone, changed_names
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from given import KNOWN_LINES, address, addresses, config, domain, limits, monitor, pool, problems, zone
+from tests.support.given import KNOWN_LINES, address, addresses, config, domain, limits, monitor, pool, problems, zone
 from trunkline.documents.check import check
 from trunkline.documents.config import Key
 from trunkline.documents.document import Document

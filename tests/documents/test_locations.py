@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from given import config, monitor, problems
+from tests.support.given import config, monitor, problems
 from trunkline.documents.monitors.monitor import Location
 
 BEIJING = Location(name="beijing")

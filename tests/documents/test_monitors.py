@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from pydantic import TypeAdapter
 
-from given import address, monitor, problems
+from tests.support.given import address, monitor, problems
 from trunkline.documents.monitors.monitor import PROTOCOLS, Monitor
 from trunkline.documents.monitors.requests import (
     HttpReply,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.check import refused_names
 from trunkline.documents.document import Document
 

@@ -11,7 +11,7 @@ from hypothesis import given as given_any
 from hypothesis import settings
 from hypothesis import strategies as st
 
-from given import address, domain, pool, records, zone
+from tests.support.given import address, domain, pool, records, zone
 from trunkline.control.documents.commit import with_notes
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document

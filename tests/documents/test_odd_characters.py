@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from given import records, zone
+from tests.support.given import records, zone
 from trunkline.documents.config import Config
 from trunkline.documents.reading.decode import decode, guess_warning
 from trunkline.documents.warn import warn

@@ -2,7 +2,7 @@
 
 import random
 
-import given
+from tests.support import given
 from trunkline.documents.check import check
 from trunkline.documents.config import Config
 from trunkline.documents.warn import warn

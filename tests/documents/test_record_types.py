@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given as given_by
 from hypothesis import strategies as st
 
-from given import address, config, domain, pool, problems, records, zone
+from tests.support.given import address, config, domain, pool, problems, records, zone
 from trunkline.documents.check import check
 from trunkline.documents.document import Document
 from trunkline.documents.endpoint import endpoint_type, normalize_endpoint

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from given import active_member, address, domain, last_good, monitor, override, pool
+from tests.support.given import active_member, address, domain, last_good, monitor, override, pool
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document

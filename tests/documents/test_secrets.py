@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from given import monitor
+from tests.support.given import monitor
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document

@@ -7,7 +7,7 @@ import dns.name
 import dns.rdata
 import pytest
 
-from given import config, domain, records, zone
+from tests.support.given import config, domain, records, zone
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.zones import signing_schedule

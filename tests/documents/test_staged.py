@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from given import active_member, address, config, domain, monitor, override, pool
+from tests.support.given import active_member, address, config, domain, monitor, override, pool
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ZoneDeletion
 from trunkline.documents.staged import with_urgent_changes

@@ -9,7 +9,7 @@ from typing import Any, get_args
 import pytest
 from pydantic import BaseModel
 
-from given import address
+from tests.support.given import address
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS

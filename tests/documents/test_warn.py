@@ -8,8 +8,8 @@ import hypothesis
 import pytest
 from hypothesis import strategies as st
 
-import given
-from given import TUTORIAL, address, addresses, config, domain, pool, records, tutorial_config, warnings
+from tests.support import given
+from tests.support.given import TUTORIAL, address, addresses, config, domain, pool, records, tutorial_config, warnings
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.document import Document
 from trunkline.documents.settings import Settings

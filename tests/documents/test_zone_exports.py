@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from given import records as record_set
-from given import zone
+from tests.support.given import records as record_set
+from tests.support.given import zone
 from trunkline.documents.config import Config
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.zone_file import read_zone_file

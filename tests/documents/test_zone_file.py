@@ -8,9 +8,9 @@ import pytest
 from dns.rdatatype import RdataType
 from hypothesis import given
 from hypothesis import strategies as st
-from test_zone_records import ZOO
 
-from given import records, zone
+from tests.documents.record_zoo import ZOO
+from tests.support.given import records, zone
 from trunkline.documents.zones import reader as zone_reader
 from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import ZoneFile, keep_fields, read_zone_file, write_zone_file

@@ -18,7 +18,7 @@ import pytest
 from dns.rdataclass import IN
 from dns.rdatatype import RdataType, from_text
 
-from generated_zone_files import zone_file
+from tests.support.generated_zone_files import zone_file
 from trunkline.documents.reading.decode import decode_text
 from trunkline.documents.zones.zone import Zone
 from trunkline.documents.zones.zone_file import read_zone_file

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given as given_any
 from hypothesis import strategies as st
 
-from given import (
+from tests.support.given import (
     address,
     availability,
     carriers,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from expected_client_lines import WIDER
+from tests.engine.expected_client_lines import WIDER
 
 ROTATED = "rotated"
 WEIGHTED = "weighted"

@@ -9,9 +9,9 @@ from typing import Any
 import dns.edns
 import dns.message
 import dns.rcode
-from hosting import counted
 
-from given import addresses, availability, carriers, config, domain, monitor, pool, zone
+from tests.support.given import addresses, availability, carriers, config, domain, monitor, pool, zone
+from tests.support.hosting import counted
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.engine import Engine

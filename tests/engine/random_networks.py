@@ -7,10 +7,18 @@ from dataclasses import dataclass
 from ipaddress import ip_address, summarize_address_range
 from random import Random
 
-from expected_answers import Member, Steering
-from expected_client_lines import ABROAD, COUNTRIES, NOBODY, PROVINCES, WIDER, ClientNetworks, Network, Rows
-
-from given import address, domain, monitor, pool, zone
+from tests.engine.expected_answers import Member, Steering
+from tests.engine.expected_client_lines import (
+    ABROAD,
+    COUNTRIES,
+    NOBODY,
+    PROVINCES,
+    WIDER,
+    ClientNetworks,
+    Network,
+    Rows,
+)
+from tests.support.given import address, domain, monitor, pool, zone
 from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine
 from trunkline.lines.compose import SPECIAL, compose

@@ -11,8 +11,8 @@ import dns.rdatatype
 import pytest
 from hypothesis import given, settings
 
-from given import carriers
-from random_configs import ALIAS, NAMES, Situation, changes, downs, situations
+from tests.support.given import carriers
+from tests.support.random_configs import ALIAS, NAMES, Situation, changes, downs, situations
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.engine import Engine

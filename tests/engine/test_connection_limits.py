@@ -10,8 +10,8 @@ from collections.abc import Callable
 import dns.message
 import dns.query
 import pytest
-from hosting import TIMEOUT, Host, change, client_table, zone
 
+from tests.support.hosting import TIMEOUT, Host, change, client_table, zone
 from trunkline.engine import Counters, Engine
 from trunkline.snapshot.snapshot import Change, Limits
 

@@ -8,8 +8,8 @@ from collections.abc import Callable
 import dns.message
 import dns.rdatatype
 import pytest
-from hosting import answer, change, client_table, counted, data, group, names, steered, texts, zone
 
+from tests.support.hosting import answer, change, client_table, counted, data, group, names, steered, texts, zone
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Answer, Draw, Group
 

@@ -6,8 +6,8 @@ from collections import Counter
 
 import dns.message
 import pytest
-from hosting import answer, change, client_table, data, group, steered, zone
 
+from tests.support.hosting import answer, change, client_table, data, group, steered, zone
 from trunkline.engine import Engine
 from trunkline.errors import SnapshotUnreadable
 from trunkline.snapshot.snapshot import Answer, Draw

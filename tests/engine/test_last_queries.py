@@ -8,8 +8,8 @@ from collections.abc import Iterator
 
 import dns.message
 import pytest
-from hosting import TIMEOUT, answer, change, client_table, data, group, steered, zone
 
+from tests.support.hosting import TIMEOUT, answer, change, client_table, data, group, steered, zone
 from trunkline.engine import Engine, Sockets
 
 ZONE = zone("example.com", "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\nmail 60 A 192.0.2.25\n")

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from typing import Any
 
 import pytest
-from hosting import scope
-from published import Published, world
 
-from given import address, addresses, domain, monitor, pool, problems, records, tutorial_config, zone
+from tests.engine.published import Published, world
+from tests.support.given import address, addresses, domain, monitor, pool, problems, records, tutorial_config, zone
+from tests.support.hosting import scope
 from trunkline.lines.embedded import embedded
 
 ONE = "192.0.2.1"

@@ -5,10 +5,10 @@ from __future__ import annotations
 import dns.message
 import dns.rcode
 import pytest
-from hosting import answer, change, client_table, data, group, names, steered, wire, zone
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.support.hosting import answer, change, client_table, data, group, names, steered, wire, zone
 from trunkline.engine import Engine
 from trunkline.errors import SnapshotUnreadable
 from trunkline.snapshot.format import encode

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 import dns.edns
 import pytest
-from hosting import Host
-from published import Published
 
-from given import addresses, domain, pool, zone
+from tests.engine.published import Published
+from tests.support.given import addresses, domain, pool, zone
+from tests.support.hosting import Host
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.document import Document
 

@@ -9,10 +9,10 @@ import dns.edns
 import dns.message
 import dns.rcode
 import pytest
-from hosting import Host, wire
-from published import Published
 
-from given import address, domain, pool, records, zone
+from tests.engine.published import Published
+from tests.support.given import address, domain, pool, records, zone
+from tests.support.hosting import Host, wire
 from trunkline.documents.settings import Settings
 from trunkline.engine import Sample
 

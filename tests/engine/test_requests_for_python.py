@@ -9,8 +9,8 @@ import dns.message
 import dns.tsigkeyring
 import pytest
 from dns.opcode import Opcode
-from hosting import TIMEOUT, change, client_table, zone
 
+from tests.support.hosting import TIMEOUT, change, client_table, zone
 from trunkline.engine import Engine, Request
 from trunkline.snapshot.snapshot import Change, Limits, RequestKinds, ServerOptions
 

@@ -12,8 +12,8 @@ import dns.flags
 import dns.message
 import dns.rcode
 import pytest
-from hosting import TIMEOUT, Host, answer, change, client_table, data, group, steered, zone
 
+from tests.support.hosting import TIMEOUT, Host, answer, change, client_table, data, group, steered, zone
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Change, Limits, ServerOptions
 

@@ -16,9 +16,9 @@ from pathlib import Path
 import dns.message
 import dns.query
 import pytest
-from hosting import SILENCE, TIMEOUT, Host, answer, change, client_table, data, group, steered, zone
 
-from ports import free_port
+from tests.support.hosting import SILENCE, TIMEOUT, Host, answer, change, client_table, data, group, steered, zone
+from tests.support.ports import free_port
 from trunkline.engine import Engine
 from trunkline.errors import AddressInUse
 

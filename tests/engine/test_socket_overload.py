@@ -6,9 +6,9 @@ import os
 import socket
 
 import dns.message
-from hosting import answer, change, client_table, group, steered, zone
-from processes import eventually
 
+from tests.support.hosting import answer, change, client_table, group, steered, zone
+from tests.support.processes import eventually
 from trunkline.engine import Counters, Engine
 from trunkline.node.overload import LostQueryWatch
 from trunkline.node.problems import Problems

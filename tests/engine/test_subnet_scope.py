@@ -18,11 +18,11 @@ from itertools import pairwise
 from random import Random
 
 import pytest
-from expected_answers import WEIGHTED, Answer, Steering
-from random_networks import LAST_V4, MAPPED, World, client_networks, world
-from subnet_queries import Question, Reply, query_directly, query_over_udp
 
-from given import availability, config
+from tests.engine.expected_answers import WEIGHTED, Answer, Steering
+from tests.engine.random_networks import LAST_V4, MAPPED, World, client_networks, world
+from tests.engine.subnet_queries import Question, Reply, query_directly, query_over_udp
+from tests.support.given import availability, config
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.engine import Engine
 from trunkline.snapshot.compile import Compiler

@@ -8,8 +8,9 @@ from collections.abc import Callable, Iterator, Sequence
 
 import dns.message
 import pytest
-from hosting import TIMEOUT, counted
-from published import Published, world
+
+from tests.engine.published import Published, world
+from tests.support.hosting import TIMEOUT, counted
 
 QUERIES = 10_000
 AT_ONCE = 100

@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from published import Published, world
+
+from tests.engine.published import Published, world
 
 ONE = "192.0.2.1"
 TWO = "192.0.2.2"

@@ -14,11 +14,11 @@ from ipaddress import ip_address
 import dns.message
 import dns.tsigkeyring
 import pytest
-from hosting import TIMEOUT, Host, answer, change, client_table, data, group, is_truncated, steered, zone
-from processes import eventually
 from veth import CLIENT, SERVER, Pair
 
-import through_xdp
+from tests.support import through_xdp
+from tests.support.hosting import TIMEOUT, Host, answer, change, client_table, data, group, is_truncated, steered, zone
+from tests.support.processes import eventually
 from trunkline.engine import Engine, XdpDestination, XdpSockets
 from trunkline.serve.options import XdpMode
 from trunkline.serve.xdp import XdpInterfaces

@@ -17,11 +17,11 @@ from dataclasses import asdict
 from pathlib import Path
 from time import monotonic
 
-import faults
-from faults.testbed.fault import Fault
-from faults.testbed.judge import Figures
-from faults.testbed.machine import UNSHARE, missing_namespaces, raise_priority, start_loopback
-from faults.testbed.testbed import Result, Testbed
+from tests import faults
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.judge import Figures
+from tests.faults.testbed.machine import UNSHARE, missing_namespaces, raise_priority, start_loopback
+from tests.faults.testbed.testbed import Result, Testbed
 
 LOGS = Path("build/faults")
 """Has a log of each run."""
@@ -56,12 +56,12 @@ def main() -> None:
 def find() -> dict[str, Fault]:
     """Every module of this package that defines a fault, by name."""
     names = [module.name for module in pkgutil.iter_modules(faults.__path__) if not module.ispkg]
-    modules = {name: importlib.import_module(f"faults.{name}") for name in names if name != "__main__"}
+    modules = {name: importlib.import_module(f"tests.faults.{name}") for name in names if name != "__main__"}
     return {name: module.FAULT for name, module in modules.items() if hasattr(module, "FAULT")}
 
 
 def _options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="python -m faults", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m tests.faults", description=__doc__)
     parser.add_argument("faults", nargs="*", help="only these")
     parser.add_argument("--short", action="store_true", help="fewer rounds, for CI")
     parser.add_argument("--jobs", type=int, default=3 * (os.cpu_count() or 1), help="faults at the same time")
@@ -88,7 +88,7 @@ def _run_apart(name: str, *, short: bool) -> Result:
         command = [
             sys.executable,
             "-m",
-            "faults",
+            "tests.faults",
             "--inside",
             name,
             "--folder",

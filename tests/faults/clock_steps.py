@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from faults.testbed.clock import Clock, library
-from faults.testbed.fault import Fault
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.clock import Clock, library
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.testbed import Testbed
 
 SHORT_STEPS = (3600, -3600)
 STEPS = (*SHORT_STEPS, 86_400 * 400, 0)

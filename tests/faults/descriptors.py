@@ -8,9 +8,9 @@ import socket
 from contextlib import ExitStack
 from pathlib import Path
 
-from faults.testbed.fault import Fault
-from faults.testbed.machine import has
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.machine import has
+from tests.faults.testbed.testbed import Testbed
 
 LIMIT = 256
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from faults.testbed.fault import Fault
-from faults.testbed.machine import fill, mount_small_disk
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.machine import fill, mount_small_disk
+from tests.faults.testbed.testbed import Testbed
 
 
 def run(bed: Testbed) -> None:

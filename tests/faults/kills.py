@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from time import monotonic, sleep
 
-from faults.testbed.fault import Fault
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.testbed import Testbed
 
 ROUNDS = 20
 SHORT_ROUNDS = 4

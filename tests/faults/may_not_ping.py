@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from faults.testbed.fault import Fault
-from faults.testbed.machine import has
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.machine import has
+from tests.faults.testbed.testbed import Testbed
 
 WITHOUT_RAW_SOCKETS = ("setpriv", "--bounding-set=-net_raw", "--inh-caps=-net_raw")
 

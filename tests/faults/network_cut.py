@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from faults.testbed.documents import CLIENTS
-from faults.testbed.fault import Fault
-from faults.testbed.machine import has
-from faults.testbed.machine import run as run_program
-from faults.testbed.servers import Servers
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.documents import CLIENTS
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.machine import has
+from tests.faults.testbed.machine import run as run_program
+from tests.faults.testbed.servers import Servers
+from tests.faults.testbed.testbed import Testbed
 
 NODE = "10.77.0.1"
 REFERENCE = "10.77.0.99"

@@ -11,9 +11,9 @@ import dns.message
 import dns.rdatatype
 import dns.rrset
 
-from faults.testbed.fault import Fault
-from faults.testbed.machine import run as run_program
-from faults.testbed.testbed import ENDPOINTS, Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.machine import run as run_program
+from tests.faults.testbed.testbed import ENDPOINTS, Testbed
 
 DOMAIN = "servers.test"
 

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from faults.network_cut import SERVERS, connect
-from faults.testbed.fault import Fault
-from faults.testbed.machine import has
-from faults.testbed.machine import run as run_program
-from faults.testbed.servers import Servers
-from faults.testbed.testbed import Testbed
+from tests.faults.network_cut import SERVERS, connect
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.machine import has
+from tests.faults.testbed.machine import run as run_program
+from tests.faults.testbed.servers import Servers
+from tests.faults.testbed.testbed import Testbed
 
 
 def run(bed: Testbed) -> None:

@@ -7,10 +7,10 @@ import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from faults.testbed.fault import Fault
-from faults.testbed.node import COMMAND
-from faults.testbed.servers import CUT_OFF
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.node import COMMAND
+from tests.faults.testbed.servers import CUT_OFF
+from tests.faults.testbed.testbed import Testbed
 
 LINE = "mobile"
 VARIABLE = "TRUNKLINE_HEADER_NETWORK"

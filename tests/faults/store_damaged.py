@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from faults.testbed.fault import Fault
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.testbed import Testbed
 
 NOTICE_TIMEOUT = 20.0
 """Seconds: the file of an open store is searched for damage every 10 s."""

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from faults.testbed.fault import Fault
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.testbed import Testbed
 
 
 def run(bed: Testbed) -> None:

@@ -5,8 +5,8 @@ from __future__ import annotations
 import sqlite3
 from contextlib import closing
 
-from faults.testbed.fault import Fault
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.testbed import Testbed
 
 TIMEOUT = 15
 """Seconds until the node must report it: SQLite waits 1 s for the lock, for one statement after the other."""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from faults.testbed.fault import Fault
-from faults.testbed.machine import has, run
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.machine import has, run
+from tests.faults.testbed.testbed import Testbed
 
 MEGABYTES = 32
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from faults.testbed.judge import (
+from tests.faults.testbed.judge import (
     AllClear,
     Answer,
     Figures,

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import shutil
 
-from faults.testbed.fault import Fault
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.fault import Fault
+from tests.faults.testbed.testbed import Testbed
 
 GARBAGE = b"this is no database, and never was" * 200
 

@@ -1,4 +1,4 @@
-"""`python -m guides.launcher SOCKET`: forks a `trunkline` process for each connection, until standard input is closed.
+"""`python -m tests.guides.launcher SOCKET` forks a `trunkline` process for each connection, until its input closes.
 
 Loading the modules takes most of a command's time, so they are loaded once. `forward.py` is the other end.
 """
@@ -18,8 +18,8 @@ from importlib import import_module
 from pathlib import Path
 from typing import NoReturn
 
-from forked_worker import fork_workers
-from normal_priority import keep_priority
+from tests.support.forked_worker import fork_workers
+from tests.support.normal_priority import keep_priority
 from trunkline.__main__ import LOCAL_COMMANDS, main
 from trunkline.cli.app import COMMANDS
 from trunkline.lines.embedded import embedded, with_provinces

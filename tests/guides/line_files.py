@@ -7,8 +7,7 @@ from collections.abc import Iterator
 from ipaddress import IPv4Address, summarize_address_range
 from pathlib import Path
 
-from generated_files import write_mmdb, write_xdb
-
+from tests.support.generated_files import write_mmdb, write_xdb
 from trunkline.lines.embedded import embedded_layers
 from trunkline.lines.layer import Facts
 from trunkline.lines.networks import to_address

@@ -17,9 +17,9 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import pytest
-from processes import TIMEOUT
 
-from guides.pages import ROOT
+from tests.guides.pages import ROOT
+from tests.support.processes import TIMEOUT
 
 PROGRAMS = ("unshare", "nsenter", "ip", "make", "dig", "nsupdate", "curl", "useradd")
 UNSHARE = ("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
@@ -95,7 +95,7 @@ def running_machine(programs: Path) -> Iterator[Machine]:
     if trial.returncode:
         pytest.skip(f"needs root, for namespaces and overlay mounts: {trial.stderr.strip()}")
     _write_programs(programs)
-    command = [*UNSHARE, "sh", "-ec", f'{SET_UP}exec "$0" -u -m guides.launcher /run/launcher', sys.executable]
+    command = [*UNSHARE, "sh", "-ec", f'{SET_UP}exec "$0" -u -m tests.guides.launcher /run/launcher', sys.executable]
     environment = {"PATH": os.environ["PATH"], "PYTHONPATH": os.pathsep.join(sys.path), "LANG": "C.UTF-8"}
     with subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as first:
         assert first.stdout.readline() == b"ready\n"

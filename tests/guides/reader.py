@@ -8,11 +8,10 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from processes import TIMEOUT, eventually
-
-from guides.machine import Machine, Process
-from guides.not_run import LISTED, bare
-from guides.pages import ROOT, Command, Page
+from tests.guides.machine import Machine, Process
+from tests.guides.not_run import LISTED, bare
+from tests.guides.pages import ROOT, Command, Page
+from tests.support.processes import TIMEOUT, eventually
 
 STATE = "/var/lib/trunkline"
 SOURCE = ("Makefile", "engine", "bench", "packaging")

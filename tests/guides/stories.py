@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 import trustme
-from processes import example
 
-from guides.line_files import write_line_files
-from guides.reader import STATE, Reader
+from tests.guides.line_files import write_line_files
+from tests.guides.reader import STATE, Reader
+from tests.support.processes import example
 
 Story = Callable[[Reader], None]
 STORIES: dict[str, Story] = {}

@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from guides.machine import Machine, running_machine
-from guides.not_run import LISTED, NOT_RUN, bare
-from guides.pages import FILES, PAGES, PYTHON, ROOT, SHELL, Command, Page
-from guides.reader import Reader
-from guides.stories import STORIES, example_node
+from tests.guides.machine import Machine, running_machine
+from tests.guides.not_run import LISTED, NOT_RUN, bare
+from tests.guides.pages import FILES, PAGES, PYTHON, ROOT, SHELL, Command, Page
+from tests.guides.reader import Reader
+from tests.guides.stories import STORIES, example_node
 
 WITH_COMMANDS = [name for name, page in PAGES.items() if page.commands]
 

@@ -9,8 +9,19 @@ import pytest
 from hypothesis import given as for_all
 from hypothesis import strategies as st
 
-from given import NEEDED, address, addresses, availability, config, domain, monitor, override, pool, verdicts
-from random_configs import Situation, changes, downs, situations
+from tests.support.given import (
+    NEEDED,
+    address,
+    addresses,
+    availability,
+    config,
+    domain,
+    monitor,
+    override,
+    pool,
+    verdicts,
+)
+from tests.support.random_configs import Situation, changes, downs, situations
 from trunkline.documents.config import affected_keys
 from trunkline.documents.document import Document
 from trunkline.documents.reference import Judgement

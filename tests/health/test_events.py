@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given as for_all
 from hypothesis import strategies as st
 
-from given import address, addresses, config, domain, pool
+from tests.support.given import address, addresses, config, domain, pool
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import Event
 from trunkline.documents.settings import Settings

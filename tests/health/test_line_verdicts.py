@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.health.availability import Availability

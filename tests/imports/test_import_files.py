@@ -11,11 +11,11 @@ from pathlib import Path
 from textwrap import dedent
 
 import pytest
-from generated_files import by_range, rows, write_mmdb, write_text, write_xdb
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 import trunkline.imports
+from tests.support.generated_files import by_range, rows, write_mmdb, write_text, write_xdb
 from trunkline.errors import LayerRefused
 from trunkline.imports import ImportOptions, formats, open_rows, sniff, text
 from trunkline.lines.layer import NO_FACTS, Facts

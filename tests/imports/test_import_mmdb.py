@@ -11,10 +11,10 @@ from typing import Any
 
 import maxminddb
 import pytest
-from generated_files import by_range, rows, write_mmdb
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.support.generated_files import by_range, rows, write_mmdb
 from trunkline.errors import LayerRefused
 from trunkline.imports.mmdb import SEPARATOR, Tree, facts_of_record, leaves
 from trunkline.lines.layer import NO_CARRIER, NO_FACTS, Facts

@@ -6,8 +6,8 @@ import gzip
 from pathlib import Path
 
 import pytest
-from generated_files import by_range, rows, write_text
 
+from tests.support.generated_files import by_range, rows, write_text
 from trunkline.errors import LayerRefused
 from trunkline.imports import ImportOptions, sniff
 from trunkline.lines.layer import NO_CARRIER, Facts

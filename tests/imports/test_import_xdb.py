@@ -6,8 +6,8 @@ import struct
 from pathlib import Path
 
 import pytest
-from generated_files import by_range, rows, write_xdb
 
+from tests.support.generated_files import by_range, rows, write_xdb
 from trunkline.errors import LayerRefused
 from trunkline.imports.ip2region import facts_of_region
 from trunkline.lines.layer import NO_FACTS, Facts

@@ -10,9 +10,9 @@ from random import Random
 
 import maxminddb
 import pytest
-from generated_files import rows
-from real_files import ip2region, ip_location_db
 
+from tests.support.generated_files import rows
+from tests.support.real_files import ip2region, ip_location_db
 from trunkline.imports import ImportOptions, Row, formats, open_rows, sniff
 from trunkline.imports.mmdb import facts_of_record
 from trunkline.lines.compose import compose

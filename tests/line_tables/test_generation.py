@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-import given
-from line_table import table
+from tests.support import given
+from tests.support.line_table import table
 from trunkline.errors import LayerRefused, LineTableUnreadable
 from trunkline.line_tables import tables
 from trunkline.line_tables.folder import Folder, InUse

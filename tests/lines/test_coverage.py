@@ -7,7 +7,7 @@ from ipaddress import IPv4Address, ip_network, summarize_address_range
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from line_table import table
+from tests.support.line_table import table
 from trunkline.lines.coverage import AddressCount, coverage
 from trunkline.lines.embedded import embedded, manifest
 from trunkline.lines.networks import SPECIAL_V4

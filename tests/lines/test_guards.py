@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 import pytest
 
-from line_table import table
+from tests.support.line_table import table
 from trunkline.lines.guards import carriers, notices, violations
 from trunkline.lines.known_resolvers import KnownResolver, Result
 from trunkline.lines.table_diff import diff_tables

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from line_table import table
+from tests.support.line_table import table
 from trunkline.errors import DocumentError
 from trunkline.lines.catalogue import Category, find_line
 from trunkline.lines.embedded import embedded

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from given import domain, pool
+from tests.support.given import domain, pool
 from trunkline.documents.line_names import code_of_line
 from trunkline.lines.catalogue import catalogue, find_line
 

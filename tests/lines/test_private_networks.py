@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from line_table import table
+from tests.support.line_table import table
 from trunkline.lines.embedded import embedded
 from trunkline.lines.table import separate_private
 

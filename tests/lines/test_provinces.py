@@ -1,6 +1,6 @@
 """The embedded provinces: how much of the carriers' networks they cover, and which cities are left out."""
 
-from line_table import table
+from tests.support.line_table import table
 from trunkline.lines.catalogue import catalogue
 from trunkline.lines.embedded import embedded, provinces, with_provinces
 from trunkline.lines.known_resolvers import check_resolvers, known_resolvers

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from line_table import table
+from tests.support.line_table import table
 from trunkline.errors import DocumentError
 from trunkline.lines.table import LineTable
 

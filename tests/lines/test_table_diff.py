@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from pydantic import TypeAdapter
 
-from line_table import table
+from tests.support.line_table import table
 from trunkline.lines.catalogue import chain
 from trunkline.lines.ranges import differing_ranges, pairwise_ranges
 from trunkline.lines.table import LineTable

@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from line_table import table
+from tests.support.line_table import table
 from trunkline.errors import LineTableUnreadable
 from trunkline.lines.compose import compose
 from trunkline.lines.embedded import special

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from given import domain, pool
-from line_table import table
+from tests.support.given import domain, pool
+from tests.support.line_table import table
 from trunkline.documents.config import Config
 from trunkline.lines.embedded import manifest, with_provinces
 from trunkline.lines.unmatched import MIN_ADDRESSES, warn_of_unmatched

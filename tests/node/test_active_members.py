@@ -4,9 +4,9 @@ import asyncio
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, TIMEOUT, UP, NodeHarness, web
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, TIMEOUT, UP, NodeHarness, web
 from trunkline.documents.document import Document
 from trunkline.node import own_changes, store_session
 from trunkline.runtime import supervise

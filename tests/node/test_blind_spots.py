@@ -5,10 +5,10 @@ import time
 from dataclasses import replace
 
 import pytest
-from in_process_node import MOBILE, TIMEOUT, UP, NodeHarness, healthy, two_names
-from test_health_by_line import ONE, RIGHT, alerts, all_up, cut_mobile, report, started
 
-import given
+from tests.node.carrier_probes import ONE, RIGHT, alerts, all_up, cut_mobile, report, started
+from tests.support import given
+from tests.support.in_process_node import MOBILE, TIMEOUT, UP, NodeHarness, healthy, two_names
 from trunkline.control import object_status
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings

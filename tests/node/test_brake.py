@@ -6,9 +6,9 @@
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, UP, NodeHarness, healthy
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy
 from trunkline.control.internal_documents import release_brake
 from trunkline.documents.node_documents import BrakeRelease
 from trunkline.documents.settings import Settings

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.node.own_changes import OwnChanges
 from trunkline.node.upkeep import Upkeep, new_key

@@ -5,9 +5,9 @@ import threading
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, healthy, two_names, web
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, healthy, two_names, web
 from trunkline.control.diagnostics.explain import explain
 from trunkline.control.documents.plan import plan
 from trunkline.documents.dns_name import text_to_wire

@@ -9,9 +9,9 @@ import dns.edns
 import dns.message
 import dns.rcode
 import pytest
-from in_process_node import NodeHarness, healthy
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.control.documents.rollback import rollback
 from trunkline.control.internal_documents import cookie_status, create_internal_documents, rotate_cookie_secret
 from trunkline.control.logs import history

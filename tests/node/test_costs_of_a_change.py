@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import UP, NodeHarness, web
 
-import given
+from tests.support import given
+from tests.support.in_process_node import UP, NodeHarness, web
 from trunkline.control.documents import changes
 from trunkline.control.documents.apply import delete, put
 from trunkline.documents import check, warn

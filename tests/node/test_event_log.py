@@ -4,9 +4,9 @@ import asyncio
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, TIMEOUT, UP, NodeHarness, healthy
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, TIMEOUT, UP, NodeHarness, healthy
 from trunkline.store.contract import ALERT, STATUS, SWITCH
 
 pytestmark = pytest.mark.anyio

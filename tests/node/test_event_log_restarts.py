@@ -8,10 +8,10 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from in_process_node import TIMEOUT
 
-import given
-from memory_store import MemoryStore
+from tests.support import given
+from tests.support.in_process_node import TIMEOUT
+from tests.support.memory_store import MemoryStore
 from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import AlertSettings, Settings

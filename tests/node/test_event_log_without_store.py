@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-import given
-from memory_store import MemoryStore
+from tests.support import given
+from tests.support.memory_store import MemoryStore
 from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import Settings

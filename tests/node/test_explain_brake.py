@@ -5,8 +5,8 @@ import time
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, TIMEOUT, NodeHarness, healthy
 
+from tests.support.in_process_node import DOWN, TIMEOUT, NodeHarness, healthy
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.internal_documents import release_brake

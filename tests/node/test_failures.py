@@ -6,9 +6,9 @@ import threading
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, TIMEOUT, UP, NodeHarness, healthy, two_names
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, TIMEOUT, UP, NodeHarness, healthy, two_names
 from trunkline.control.status import node_status
 from trunkline.control.tokens import authenticate, create_token
 from trunkline.engine import Engine

@@ -4,9 +4,9 @@ import time
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, UP, NodeHarness, SpiedEngine, healthy, two_names
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, UP, NodeHarness, SpiedEngine, healthy, two_names
 from trunkline.control.documents.plan import plan
 from trunkline.control.internal_documents import release_brake
 from trunkline.documents.settings import Settings

@@ -4,9 +4,9 @@ import asyncio
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, NodeHarness, healthy, two_names
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, NodeHarness, healthy, two_names
 from trunkline.errors import StoreUnreadable
 from trunkline.node import state_file, store_session
 from trunkline.store.document_codec import edit_of

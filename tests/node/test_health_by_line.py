@@ -6,9 +6,10 @@ from contextlib import asynccontextmanager
 from ipaddress import ip_network
 
 import pytest
-from in_process_node import MOBILE, TELECOM, NodeHarness, two_names
 
-import given
+from tests.node.carrier_probes import ONE, PLACES, RIGHT, alerts, all_up, cut_mobile, report, started
+from tests.support import given
+from tests.support.in_process_node import MOBILE, TELECOM
 from trunkline.control import agents
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.simulate import Failing, simulate
@@ -19,59 +20,15 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import BrakeRelease, FoundLines
 from trunkline.documents.settings import AlertSettings, Brake, Settings
 from trunkline.errors import DocumentError
-from trunkline.health.observation import Report, Task
 from trunkline.node import by_line
-from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.scenarios.presets import read_scenario
 from trunkline.steering.ranking import LASTING
-from trunkline.store.contract import ALERT
 
 pytestmark = pytest.mark.anyio
 
-ONE = "one.example.com"
 LEFT = {"192.0.2.1"}
-RIGHT = {"192.0.2.2"}
-PLACES = {"m": "mobile", "t": "telecom", "u": "unicom"}
 DOWN_FOR_MOBILE = "up for telecom, unicom; down for mobile: 1 of 1 location, seen"
-
-
-def report(harness, address, places, state=TaskState.OK, latency=None, lasts=600, later=0):
-    now = time.time() + later
-    task = Task(address, "web", 80)
-    harness.node.take_reports(
-        Report(task, one, state, text("seen"), now, now + lasts, False, now, latency) for one in places
-    )
-
-
-async def started(folder, *documents, by_line=True):
-    harness = NodeHarness(folder)
-    locations = (Location(name=name, lines=(line,)) for name, line in PLACES.items())
-    given_first = (*two_names(places=[*PLACES], timeout=0.1), *locations, Settings(by_line=by_line), *documents)
-    await harness.put(*{(one.kind, one.key): one for one in given_first}.values())
-    return harness
-
-
-async def all_up(harness):
-    await harness.first_checks()
-    for address in ("left", "right"):
-        report(harness, address, PLACES)
-    await harness.wait_until(lambda: harness.node.published.availability.addresses["left"].because == "seen")
-
-
-async def cut_mobile(harness):
-    report(harness, "left", "m", TaskState.ALERT)
-    await harness.wait_until(
-        lambda: harness.query(ONE, MOBILE) == RIGHT and harness.node.publisher.current.addresses["left"].lines
-    )
-
-
-async def alerts(harness, count, kind="address"):
-    found = []
-    while len(found) < count:
-        await harness.node.wait_for_change(harness.node.changes, 0.05)
-        found = [one.body["title"] for one in await harness.store.read_log(ALERT, limit=100) if one.kind == kind]
-    return found[::-1]
 
 
 async def test_a_cut_path_is_answered_explained_alerted_and_survives_a_restart(tmp_path):

@@ -6,9 +6,9 @@ import time
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, NodeHarness, healthy
 
-from given import override
+from tests.support.given import override
+from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from trunkline.control import status
 from trunkline.control.status import IncidentReader
 from trunkline.documents.settings import Settings

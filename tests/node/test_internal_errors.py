@@ -6,9 +6,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import DOWN, TIMEOUT, UP, FragileStore, NodeHarness, SpiedEngine, healthy, two_names
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, TIMEOUT, UP, FragileStore, NodeHarness, SpiedEngine, healthy, two_names
 from trunkline.alerts import compose
 from trunkline.control.documents.apply import apply
 from trunkline.documents.document import Document

@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import DOWN, NodeHarness, ScriptedProber, answered, healthy, two_names
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, NodeHarness, ScriptedProber, answered, healthy, two_names
 from trunkline.engine import Engine
 from trunkline.health.observation import Report, Task
 from trunkline.health.tally import Tally

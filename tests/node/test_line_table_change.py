@@ -5,10 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from in_process_node import MOBILE, TELECOM, NodeHarness, healthy
 
-import given
-from line_table import table
+from tests.support import given
+from tests.support.in_process_node import MOBILE, TELECOM, NodeHarness, healthy
+from tests.support.line_table import table
 from trunkline.control.documents.apply import apply
 from trunkline.control.documents.plan import plan
 from trunkline.control.line_table.status import find_client_lines

@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from in_process_node import NodeHarness, healthy
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.cli.check import check_paths
 from trunkline.control.documents.apply import apply, put
 from trunkline.control.documents.rollback import rollback

@@ -5,10 +5,10 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, NodeHarness, healthy
 
-from alerts.local_servers import Webhook
-from given import ANN
+from tests.support.given import ANN
+from tests.support.in_process_node import DOWN, NodeHarness, healthy
+from tests.support.local_servers import Webhook
 from trunkline.control.documents.apply import put
 from trunkline.control.documents.exclusive import change_to
 from trunkline.control.documents.undo import undone

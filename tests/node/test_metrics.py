@@ -6,9 +6,9 @@ import re
 from pathlib import Path
 
 import pytest
-from in_process_node import NodeHarness
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness
 from trunkline.api import metrics
 from trunkline.api.errors import AccessLog
 from trunkline.replication.members import Members

@@ -3,8 +3,8 @@
 from pathlib import Path
 
 import pytest
-from in_process_node import NodeHarness, healthy
 
+from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.control.logs import read_moments
 from trunkline.node.event_entries import PendingEvents, entries_of, switch_entry
 from trunkline.reasons.reason import text

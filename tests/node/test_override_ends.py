@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.documents.rename import renamed
 from trunkline.node.own_changes import OverrideEnds

@@ -4,9 +4,9 @@ import time
 from pathlib import Path
 
 import pytest
-from in_process_node import NodeHarness, healthy
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness, healthy
 
 pytestmark = pytest.mark.anyio
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, NodeHarness, healthy
 
-from given import ANN
+from tests.support.given import ANN
+from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from trunkline.control.documents.plan import plan_rename
 from trunkline.control.documents.rename import rename
 

@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import UP, NodeHarness, healthy
 
-import given
+from tests.support import given
+from tests.support.in_process_node import UP, NodeHarness, healthy
 from trunkline.control.documents.apply import apply, delete, put
 from trunkline.control.documents.exclusive import wait_for_recorded_result
 from trunkline.errors import Conflict, NotFound

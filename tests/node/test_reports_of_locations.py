@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import DOWN, UP, NodeHarness, two_names, web
 
+from tests.support.in_process_node import DOWN, UP, NodeHarness, two_names, web
 from trunkline.documents.monitors.monitor import Location
 from trunkline.health.observation import Report, Task
 from trunkline.reasons.reason import text

@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import DOWN, NodeHarness, healthy
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from trunkline.control.documents.apply import put
 from trunkline.control.documents.plan import plan_rollback
 from trunkline.control.documents.rollback import config_at, rollback

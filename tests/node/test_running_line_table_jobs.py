@@ -4,38 +4,24 @@ from __future__ import annotations
 
 import asyncio
 import threading
-from collections.abc import AsyncIterator
 from datetime import date
 from pathlib import Path
 
 import pytest
-from in_process_node import TIMEOUT, NodeHarness, healthy
 
-from line_table import table
-from trunkline.control.line_table.jobs import roll_back_table, start, start_with_file
+from tests.support.in_process_node import TIMEOUT, NodeHarness, healthy
+from tests.support.line_table import table
+from tests.support.line_table_jobs import import_table, wait_for_end
+from trunkline.control.line_table.jobs import roll_back_table, start
 from trunkline.control.line_table.status import table_status
 from trunkline.control.status import node_status
 from trunkline.errors import Conflict, LayerRefused, LineTableUnreadable, StoreUnreadable
 from trunkline.line_tables.folder import InUse
-from trunkline.line_tables.jobs import Job, JobRequest
+from trunkline.line_tables.jobs import JobRequest
 
 pytestmark = pytest.mark.anyio
 
 SWAPPED_TABLE = table({"10.1.0.0/16": ["telecom"]}, version="swapped")
-
-
-async def body(text: bytes) -> AsyncIterator[bytes]:
-    yield text
-
-
-async def import_table(harness: NodeHarness, file: str = "list.txt", name: str = "mine") -> Job:
-    act = JobRequest("import", name, file=file, line="unicom", force=True)
-    return await start_with_file(harness.node, act, body(b"8.8.8.0/24\n"))
-
-
-async def wait_for_end(harness: NodeHarness, under: Job) -> Job:
-    await harness.wait_until(lambda: harness.line_tables.jobs.find(under.id).state != "running")
-    return harness.line_tables.jobs.find(under.id)
 
 
 async def test_any_file_name_is_accepted(tmp_path: Path) -> None:

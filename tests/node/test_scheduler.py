@@ -6,8 +6,8 @@ from collections.abc import AsyncIterator
 from typing import Any
 
 import pytest
-from in_process_node import DOWN, UP, ScriptedProber, web
 
+from tests.support.in_process_node import DOWN, UP, ScriptedProber, web
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation, Report, Task

@@ -12,8 +12,8 @@ from pathlib import Path
 import dns.message
 import dns.query
 import pytest
-from in_process_node import NodeHarness, healthy
 
+from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.health.recent import CheckCounts
 from trunkline.node.series import MOST, NEW, STEP, STEPS, SeriesTable
 from trunkline.node.series_recorder import SERIES, check_sums, query_sums

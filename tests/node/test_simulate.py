@@ -5,10 +5,10 @@ from pathlib import Path
 import pytest
 from hypothesis import given as of
 from hypothesis import strategies as st
-from in_process_node import DOWN, UP, NodeHarness, healthy
 
-import given
-from random_configs import ADDRESSES, Situation, situations
+from tests.support import given
+from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy
+from tests.support.random_configs import ADDRESSES, Situation, situations
 from trunkline.control.diagnostics.simulate import Failing, _simulate, failing_addresses, simulate
 from trunkline.documents.document import Document
 from trunkline.errors import DocumentError

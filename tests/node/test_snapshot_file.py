@@ -7,9 +7,9 @@ import os
 from pathlib import Path
 
 import pytest
-from in_process_node import answered
 
-import given
+from tests.support import given
+from tests.support.in_process_node import answered
 from trunkline.engine import Engine
 from trunkline.node.state_file import SnapshotFile
 from trunkline.snapshot.compile import Compiler

@@ -4,10 +4,10 @@ import asyncio
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, MOBILE, UP, FragileStore, NodeHarness, healthy, two_names
 
-import given
-from line_table import table
+from tests.support import given
+from tests.support.in_process_node import DOWN, MOBILE, UP, FragileStore, NodeHarness, healthy, two_names
+from tests.support.line_table import table
 from trunkline.control.line_table.jobs import roll_back_table
 from trunkline.errors import CannotProbe, NotReady, StoreUnreadable
 from trunkline.line_tables.folder import Folder, InUse

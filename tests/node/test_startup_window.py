@@ -6,8 +6,8 @@ import asyncio
 from pathlib import Path
 
 import pytest
-from in_process_node import MOBILE, FragileStore, NodeHarness
 
+from tests.support.in_process_node import MOBILE, FragileStore, NodeHarness
 from trunkline.control import status
 from trunkline.control.diagnostics.explain import explain
 from trunkline.control.diagnostics.probe import probe

@@ -10,7 +10,7 @@ from threading import Event, Semaphore
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.node import state_file as saved
 from trunkline.node.journal import Journal, Row
 from trunkline.node.saved_state import SavedState

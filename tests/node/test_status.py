@@ -3,9 +3,9 @@
 from pathlib import Path
 
 import pytest
-from in_process_node import DOWN, UP, NodeHarness, healthy, web
 
-import given
+from tests.support import given
+from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy, web
 from trunkline.control import object_status, status
 from trunkline.control.internal_documents import release_brake
 from trunkline.control.lookup import Referrer, references

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.health.availability import Availability
 from trunkline.node.publisher import EngineUpdate

@@ -12,11 +12,11 @@ from typing import Any
 
 import dns.message
 import pytest
-from in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
-from test_health_by_line import ONE, alerts, all_up, cut_mobile, started
 
-import given
-from line_table import table
+from tests.node.carrier_probes import ONE, alerts, all_up, cut_mobile, started
+from tests.support import given
+from tests.support.in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
+from tests.support.line_table import table
 from trunkline.control.diagnostics.explain import client_query
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.documents.plan import plan, plan_rename

@@ -6,9 +6,9 @@ import asyncio
 from pathlib import Path
 
 import pytest
-from in_process_node import TIMEOUT, NodeHarness, healthy
 
-import given
+from tests.support import given
+from tests.support.in_process_node import TIMEOUT, NodeHarness, healthy
 from trunkline.documents.pool import Override
 from trunkline.node import store_session
 from trunkline.runtime import supervise

@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import NodeHarness, healthy
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.control.documents import apply as urgent
 from trunkline.control.documents.apply import apply, delete, put
 from trunkline.control.documents.exclusive import prepared

@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from in_process_node import NodeHarness, healthy
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.control.documents.apply import put
 from trunkline.errors import WriteTimeout
 from trunkline.node.write_lock import WriteLock

@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from in_process_node import NodeHarness
 
-import given
+from tests.support import given
+from tests.support.in_process_node import NodeHarness
 from trunkline.documents.node_documents import STEP
 from trunkline.documents.zones.serial import published_serial
 

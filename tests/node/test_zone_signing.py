@@ -6,10 +6,10 @@ import time
 from pathlib import Path
 
 import pytest
-from in_process_node import NodeHarness, healthy
 
-import given
-from control.loopback_server import name_server
+from tests.support import given
+from tests.support.in_process_node import NodeHarness, healthy
+from tests.support.loopback_server import name_server
 from trunkline.control.diagnostics.parent_zone import Lookup
 from trunkline.control.dnssec import retire_old_key, roll_key, signing_status
 from trunkline.control.documents.apply import apply

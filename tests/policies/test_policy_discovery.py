@@ -11,7 +11,7 @@ from textwrap import dedent
 import pytest
 
 import trunkline.policies
-from given import addresses, choice, config, domain, pool
+from tests.support.given import addresses, choice, config, domain, pool
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.policies import all_policies, find_policy
 

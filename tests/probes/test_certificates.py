@@ -5,9 +5,9 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
-from web_servers import responding, serve
 
-from probes.conftest import Serve
+from tests.probes.conftest import Serve
+from tests.probes.web_servers import responding, serve
 from trunkline.documents.monitors.http import DAY, HttpsMonitor
 from trunkline.documents.monitors.requests import HttpReply
 from trunkline.health.observation import Observation

@@ -5,9 +5,9 @@ import ssl
 from typing import Any
 
 import pytest
-from web_servers import responding, serve
 
-from probes.conftest import Serve
+from tests.probes.conftest import Serve
+from tests.probes.web_servers import responding, serve
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation
 from trunkline.probes.prober import NetworkProber

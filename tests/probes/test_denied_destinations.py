@@ -5,8 +5,8 @@ import socket
 from typing import Any
 
 import pytest
-from web_servers import responding, serve
 
+from tests.probes.web_servers import responding, serve
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation

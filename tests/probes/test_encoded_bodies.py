@@ -4,8 +4,8 @@ import gzip
 import zlib
 
 import pytest
-from web_servers import responding, serve
 
+from tests.probes.web_servers import responding, serve
 from trunkline.documents.monitors.http import BODY_LIMIT, HttpMonitor
 from trunkline.health.observation import Observation
 from trunkline.probes.http1 import decoder

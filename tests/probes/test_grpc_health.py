@@ -10,8 +10,8 @@ import pytest
 import trustme
 from grpc_health.v1 import health, health_pb2_grpc
 from grpc_health.v1.health_pb2 import HealthCheckResponse
-from web_servers import responding, serve
 
+from tests.probes.web_servers import responding, serve
 from trunkline.documents.monitors.grpc import GrpcMonitor
 from trunkline.documents.monitors.requests import HttpReply
 from trunkline.probes.prober import NetworkProber

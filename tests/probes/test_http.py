@@ -11,8 +11,8 @@ from contextlib import suppress
 from typing import Any
 
 import pytest
-from web_servers import Answer, responding, serve
 
+from tests.probes.web_servers import Answer, responding, serve
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation
 from trunkline.probes.prober import NetworkProber

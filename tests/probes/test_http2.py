@@ -4,36 +4,32 @@ import asyncio
 import struct
 
 import pytest
-from hpack import Encoder
 
+from tests.probes.http2_frames import (
+    BODY,
+    HEAD,
+    HELLO,
+    REQUEST,
+    RESPONSE,
+    SETTINGS,
+    TRAILERS,
+    frame,
+    headers,
+)
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation
 from trunkline.probes.prober import NetworkProber
 
 pytestmark = pytest.mark.anyio
 
-DATA = 0
-HEADERS = 1
 RST_STREAM = 3
-SETTINGS = 4
 PING = 6
 GOAWAY = 7
 WINDOW_UPDATE = 8
 ALTSVC = 10
-END_STREAM = 1
-ACK = 1
-END_HEADERS = 4
 NO_ERROR = 0
 INTERNAL_ERROR = 2
 REFUSED_STREAM = 7
-
-
-def frame(type_: int, flags: int, stream: int, payload: bytes = b"") -> bytes:
-    return len(payload).to_bytes(3) + bytes([type_, flags]) + stream.to_bytes(4) + payload
-
-
-def headers(flags: int, *fields: tuple[str, str]) -> bytes:
-    return frame(HEADERS, flags | END_HEADERS, 1, Encoder().encode(fields, huffman=False))
 
 
 def goaway(last_stream: int, code: int = NO_ERROR) -> bytes:
@@ -42,16 +38,6 @@ def goaway(last_stream: int, code: int = NO_ERROR) -> bytes:
 
 def reset(code: int = NO_ERROR) -> bytes:
     return frame(RST_STREAM, 0, 1, struct.pack("!I", code))
-
-
-REQUEST = frame(DATA, END_STREAM, 1, b"\0" * 5)
-"""The last frame of a health check for the whole server."""
-
-HELLO = frame(SETTINGS, 0, 0) + frame(SETTINGS, ACK, 0)
-HEAD = headers(0, (":status", "200"), ("content-type", "application/grpc"))
-BODY = frame(DATA, 0, 1, b"\0\0\0\0\2\x08\x01")
-TRAILERS = headers(END_STREAM, ("grpc-status", "0"))
-RESPONSE = HEAD + BODY + TRAILERS
 
 
 async def check(*answers: bytes, pause: float = 0) -> Observation:

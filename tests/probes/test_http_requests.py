@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 from pydantic import ValidationError
-from web_servers import Answer, responding, serve
 
+from tests.probes.web_servers import Answer, responding, serve
 from trunkline.documents.monitors.http import HttpMonitor
 from trunkline.errors import CannotProbe
 from trunkline.probes.prober import NetworkProber

@@ -5,8 +5,8 @@ import errno
 import socket
 
 import pytest
-from network_namespaces import run_in_network_namespace
 
+from tests.probes.network_namespaces import run_in_network_namespace
 from trunkline.documents.monitors.ping import PingMonitor
 from trunkline.documents.monitors.requests import PingReply
 from trunkline.errors import CannotProbe

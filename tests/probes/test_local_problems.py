@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from contextlib import ExitStack
 
 import pytest
-from network_namespaces import run_in_network_namespace
-from web_servers import serve
 
+from tests.probes.network_namespaces import run_in_network_namespace
+from tests.probes.web_servers import serve
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation

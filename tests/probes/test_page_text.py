@@ -4,8 +4,8 @@ import asyncio
 import zlib
 
 import pytest
-from web_servers import Answer, responding, serve
 
+from tests.probes.web_servers import Answer, responding, serve
 from trunkline.documents.monitors.http import HttpMonitor
 from trunkline.health.observation import Observation
 from trunkline.probes.prober import NetworkProber

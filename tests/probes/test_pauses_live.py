@@ -10,7 +10,8 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 import pytest
-from web_servers import responding, serve
+
+from tests.probes.web_servers import responding, serve
 
 pytestmark = pytest.mark.anyio
 

@@ -8,10 +8,10 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from typing import Any
 
 import pytest
-from network_namespaces import run_in_network_namespace
-from test_http2 import HELLO, REQUEST, RESPONSE
-from web_servers import Answer, responding, serve
 
+from tests.probes.http2_frames import HELLO, REQUEST, RESPONSE
+from tests.probes.network_namespaces import run_in_network_namespace
+from tests.probes.web_servers import Answer, responding, serve
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.errors import CannotProbe
 from trunkline.health.observation import Observation

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 import trustme
-from web_servers import responding, serve
 
-from probes.conftest import Serve
+from tests.probes.conftest import Serve
+from tests.probes.web_servers import responding, serve
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation
 from trunkline.probes.prober import NetworkProber

@@ -5,8 +5,8 @@ import shutil
 from asyncio.subprocess import DEVNULL, PIPE
 
 import pytest
-from web_servers import Answer, serve
 
+from tests.probes.web_servers import Answer, serve
 from trunkline.documents.monitors.monitor import Monitor
 from trunkline.health.observation import Observation
 from trunkline.probes.prober import NetworkProber

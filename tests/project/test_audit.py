@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from ports import free_port
+from tests.support.ports import free_port
 
 _spec = importlib.util.spec_from_file_location("audit", Path(__file__).parents[2] / "scripts" / "audit.py")
 assert _spec

@@ -26,9 +26,9 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
-from processes import eventually
 
-from faults.testbed.machine import UNSHARE, has, missing_namespaces
+from tests.faults.testbed.machine import UNSHARE, has, missing_namespaces
+from tests.support.processes import eventually
 
 PACKAGING = Path(__file__).parents[2] / "packaging"
 CHART = PACKAGING / "helm" / "trunkline"

@@ -7,7 +7,8 @@ import pytest
 from octodns.provider.yaml import YamlProvider
 from octodns.zone import Zone
 from octodns_trunkline import TrunklineProvider
-from processes import eventually, running_node
+
+from tests.support.processes import eventually, running_node
 
 CONFIG = """
 '':

@@ -12,8 +12,8 @@ import pytest
 from hypothesis import given
 
 import trunkline
-from given import KNOWN_LINES
-from random_configs import Situation, situations
+from tests.support.given import KNOWN_LINES
+from tests.support.random_configs import Situation, situations
 from trunkline.console.i18n import REASONS, Translator
 from trunkline.control.diagnostics.decision import why_unsteered
 from trunkline.documents.contact_group import Event

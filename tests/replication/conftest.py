@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import replicated_stores
-from replicated_stores import Connections
 
+from tests.replication import replicated_stores
+from tests.replication.replicated_stores import Connections
 from trunkline.replication import replicated_store
 
 

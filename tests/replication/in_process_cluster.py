@@ -8,9 +8,8 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
-from in_process_node import UP, FragileStore, NodeHarness, steered_names
-
-import given
+from tests.support import given
+from tests.support.in_process_node import UP, FragileStore, NodeHarness, steered_names
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.settings import Settings

@@ -8,8 +8,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-import store_primary
-from store_primary import StorePrimary
+from tests.support import store_primary
+from tests.support.store_primary import StorePrimary
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import Unreachable
 from trunkline.replication.replicated_store import ReplicatedStore

@@ -10,9 +10,9 @@ from uuid import uuid4
 
 import pytest
 
-from etcd_process import running_etcd
-from memory_store import MemoryStore
-from store_primary import StorePrimary, follow, join_etcd, problem
+from tests.support.etcd_process import running_etcd
+from tests.support.memory_store import MemoryStore
+from tests.support.store_primary import StorePrimary, follow, join_etcd, problem
 from trunkline.errors import BadRequest, StoreNotWritable
 from trunkline.replication import etcd_log, replicated_store
 from trunkline.replication.etcd_client import EtcdClient

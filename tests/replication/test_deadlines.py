@@ -10,12 +10,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from replicated_stores import pools, write
 
-from etcd_process import running_etcd
-from memory_store import MemoryStore
-from ports import free_port
-from store_primary import StorePrimary, follow, join_etcd, problem
+from tests.replication.replicated_stores import pools, write
+from tests.support.etcd_process import running_etcd
+from tests.support.memory_store import MemoryStore
+from tests.support.ports import free_port
+from tests.support.store_primary import StorePrimary, follow, join_etcd, problem
 from trunkline.errors import Conflict, StoreNotWritable, WriteTimeout
 from trunkline.replication import replicated_store
 from trunkline.replication.etcd_client import EtcdClient, EtcdWatch

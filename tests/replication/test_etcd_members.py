@@ -10,7 +10,7 @@ from uuid import uuid4
 import httpx
 import pytest
 
-from etcd_process import running_etcd
+from tests.support.etcd_process import running_etcd
 from trunkline.replication import etcd_client
 from trunkline.replication.etcd_client import EtcdClient, EtcdWatch
 from trunkline.replication.etcd_transaction import Transaction

@@ -11,11 +11,11 @@ from typing import Any
 import httpx
 import pytest
 import trustme
-from replicated_stores import write
 
-from etcd_process import Operator, running_etcd
-from ports import free_port
-from store_primary import join_etcd
+from tests.replication.replicated_stores import write
+from tests.support.etcd_process import Operator, running_etcd
+from tests.support.ports import free_port
+from tests.support.store_primary import join_etcd
 from trunkline.errors import Unreachable
 from trunkline.node.problems import Problems
 from trunkline.replication import etcd_log, etcd_source

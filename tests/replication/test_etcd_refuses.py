@@ -13,8 +13,8 @@ import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
-from etcd_process import Operator, running_etcd
-from store_primary import join_etcd
+from tests.support.etcd_process import Operator, running_etcd
+from tests.support.store_primary import join_etcd
 from trunkline.errors import StoreNotWritable, Unauthorized
 from trunkline.replication import etcd_source
 from trunkline.replication.etcd_client import EtcdClient

@@ -8,10 +8,10 @@ from uuid import uuid4
 
 import pytest
 
-import given
-from etcd_process import running_etcd
-from slow_connection import SlowConnection
-from store_primary import join_etcd
+from tests.support import given
+from tests.support.etcd_process import running_etcd
+from tests.support.slow_connection import SlowConnection
+from tests.support.store_primary import join_etcd
 from trunkline.errors import Unreachable
 from trunkline.replication import etcd_client, etcd_log
 from trunkline.replication.etcd_client import EtcdClient

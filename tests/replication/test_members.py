@@ -9,9 +9,9 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
-from in_process_node import NodeHarness, healthy
 
-from given import records, zone
+from tests.support.given import records, zone
+from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import NO_SKIP, ClusterNode, KeptSerial

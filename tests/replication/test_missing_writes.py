@@ -6,8 +6,8 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from replicated_stores import Connections, pools, promotion, write
 
+from tests.replication.replicated_stores import Connections, pools, promotion, write
 from trunkline.errors import Conflict, Unauthorized
 from trunkline.replication.promote import OtherNodes
 from trunkline.replication.replicated_store import ReplicatedStore

@@ -6,9 +6,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import NodeHarness, healthy
 from pydantic import TypeAdapter
 
+from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.probes.agent_protocol import Reports
 from trunkline.replication.source import COPY, REQUEST, WRITES
 from trunkline.results.nodes import Member

@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import Any, cast
 
 import pytest
-from in_process_cluster import Cluster, Member
 from structlog.testing import capture_logs
 
-from ports import free_port
+from tests.replication.in_process_cluster import Cluster, Member
+from tests.support.ports import free_port
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, Unauthorized

@@ -5,10 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from in_process_cluster import Cluster, domain, first
-from in_process_node import DOWN, UP, NodeHarness, two_names, web
 
-import given
+from tests.replication.in_process_cluster import Cluster, domain, first
+from tests.support import given
+from tests.support.in_process_node import DOWN, UP, NodeHarness, two_names, web
 
 SERVERS = ("192.0.2.1", "192.0.2.2", "192.0.2.3")
 

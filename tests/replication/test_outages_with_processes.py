@@ -12,11 +12,11 @@ from pathlib import Path
 
 import httpx
 import pytest
-from processes import CLIENTS, MOBILE, TELECOM, Node, eventually, running_node
 
-from etcd_process import running_etcd
-from given import address, domain, pool, records, zone
-from ports import free_port
+from tests.support.etcd_process import running_etcd
+from tests.support.given import address, domain, pool, records, zone
+from tests.support.ports import free_port
+from tests.support.processes import CLIENTS, MOBILE, TELECOM, Node, eventually, running_node
 
 ACME = "_acme-challenge.example.com"
 

@@ -9,8 +9,8 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from replicated_stores import Connections, pools, promotion, write
 
+from tests.replication.replicated_stores import Connections, pools, promotion, write
 from trunkline.cli.nodes import _render_promoted
 from trunkline.documents.config import Config
 from trunkline.documents.node_documents import ClusterNode

@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 import yaml
-from replicated_stores import ACCOUNT, Connections, pools, promotion, write
 
-import store_primary
-from memory_store import MemoryStore
-from store_primary import StorePrimary, problem
+from tests.replication.replicated_stores import ACCOUNT, Connections, pools, promotion, write
+from tests.support import store_primary
+from tests.support.memory_store import MemoryStore
+from tests.support.store_primary import StorePrimary, problem
 from trunkline.documents.node_documents import STEP, Promotion, SerialSkip
 from trunkline.errors import Conflict, StoreNotWritable, StoreReplaced, StoreUnreadable, Unauthorized
 from trunkline.replication import history, roles

@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_cluster import Cluster, Member
 
+from tests.replication.in_process_cluster import Cluster, Member
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.replication import members
 from trunkline.replication.replica_set import ReplicaSet

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import Ranking

@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from replicated_stores import ACCOUNT, Connections, pools, promotion, write
 
+from tests.replication.replicated_stores import ACCOUNT, Connections, pools, promotion, write
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.errors import StoreNotWritable
 from trunkline.replication import roles

@@ -8,11 +8,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_cluster import Cluster, domain, first
-from in_process_node import DOWN, two_names
-from test_running_line_table_jobs import import_table, wait_for_end
 
-import given
+from tests.replication.in_process_cluster import Cluster, domain, first
+from tests.support import given
+from tests.support.in_process_node import DOWN, two_names
+from tests.support.line_table_jobs import import_table, wait_for_end
 from trunkline.control.line_table.jobs import roll_back_table
 from trunkline.documents.config import Config
 from trunkline.errors import Conflict

@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from in_process_cluster import Cluster, first
 
-import given
+from tests.replication.in_process_cluster import Cluster, first
+from tests.support import given
 
 pytestmark = pytest.mark.anyio
 

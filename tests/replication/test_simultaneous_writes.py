@@ -10,12 +10,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from in_process_node import two_names
-from two_writers import UNUSED, Change, Writers, over_etcd, with_primary
 
-import given
-from etcd_process import running_etcd
-from store_primary import join_etcd
+from tests.replication.two_writers import UNUSED, Change, Writers, over_etcd, with_primary
+from tests.support import given
+from tests.support.etcd_process import running_etcd
+from tests.support.in_process_node import two_names
+from tests.support.store_primary import join_etcd
 from trunkline.control.documents import commit
 from trunkline.control.documents.apply import apply, delete, put
 from trunkline.control.documents.exclusive import change_to

@@ -10,10 +10,9 @@ from pathlib import Path
 from typing import Any
 from uuid import uuid4
 
-from in_process_node import UP, NodeHarness, two_names
-
-import given
-from store_primary import StorePrimary, follow, join_etcd
+from tests.support import given
+from tests.support.in_process_node import UP, NodeHarness, two_names
+from tests.support.store_primary import StorePrimary, follow, join_etcd
 from trunkline.node.node import Node
 from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog

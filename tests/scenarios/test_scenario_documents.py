@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from given import KNOWN_LINES, choice
+from tests.support.given import KNOWN_LINES, choice
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.check import check
 from trunkline.documents.config import Config

@@ -10,8 +10,8 @@ from pathlib import Path
 from random import randrange
 from tempfile import TemporaryDirectory
 
-from secondaries.bed import run
-from secondary_programs import PROGRAMS
+from tests.secondaries.bed import run
+from tests.support.secondary_programs import PROGRAMS
 
 CHANGES = 300
 KEPT = Path("build/secondaries")
@@ -20,7 +20,7 @@ KEPT = Path("build/secondaries")
 
 def main() -> None:
     """See above."""
-    parser = argparse.ArgumentParser(prog="python -m secondaries", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m tests.secondaries", description=__doc__)
     parser.add_argument("--seed", type=int, default=0, help="repeats the changes of a run")
     parser.add_argument("--changes", type=int, default=CHANGES, help=f"their number; default: {CHANGES}")
     options = parser.parse_args()

@@ -12,14 +12,14 @@ from signal import SIGKILL, SIGTERM, Signals
 from typing import Any
 
 import dns.exception
-from processes import Node, eventually
 
-from ports import free_port
-from secondaries.changes import Operator
-from secondaries.documents import COPIED, documents
-from secondaries.records import Records, difference, is_newer, records_at, serial_at, serial_of
-from secondary_programs import Key
-from secondary_server import SecondaryServer
+from tests.secondaries.changes import Operator
+from tests.secondaries.documents import COPIED, documents
+from tests.secondaries.records import Records, difference, is_newer, records_at, serial_at, serial_of
+from tests.support.ports import free_port
+from tests.support.processes import Node, eventually
+from tests.support.secondary_programs import Key
+from tests.support.secondary_server import SecondaryServer
 from trunkline.results.documents import ApplyResult
 
 PRIMARY = "127.0.5.1"

@@ -13,8 +13,8 @@ import dns.rcode
 import dns.tsig
 import dns.update
 
-from generated_zone_files import record, zone_file
-from secondaries.documents import ADDRESSES, COPIED, KEYS, POOLS, TOOL, access_domains, zone
+from tests.secondaries.documents import ADDRESSES, COPIED, KEYS, POOLS, TOOL, access_domains, zone
+from tests.support.generated_zone_files import record, zone_file
 from trunkline.client import Client
 from trunkline.errors import TrunklineError
 from trunkline.results.documents import ApplyResult

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from knot_process import SECRET
-from secondary_programs import CopiedZone, Key
+from tests.support.knot_process import SECRET
+from tests.support.secondary_programs import CopiedZone, Key
 
 TRANSFER: Key = {"name": "transfer", "algorithm": "hmac-sha256", "secret": SECRET}
 OTHER: Key = {"name": "other", "algorithm": "hmac-sha512", "secret": "YW5vdGhlciBzZWNyZXQsIG5vdCBzZWNyZXQgZWl0aGVy"}

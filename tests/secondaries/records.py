@@ -10,7 +10,7 @@ import dns.rdata
 import dns.tsig
 from dns.rdatatype import RdataType
 
-from secondary_programs import Key
+from tests.support.secondary_programs import Key
 
 TIMEOUT = 30.0
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from secondaries.bed import run
+from tests.secondaries.bed import run
 
 SEED = 1
 CHANGES = 25

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import typer
 
-from faults.testbed.machine import UNSHARE, has, missing_namespaces
+from tests.faults.testbed.machine import UNSHARE, has, missing_namespaces
 from trunkline.serve.options import read_dns
 
 MACHINE = """

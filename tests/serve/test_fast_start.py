@@ -16,8 +16,8 @@ import dns.query
 import dns.rcode
 import pytest
 
-import given
-from ports import free_port
+from tests.support import given
+from tests.support.ports import free_port
 from trunkline.engine import Engine
 from trunkline.health.availability import Availability
 from trunkline.node.journal import Journal

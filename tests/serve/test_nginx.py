@@ -14,11 +14,11 @@ from pathlib import Path
 import httpx
 import pytest
 import trustme
-from certificates import renew
-from processes import eventually
 
-from api.route_roles import roles_by_route
-from ports import free_port
+from tests.api.route_roles import roles_by_route
+from tests.support.certificates import renew
+from tests.support.ports import free_port
+from tests.support.processes import eventually
 from trunkline.api.router import PREFIX
 from trunkline.control.roles import REPLICAS
 from trunkline.documents.token import Role

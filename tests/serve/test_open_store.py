@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from memory_store import MemoryStore
-from store_primary import StorePrimary
+from tests.support.memory_store import MemoryStore
+from tests.support.store_primary import StorePrimary
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.errors import StoreUnreadable, TrunklineError, Unauthorized, Unreachable
 from trunkline.serve import open_store as opening

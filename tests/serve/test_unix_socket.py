@@ -6,9 +6,9 @@ import socket
 from pathlib import Path
 
 import pytest
-from forked import run
-from processes import TIMEOUT, environment, eventually, running_node
 
+from tests.support.forked import run
+from tests.support.processes import TIMEOUT, environment, eventually, running_node
 from trunkline.cli.node_address import running_node_url
 from trunkline.client import Client
 from trunkline.errors import AddressInUse, TrunklineError

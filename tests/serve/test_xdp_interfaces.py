@@ -12,7 +12,7 @@ import pytest
 import typer
 from veth import SERVER, Pair
 
-import through_xdp
+from tests.support import through_xdp
 from trunkline.engine import Engine
 from trunkline.serve import interfaces
 from trunkline.serve.interfaces import Link, read_link

@@ -6,7 +6,18 @@ from typing import Any
 
 import pytest
 
-from given import active_member, address, addresses, availability, carriers, config, domain, last_good, monitor, pool
+from tests.support.given import (
+    active_member,
+    address,
+    addresses,
+    availability,
+    carriers,
+    config,
+    domain,
+    last_good,
+    monitor,
+    pool,
+)
 from trunkline.documents.document import Document
 from trunkline.snapshot.compile import Compiled, Compiler, steered_key
 from trunkline.snapshot.snapshot import Answer, Group

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from given import addresses, availability, carriers, config, domain, monitor, pool, records, zone
+from tests.support.given import addresses, availability, carriers, config, domain, monitor, pool, records, zone
 from trunkline.documents.config import Config
 from trunkline.documents.line import CustomLine
 from trunkline.reasons.reason import Reason

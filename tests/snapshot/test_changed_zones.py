@@ -10,7 +10,7 @@ import dns.message
 import pytest
 from dns.rdatatype import RdataType
 
-import given
+from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.records import read_dynamic_set

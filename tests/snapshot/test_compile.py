@@ -8,7 +8,7 @@ from ipaddress import ip_address
 from hypothesis import given
 from hypothesis import strategies as st
 
-from given import (
+from tests.support.given import (
     addresses,
     availability,
     carriers,
@@ -22,8 +22,8 @@ from given import (
     verdicts,
     zone,
 )
-from line_table import table
-from random_configs import Situation, changes, downs, situations
+from tests.support.line_table import table
+from tests.support.random_configs import Situation, changes, downs, situations
 from trunkline.documents.config import Config, affected_domains
 from trunkline.documents.document import Document
 from trunkline.policies import all_policies

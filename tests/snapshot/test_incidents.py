@@ -8,8 +8,18 @@ from typing import Any
 import pytest
 from hypothesis import given
 
-from given import active_member, addresses, availability, carriers, config, domain, monitor, override, pool
-from random_configs import Situation, situations
+from tests.support.given import (
+    active_member,
+    addresses,
+    availability,
+    carriers,
+    config,
+    domain,
+    monitor,
+    override,
+    pool,
+)
+from tests.support.random_configs import Situation, situations
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.results.answers import Incident

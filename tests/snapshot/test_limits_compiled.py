@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from given import availability, carriers, config
+from tests.support.given import availability, carriers, config
 from trunkline.documents.settings import Settings
 from trunkline.snapshot.compile import Compiler
 from trunkline.snapshot.snapshot import Limits, difference

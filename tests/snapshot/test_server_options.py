@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from given import config, zone
+from tests.support.given import config, zone
 from trunkline.documents.node_documents import CookieSecret
 from trunkline.documents.settings import Settings
 from trunkline.snapshot.server_options import ServerIdentity, request_kinds, server_options_of

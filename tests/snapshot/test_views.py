@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from line_table import table
+from tests.support.line_table import table
 from trunkline.lines.table import LineTable
 from trunkline.snapshot.views import Views
 from trunkline.steering.client_groups import LineUse

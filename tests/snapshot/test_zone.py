@@ -6,7 +6,7 @@ import dns.rdata
 import dns.rdataclass
 import dns.rdatatype
 
-from given import records, zone
+from tests.support.given import records, zone
 from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 from trunkline.snapshot.snapshot import RecordSet, ZoneKey, ZoneRecords

@@ -10,8 +10,20 @@ import dns.rdatatype
 import pytest
 from hypothesis import given as cases
 
-from given import active_member, address, addresses, carriers, config, domain, monitor, override, pool, records, zone
-from random_configs import Situation, situations
+from tests.support.given import (
+    active_member,
+    address,
+    addresses,
+    carriers,
+    config,
+    domain,
+    monitor,
+    override,
+    pool,
+    records,
+    zone,
+)
+from tests.support.random_configs import Situation, situations
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.document import Document

@@ -6,7 +6,18 @@ from typing import Any
 
 import pytest
 
-from given import active_member, address, addresses, choice, config, domain, last_good, monitor, override, pool
+from tests.support.given import (
+    active_member,
+    address,
+    addresses,
+    choice,
+    config,
+    domain,
+    last_good,
+    monitor,
+    override,
+    pool,
+)
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.steering.choice import Draw

@@ -5,9 +5,9 @@ import random
 import dns.message
 import pytest
 
-import given
-from line_table import table
-from three_carriers import CARRIERS, broken_paths, expected
+from tests.support import given
+from tests.support.line_table import table
+from tests.support.three_carriers import CARRIERS, broken_paths, expected
 from trunkline.control.diagnostics.explain import client_query, read_response
 from trunkline.control.lookup import references
 from trunkline.documents.line import CustomLine

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from given import KNOWN_LINES, pool
-from random_configs import Situation, downs, drawn, situations
+from tests.support.given import KNOWN_LINES, pool
+from tests.support.random_configs import Situation, downs, drawn, situations
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.check import check
 from trunkline.documents.config import Config

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from given import (
+from tests.support.given import (
     NEEDED,
     active_member,
     address,
@@ -25,7 +25,7 @@ from given import (
     tutorial_config,
     zone,
 )
-from line_table import table
+from tests.support.line_table import table
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.health.availability import Health

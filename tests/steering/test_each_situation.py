@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.snapshot.compile import Compiler
 from trunkline.steering.choice import Draw

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from given import address, addresses, choice, config, domain, monitor, override, pool
+from tests.support.given import address, addresses, choice, config, domain, monitor, override, pool
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.steering.choice import Choice, Draw

@@ -4,7 +4,7 @@ from math import inf
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.rename import renamed
 from trunkline.documents.settings import Settings

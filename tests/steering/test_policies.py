@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from given import addresses, availability, choice, config, domain, monitor, pool
+from tests.support.given import addresses, availability, choice, config, domain, monitor, pool
 from trunkline.steering.choice import Draw
 from trunkline.steering.choose import choose_for_each
 

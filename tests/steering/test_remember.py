@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from given import active_member, addresses, availability, choice, config, domain, last_good, monitor, pool
+from tests.support.given import active_member, addresses, availability, choice, config, domain, last_good, monitor, pool
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember

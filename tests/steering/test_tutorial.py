@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from given import choice, tutorial_config
+from tests.support.given import choice, tutorial_config
 
 MOBILE = "127.1.1.1"
 TELECOM = "127.2.2.2"

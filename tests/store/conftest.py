@@ -8,9 +8,9 @@ from uuid import uuid4
 
 import pytest
 
-from etcd_process import running_etcd
-from memory_store import MemoryStore
-from store_primary import StorePrimary, join, join_etcd
+from tests.support.etcd_process import running_etcd
+from tests.support.memory_store import MemoryStore
+from tests.support.store_primary import StorePrimary, join, join_etcd
 from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog
 from trunkline.store.contract import Store

@@ -14,7 +14,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from memory_store import MemoryStore
+from tests.support.memory_store import MemoryStore
 from trunkline.store import sqlite_groups
 from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry, Store
 from trunkline.store.sqlite import SqliteStore

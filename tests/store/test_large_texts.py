@@ -11,7 +11,7 @@ from unittest.mock import patch
 
 import pytest
 
-from memory_store import MemoryStore
+from tests.support.memory_store import MemoryStore
 from trunkline.store import large_texts
 from trunkline.store.contract import Edit, Store
 from trunkline.store.json_object import encode

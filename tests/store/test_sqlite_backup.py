@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.errors import Conflict, StoreUnreadable
 from trunkline.store.document_codec import edit_of
 from trunkline.store.sqlite import SqliteStore

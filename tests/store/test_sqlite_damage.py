@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.errors import StoreUnreadable
 from trunkline.store import sqlite_damage
 from trunkline.store.document_codec import edit_of

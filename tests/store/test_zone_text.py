@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-import given
+from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.documents.zones.secondary_zone import with_records
 from trunkline.documents.zones.zone import MANY_RECORDS, RecordSet, Zone, changed_records

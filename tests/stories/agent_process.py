@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from processes import TIMEOUT, Node
+from tests.support.processes import TIMEOUT, Node
 
 FROM = """
 import os, socket, uvloop

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 import pytest
-from processes import eventually, example, running_node, running_servers
-from tutorial import Tutorial
 
-from ports import free_port
+from tests.support.ports import free_port
+from tests.support.processes import eventually, example, running_node, running_servers
+from tests.support.tutorial import Tutorial
 
 
 @pytest.fixture(scope="module")

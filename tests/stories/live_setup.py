@@ -9,9 +9,9 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from processes import Node, Server, eventually, running_node
 
-from ports import free_port
+from tests.support.ports import free_port
+from tests.support.processes import Node, Server, eventually, running_node
 from trunkline.results.status import AddressStatus
 
 SERVERS = {"one": "127.4.0.1", "two": "127.4.0.2", "three": "127.4.0.3"}

@@ -13,7 +13,7 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Any
 
-from processes import TIMEOUT, Node, environment, eventually
+from tests.support.processes import TIMEOUT, Node, environment, eventually
 
 REPLACED = "answers; this one ends"
 """The message in which a process names its replacement."""

@@ -9,7 +9,8 @@ from contextlib import suppress
 
 import dns.edns
 import dns.message
-from processes import TIMEOUT, Node, addresses_of, eventually
+
+from tests.support.processes import TIMEOUT, Node, addresses_of, eventually
 
 AT_ONCE = 50
 """Limit of pending queries: far fewer than the smallest receive buffer holds."""

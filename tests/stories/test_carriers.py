@@ -11,8 +11,9 @@ import dns.message
 import dns.query
 import dns.rdatatype
 import pytest
-from processes import CLIENTS, GTM, addresses_of
-from tutorial import OWN, Tutorial
+
+from tests.support.processes import CLIENTS, GTM, addresses_of
+from tests.support.tutorial import OWN, Tutorial
 
 CARRIERS = pytest.mark.parametrize("line", CLIENTS)
 

@@ -9,11 +9,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from agent_process import Agent, RefusingServer, running_agent
-from processes import CLIENTS, GTM, Node, eventually, running_node
 
-from given import address, domain, monitor, pool, records, zone
-from ports import free_port
+from tests.stories.agent_process import Agent, RefusingServer, running_agent
+from tests.support.given import address, domain, monitor, pool, records, zone
+from tests.support.ports import free_port
+from tests.support.processes import CLIENTS, GTM, Node, eventually, running_node
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.checks import LocationStatus
 from trunkline.results.status import AddressStatus, TaskStatus

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from given import TUTORIAL
-from ports import free_port
+from tests.support.given import TUTORIAL
+from tests.support.ports import free_port
 from trunkline.demo.processes import HERE
 from trunkline.demo.server import Server
 

@@ -7,8 +7,9 @@ starts each test with all of them up, when the answers are those in `OWN`.
 import signal
 
 import pytest
-from processes import CLIENTS, GTM, MOBILE, PLAIN, TELECOM, UNICOM, AnswerMonitor, Server, eventually
-from tutorial import OWN, Tutorial, expected_answers
+
+from tests.support.processes import CLIENTS, GTM, MOBILE, PLAIN, TELECOM, UNICOM, AnswerMonitor, Server, eventually
+from tests.support.tutorial import OWN, Tutorial, expected_answers
 
 
 @pytest.mark.parametrize("how", ["pause", "kill"])

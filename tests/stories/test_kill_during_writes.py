@@ -7,9 +7,9 @@ from itertools import count
 from pathlib import Path
 
 import pytest
-from processes import Node, eventually, running_node
 
-import given
+from tests.support import given
+from tests.support.processes import Node, eventually, running_node
 from trunkline.client import Client
 from trunkline.documents.document import Document
 from trunkline.errors import TrunklineError

@@ -5,10 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 import httpx
-from processes import eventually
-from programs import running_program
 
-from ports import free_port
+from tests.stories.programs import running_program
+from tests.support.ports import free_port
+from tests.support.processes import eventually
 
 
 def test_metrics_have_an_address_of_their_own_also_after_a_replacement(tmp_path: Path) -> None:

@@ -4,9 +4,10 @@ import json
 from pathlib import Path
 
 import pytest
-from forked import run
-from old_provider import old_provider
-from processes import TIMEOUT, environment, eventually, running_node
+
+from tests.stories.old_provider import old_provider
+from tests.support.forked import run
+from tests.support.processes import TIMEOUT, environment, eventually, running_node
 
 EXPORTS = Path(__file__).parents[1] / "providers" / "exports"
 RECORDS = [EXPORTS / "alidns-records-1.json", EXPORTS / "alidns-records-2.json"]

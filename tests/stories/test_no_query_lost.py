@@ -16,28 +16,14 @@ from pathlib import Path
 import dns.message
 import pytest
 import yaml
-from processes import TIMEOUT, addresses_of, eventually
-from programs import Program, default_sighup, running_program
-from streams import Stream
 
-NAME = "www.example.com"
+from tests.stories.one_name import DOCUMENTS, NAME, SERVER, query
+from tests.stories.programs import Program, default_sighup, running_program
+from tests.stories.streams import Stream
+from tests.support.processes import TIMEOUT, addresses_of, eventually
+
 OTHER = "other.example.com"
-SERVER = "192.0.2.1"
 NEW = "192.0.2.2"
-DOCUMENTS = {
-    "zones": [
-        {
-            "name": "example.com",
-            "records": [
-                {"name": "@", "type": "NS", "data": ["ns1"]},
-                {"name": "www", "type": "A", "data": ["192.0.2.99"]},
-            ],
-        }
-    ],
-    "addresses": [{"name": "server", "endpoint": SERVER}],
-    "pools": [{"name": "Pool", "addresses": ["server"]}],
-    "access_domains": [{"name": NAME, "enabled": True, "pools": ["Pool"]}],
-}
 
 
 @pytest.fixture
@@ -59,12 +45,6 @@ def node(tmp_path: Path, file: Path) -> Iterator[Program]:
     with running_program(tmp_path / "state", "--threads", "2") as node:
         set_up(node, file)
         yield node
-
-
-def query(number: int) -> bytes:
-    message = dns.message.make_query(NAME, "A")
-    message.id = number
-    return message.to_wire()
 
 
 def test_pending_queries_are_answered_after_sigterm(node: Program) -> None:

@@ -6,7 +6,9 @@ import socket
 from pathlib import Path
 
 import pytest
-from processes import (
+
+from tests.support.ports import free_port
+from tests.support.processes import (
     CLIENTS,
     GTM,
     MOBILE,
@@ -20,9 +22,7 @@ from processes import (
     running_node,
     running_servers,
 )
-from tutorial import OWN, expected_answers
-
-from ports import free_port
+from tests.support.tutorial import OWN, expected_answers
 
 
 def previous_run(state: Path, port: int, **replacements: str) -> None:

@@ -7,8 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from processes import environment, eventually
-from programs import running_program
+from tests.stories.programs import running_program
+from tests.support.processes import environment, eventually
 
 MISSING = """
 import sys

@@ -10,7 +10,8 @@ from pathlib import Path
 import dns.message
 import dns.query
 import pytest
-from processes import TIMEOUT, Node, eventually, running_node
+
+from tests.support.processes import TIMEOUT, Node, eventually, running_node
 
 pytestmark = pytest.mark.skipif(not shutil.which("nsupdate"), reason="needs nsupdate: `make tools` installs it")
 

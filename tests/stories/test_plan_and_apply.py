@@ -4,8 +4,9 @@ import json
 from typing import Any
 
 import pytest
-from processes import CLIENTS, GTM, MOBILE, PLAIN, TELECOM
-from tutorial import OWN, Tutorial
+
+from tests.support.processes import CLIENTS, GTM, MOBILE, PLAIN, TELECOM
+from tests.support.tutorial import OWN, Tutorial
 
 REFUSED = {
     "broken YAML": "pools: [",

@@ -4,9 +4,9 @@ and test_carriers.py, weights in tests/conformance."""
 from collections.abc import Iterator
 
 import pytest
-from live_setup import NAME, ONE, PLAIN, THREE, TWO, Setup, pool, set_up
-from processes import CLIENTS, addresses_of
 
+from tests.stories.live_setup import NAME, ONE, PLAIN, THREE, TWO, Setup, pool, set_up
+from tests.support.processes import CLIENTS, addresses_of
 from trunkline.results.status import AddressStatus
 
 PRIMARY = pool("P1", "one")

@@ -3,54 +3,24 @@
 from __future__ import annotations
 
 import os
-import pwd
-import shutil
 import signal
 import socket
-import sys
-import sysconfig
-import tempfile
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from processes import eventually
-from programs import Program, running_program
 
-from trunkline import __file__ as program
+from tests.stories.as_nobody import NOBODY, command, threads_run_as_nobody
+from tests.stories.programs import Program, running_program
+from tests.support.processes import eventually
 
-NOBODY = pwd.getpwnam("nobody").pw_uid
 HOST = "127.0.0.153"
 
 pytestmark = [
     pytest.mark.needs_root,
     pytest.mark.skipif(os.geteuid() != 0, reason="only root takes a port below 1024 and becomes another user"),
 ]
-
-
-@pytest.fixture
-def folder() -> Iterator[Path]:
-    """A folder that every user can reach, unlike those of pytest."""
-    folder = Path(tempfile.mkdtemp())
-    folder.chmod(0o755)
-    yield folder
-    shutil.rmtree(folder)
-
-
-def make_readable(path: str) -> bool:
-    return all(one.stat().st_mode & 0o005 == 0o005 for one in Path(path).resolve().parents)
-
-
-def command() -> tuple[list[str], dict[str, str]]:
-    """A Python that every user can read, with the packages of this one, and the environment that it needs."""
-    system = f"/usr/bin/python3.{sys.version_info.minor}"
-    if make_readable(os.__file__):
-        return [sys.executable, "-m", "trunkline"], {}
-    if not Path(system).exists() or not make_readable(program):
-        pytest.skip("there is no Python that every user can read")
-    packages = os.pathsep.join([str(Path(program).parents[1]), sysconfig.get_path("purelib")])
-    return [system, "-m", "trunkline"], {"PYTHONPATH": packages}
 
 
 @pytest.fixture
@@ -61,19 +31,6 @@ def node(folder: Path) -> Iterator[Program]:
     ) as node:
         eventually(node.is_fresh)
         yield node
-
-
-def rights(pid: int) -> dict[str, str]:
-    lines = Path(f"/proc/{pid}/status").read_text().splitlines()
-    return {name: " ".join(value.split()) for name, _, value in (line.partition(":") for line in lines)}
-
-
-def threads_run_as_nobody(pid: int) -> None:
-    for thread in Path(f"/proc/{pid}/task").iterdir():
-        found = rights(int(thread.name))
-        assert found["Uid"] == " ".join([str(NOBODY)] * 4)
-        assert "0" not in found["Gid"].split() + found["Groups"].split()
-        assert all(int(found[kind], 16) == 0 for kind in ("CapInh", "CapPrm", "CapEff", "CapAmb"))
 
 
 def test_node_as_nobody_answers_on_port_53_writes_its_state_and_can_be_replaced(node: Program) -> None:

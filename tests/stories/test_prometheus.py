@@ -12,10 +12,10 @@ from typing import Any
 
 import httpx
 import pytest
-from processes import CLIENTS, Node, eventually, running_node
 
-from given import address, domain, override, pool, zone
-from ports import free_port
+from tests.support.given import address, domain, override, pool, zone
+from tests.support.ports import free_port
+from tests.support.processes import CLIENTS, Node, eventually, running_node
 
 MONITORING = Path(__file__).parents[2] / "packaging" / "monitoring"
 

@@ -5,9 +5,8 @@ from __future__ import annotations
 import signal
 from pathlib import Path
 
-from processes import CLIENTS, MOBILE, UNICOM, Node, eventually, example, running_node, running_servers
-
-from ports import free_port
+from tests.support.ports import free_port
+from tests.support.processes import CLIENTS, MOBILE, UNICOM, Node, eventually, example, running_node, running_servers
 
 
 def test_planned_switch_then_a_dead_primary_that_comes_back(tmp_path: Path) -> None:

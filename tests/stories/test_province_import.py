@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from processes import Node, eventually, running_node
-from streams import Stream
 
-from given import addresses, domain, pool, records, zone
-from imports.real_files import ip2region
-from ports import free_port
+from tests.stories.streams import Stream
+from tests.support.given import addresses, domain, pool, records, zone
+from tests.support.ports import free_port
+from tests.support.processes import Node, eventually, running_node
+from tests.support.real_files import ip2region
 
 NAME = "www.example.com"
 GUANGDONG = "192.0.2.1"

@@ -2,7 +2,7 @@
 
 import shutil
 
-from processes import eventually, running_node
+from tests.support.processes import eventually, running_node
 
 GUANGDONG = "113.64.0.1"
 """China Telecom in Guangdong, whose network names contain no province."""

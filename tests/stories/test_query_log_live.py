@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from processes import CLIENTS, Node, eventually, running_node
+
+from tests.support.processes import CLIENTS, Node, eventually, running_node
 
 DOCUMENTS = """
 zones: [{name: example.com, records: [{name: "@", type: NS, data: [ns1]}, {name: ns1, type: A, data: [192.0.2.53]}]}]

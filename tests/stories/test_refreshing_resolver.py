@@ -9,10 +9,10 @@ import dns.exception
 import dns.message
 import dns.query
 import pytest
-from processes import CLIENTS, addresses_of, eventually, running_node
 
-import given
-from ports import free_port
+from tests.support import given
+from tests.support.ports import free_port
+from tests.support.processes import CLIENTS, addresses_of, eventually, running_node
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 

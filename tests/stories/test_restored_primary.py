@@ -5,11 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from forked import run
-from processes import Node, environment, eventually, running_node
 
-import given
-from ports import free_port
+from tests.support import given
+from tests.support.forked import run
+from tests.support.ports import free_port
+from tests.support.processes import Node, environment, eventually, running_node
 
 
 @pytest.mark.parametrize(("option", "kept"), [((), ["new.example", "old.example"]), (("--force",), ["old.example"])])

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import httpx
 import pytest
-from processes import TIMEOUT, Node, eventually, running_node
 
-import given
+from tests.support import given
+from tests.support.processes import TIMEOUT, Node, eventually, running_node
 from trunkline.client import ONCE, sections_of
 
 

@@ -11,10 +11,10 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-from processes import CLIENTS, Node, Server, eventually, running_node
 from typer.testing import CliRunner
 
-from ports import free_port
+from tests.support.ports import free_port
+from tests.support.processes import CLIENTS, Node, Server, eventually, running_node
 from trunkline.cli.app import create_cli
 from trunkline.results.status import AddressStatus
 

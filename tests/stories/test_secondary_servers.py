@@ -6,12 +6,12 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from processes import eventually, running_node
 
-import given
-from knot_process import KEY
-from ports import free_port
-from secondary_server import PROGRAMS, running_secondary
+from tests.support import given
+from tests.support.knot_process import KEY
+from tests.support.ports import free_port
+from tests.support.processes import eventually, running_node
+from tests.support.secondary_server import PROGRAMS, running_secondary
 
 HOSTS = [given.records(f"host{number}", "A", "192.0.2.1") for number in range(2000)]
 SHOP = "shop.example.com"

@@ -7,10 +7,9 @@ import time
 from functools import partial
 from pathlib import Path
 
-from processes import eventually, running_node
-
-from knot_process import KEY, running_knot
-from ports import free_port
+from tests.support.knot_process import KEY, running_knot
+from tests.support.ports import free_port
+from tests.support.processes import eventually, running_node
 from trunkline.control.secondary.fetch import AUTHOR
 from trunkline.control.secondary.follow import LONGEST
 from trunkline.documents.zones.zone import Zone

@@ -12,11 +12,11 @@ from pathlib import Path
 
 import httpx
 import pytest
-from forked import run
-from processes import TIMEOUT, environment, eventually
-from programs import Program, running_program
 
-from given import address, domain, monitor, pool, records, zone
+from tests.stories.programs import Program, running_program
+from tests.support.forked import run
+from tests.support.given import address, domain, monitor, pool, records, zone
+from tests.support.processes import TIMEOUT, environment, eventually
 from trunkline.client import Client
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.monitors.monitor import Location

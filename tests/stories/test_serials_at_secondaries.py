@@ -6,13 +6,13 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from forked import run
-from processes import Node, environment, eventually, running_node
 
-import given
-from knot_process import KEY
-from ports import free_port
-from secondary_server import SecondaryServer, running_secondary
+from tests.support import given
+from tests.support.forked import run
+from tests.support.knot_process import KEY
+from tests.support.ports import free_port
+from tests.support.processes import Node, environment, eventually, running_node
+from tests.support.secondary_server import SecondaryServer, running_secondary
 
 WWW = "www.example.com"
 FILE = """$TTL 300

@@ -7,8 +7,11 @@ from pathlib import Path
 
 import httpx
 import pytest
-from forked import run
-from processes import (
+
+from tests.support.etcd_process import running_etcd
+from tests.support.forked import run
+from tests.support.ports import free_port
+from tests.support.processes import (
     CLIENTS,
     MOBILE,
     TELECOM,
@@ -20,9 +23,6 @@ from processes import (
     running_node,
     running_servers,
 )
-
-from etcd_process import running_etcd
-from ports import free_port
 from trunkline.results.status import AddressStatus
 
 

@@ -11,9 +11,9 @@ import dns.query
 import dns.rdataclass
 import dns.rdatatype
 import dns.rrset
-from processes import Node, eventually, running_node
 
-from given import address, domain, pool, records, zone
+from tests.support.given import address, domain, pool, records, zone
+from tests.support.processes import Node, eventually, running_node
 
 SHOP = "shop.example"
 APEX = dns.name.from_text(SHOP)

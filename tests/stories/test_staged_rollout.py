@@ -10,10 +10,19 @@ from contextlib import ExitStack, contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from processes import CLIENTS, MOBILE, TELECOM, UNICOM, Node, eventually, example, running_node, running_servers
-from programs import running_program
-
-from ports import free_port
+from tests.stories.programs import running_program
+from tests.support.ports import free_port
+from tests.support.processes import (
+    CLIENTS,
+    MOBILE,
+    TELECOM,
+    UNICOM,
+    Node,
+    eventually,
+    example,
+    running_node,
+    running_servers,
+)
 
 SETTINGS = """
 contact_groups:

@@ -11,15 +11,15 @@ from pathlib import Path
 from threading import Event
 
 import httpx
-import processes
 import pytest
 import trustme
-from certificates import renew, tls_options
-from forked import ForkedProcess
-from processes import eventually, running_node
 
-from given import address, monitor
-from ports import free_port
+from tests.support import processes
+from tests.support.certificates import renew, tls_options
+from tests.support.forked import ForkedProcess
+from tests.support.given import address, monitor
+from tests.support.ports import free_port
+from tests.support.processes import eventually, running_node
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.status import AddressStatus, TaskStatus

@@ -5,11 +5,10 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
-from forked import run
-from processes import Node, environment, eventually, running_node
-
-import given
-from ports import free_port
+from tests.support import given
+from tests.support.forked import run
+from tests.support.ports import free_port
+from tests.support.processes import Node, environment, eventually, running_node
 
 
 def follow(http: int, token: Path) -> tuple[str, ...]:

@@ -16,15 +16,15 @@ from pathlib import Path
 
 import dns.message
 import pytest
-from processes import TIMEOUT, environment, eventually
-from programs import Program, running_program
-from streams import Stream
-from test_no_query_lost import DOCUMENTS, NAME, query
-from test_no_query_lost import SERVER as ANSWER
-from test_privileges_dropped import NOBODY, command, folder, rights, threads_run_as_nobody  # noqa: F401 (a fixture)
 from veth import CLIENT, SERVER, Pair
 
-import through_xdp
+from tests.stories.as_nobody import NOBODY, command, folder, rights, threads_run_as_nobody  # noqa: F401 (a fixture)
+from tests.stories.one_name import DOCUMENTS, NAME, query
+from tests.stories.one_name import SERVER as ANSWER
+from tests.stories.programs import Program, running_program
+from tests.stories.streams import Stream
+from tests.support import through_xdp
+from tests.support.processes import TIMEOUT, environment, eventually
 
 pytestmark = pytest.mark.needs_root
 

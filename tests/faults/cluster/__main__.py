@@ -15,8 +15,8 @@ from pathlib import Path
 from random import randrange
 from time import monotonic
 
-from faults.cluster.bed import Bed, Report, Violation
-from faults.testbed.machine import UNSHARE, has, missing_namespaces, raise_priority, start_loopback
+from tests.faults.cluster.bed import Bed, Report, Violation
+from tests.faults.testbed.machine import UNSHARE, has, missing_namespaces, raise_priority, start_loopback
 
 KEPT = Path("build/faults/cluster")
 """The logs of each run that found something, or of all."""
@@ -55,7 +55,7 @@ def main() -> None:
 
 
 def _options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="python -m faults.cluster", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m tests.faults.cluster", description=__doc__)
     parser.add_argument("--seconds", type=float, default=SHORT, help=f"of failures; default: {SHORT:g}")
     parser.add_argument("--seed", type=int, default=0, help="repeats the failures of one run")
     parser.add_argument("--keep", action="store_true", help="the logs, also if nothing is wrong")
@@ -70,7 +70,7 @@ def _run_apart(seed: int, seconds: float, *, keep: bool) -> Report:
     saved = folder / "report.json"
     try:
         done = subprocess.run(
-            [*UNSHARE, sys.executable, "-m", "faults.cluster", *options],
+            [*UNSHARE, sys.executable, "-m", "tests.faults.cluster", *options],
             capture_output=True,
             text=True,
             timeout=seconds + TIMEOUT,

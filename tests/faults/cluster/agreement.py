@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from faults.cluster.site import Site
+from tests.faults.cluster.site import Site
 
 
 def disagreement(sites: Sequence[Site], revision: int) -> str:

@@ -11,25 +11,25 @@ from math import inf
 from pathlib import Path
 from time import monotonic, sleep
 
-from faults.cluster import counter
-from faults.cluster.agreement import different_documents, disagreement
-from faults.cluster.failures import Failures
-from faults.cluster.lost_data import empty_etcd, wrong_refusals
-from faults.cluster.network import ACCESS, Network
-from faults.cluster.presence import Presence
-from faults.cluster.revisions import RevisionWatch
-from faults.cluster.schedule import Event, rounds, server_failures
-from faults.cluster.silent_failures import DeadAnswer, StatusWatch, dead_answers, silent_failures
-from faults.cluster.site import Site
-from faults.cluster.unheard import outvoted
-from faults.cluster.write_order import broken_order
-from faults.testbed.documents import EVALUATION_COUNT, INTERVAL, TIMEOUT, documents, questions
-from faults.testbed.judge import Interruption, Limits, LostTime, judge
-from faults.testbed.queries import QueryLoad
-from faults.testbed.servers import Servers, names_of
-from faults.testbed.testbed import ALLOWANCE, MARGIN
-from faults.testbed.timeline import Timeline
-from faults.testbed.writes import WriteLoad
+from tests.faults.cluster import counter
+from tests.faults.cluster.agreement import different_documents, disagreement
+from tests.faults.cluster.failures import Failures
+from tests.faults.cluster.lost_data import empty_etcd, wrong_refusals
+from tests.faults.cluster.network import ACCESS, Network
+from tests.faults.cluster.presence import Presence
+from tests.faults.cluster.revisions import RevisionWatch
+from tests.faults.cluster.schedule import Event, rounds, server_failures
+from tests.faults.cluster.silent_failures import DeadAnswer, StatusWatch, dead_answers, silent_failures
+from tests.faults.cluster.site import Site
+from tests.faults.cluster.unheard import outvoted
+from tests.faults.cluster.write_order import broken_order
+from tests.faults.testbed.documents import EVALUATION_COUNT, INTERVAL, TIMEOUT, documents, questions
+from tests.faults.testbed.judge import Interruption, Limits, LostTime, judge
+from tests.faults.testbed.queries import QueryLoad
+from tests.faults.testbed.servers import Servers, names_of
+from tests.faults.testbed.testbed import ALLOWANCE, MARGIN
+from tests.faults.testbed.timeline import Timeline
+from tests.faults.testbed.writes import WriteLoad
 
 SITES = (1, 2, 3)
 ENDPOINTS = {name: f"{ACCESS}.{number}" for number, name in enumerate(("mobile", "telecom", "unicom", "spare"), 11)}

@@ -14,8 +14,8 @@ import dns.exception
 import dns.message
 import dns.query
 
-from faults.testbed.http_api import HttpApi
-from faults.testbed.node import Node
+from tests.faults.testbed.http_api import HttpApi
+from tests.faults.testbed.node import Node
 
 NAME = "count.example.com"
 PATH = "/v1/addresses/count"

@@ -12,8 +12,8 @@ from pathlib import Path
 from time import monotonic
 from typing import Any
 
-from faults.cluster.network import cluster_address, inside
-from faults.testbed.timeline import Timeline
+from tests.faults.cluster.network import cluster_address, inside
+from tests.faults.testbed.timeline import Timeline
 from trunkline.replication.etcd_transaction import encoded
 
 CLIENTS = 2379

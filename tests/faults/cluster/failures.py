@@ -6,11 +6,11 @@ import threading
 from collections.abc import Callable, Mapping, Sequence
 from time import monotonic, sleep
 
-from faults.cluster.etcd_member import EtcdMember
-from faults.cluster.network import Network
-from faults.cluster.presence import Presence
-from faults.cluster.schedule import Event, Kind
-from faults.cluster.site import Site
+from tests.faults.cluster.etcd_member import EtcdMember
+from tests.faults.cluster.network import Network
+from tests.faults.cluster.presence import Presence
+from tests.faults.cluster.schedule import Event, Kind
+from tests.faults.cluster.site import Site
 
 LATE = 1.3
 """Seconds by which a member answers late: longer than nodes wait for one."""

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from time import monotonic, sleep
 
-from faults.cluster.site import Site
+from tests.faults.cluster.site import Site
 
 REMEDY = "trunkline move-store"
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 
-from faults.testbed.machine import run
+from tests.faults.testbed.machine import run
 
 ACCESS = "10.77.0"
 CLUSTER = "10.78.0"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from time import monotonic
 
-from faults.cluster.unheard import Silence
+from tests.faults.cluster.unheard import Silence
 
 
 class Presence:

@@ -6,8 +6,8 @@ import threading
 from collections.abc import Callable, Mapping
 from time import monotonic
 
-from faults.cluster.counter import read_by_dns
-from faults.testbed.node import Node
+from tests.faults.cluster.counter import read_by_dns
+from tests.faults.testbed.node import Node
 
 PAUSE = 0.2
 """Seconds between two looks at a node."""

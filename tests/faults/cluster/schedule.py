@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from random import Random
 from typing import Literal
 
-from faults.testbed.servers import Failure
+from tests.faults.testbed.servers import Failure
 
 Kind = Literal[
     "kill node",

@@ -9,9 +9,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from time import monotonic
 
-from faults.testbed.judge import Answer, LostTime, Period
-from faults.testbed.node import Node
-from faults.testbed.status_watch import reports_no_problems
+from tests.faults.testbed.judge import Answer, LostTime, Period
+from tests.faults.testbed.node import Node
+from tests.faults.testbed.status_watch import reports_no_problems
 
 PAUSE = 0.25
 """Seconds between two readings of a node's status."""

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
-from faults.cluster.etcd_member import CLIENTS, EtcdMember
-from faults.cluster.network import access_address, cluster_address, inside
-from faults.testbed.clock import Clock, library
-from faults.testbed.machine import fill, mount_small_disk
-from faults.testbed.node import Node
-from faults.testbed.timeline import Timeline
+from tests.faults.cluster.etcd_member import CLIENTS, EtcdMember
+from tests.faults.cluster.network import access_address, cluster_address, inside
+from tests.faults.testbed.clock import Clock, library
+from tests.faults.testbed.machine import fill, mount_small_disk
+from tests.faults.testbed.node import Node
+from tests.faults.testbed.timeline import Timeline
 
 NODE_DISK, ETCD_DISK = 48, 600
 """Megabytes. etcd reserves 64 for each file of its log, and has up to four."""

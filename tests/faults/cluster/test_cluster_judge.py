@@ -9,16 +9,16 @@ from typing import Any
 
 import pytest
 
-from faults.cluster.agreement import different_documents
-from faults.cluster.counter import Counter
-from faults.cluster.presence import Presence
-from faults.cluster.revisions import RevisionWatch
-from faults.cluster.schedule import WEIGHTS, rounds
-from faults.cluster.unheard import Silence, outvoted
-from faults.cluster.write_order import broken_order
-from faults.testbed.http_api import Reply
-from faults.testbed.timeline import Timeline
-from faults.testbed.writes import Acknowledged, WriteLoad
+from tests.faults.cluster.agreement import different_documents
+from tests.faults.cluster.counter import Counter
+from tests.faults.cluster.presence import Presence
+from tests.faults.cluster.revisions import RevisionWatch
+from tests.faults.cluster.schedule import WEIGHTS, rounds
+from tests.faults.cluster.unheard import Silence, outvoted
+from tests.faults.cluster.write_order import broken_order
+from tests.faults.testbed.http_api import Reply
+from tests.faults.testbed.timeline import Timeline
+from tests.faults.testbed.writes import Acknowledged, WriteLoad
 
 
 @pytest.mark.parametrize(

@@ -6,8 +6,8 @@ from math import inf
 
 import pytest
 
-from faults.cluster.silent_failures import StatusReading, dead_answers, silent_failures
-from faults.testbed.judge import Answer, Interruption, LostTime, Period
+from tests.faults.cluster.silent_failures import StatusReading, dead_answers, silent_failures
+from tests.faults.testbed.judge import Answer, Interruption, LostTime, Period
 
 DIES = 10
 DOCUMENTED = 4

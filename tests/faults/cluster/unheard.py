@@ -10,7 +10,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import permutations
 
-from faults.testbed.judge import Interruption
+from tests.faults.testbed.judge import Interruption
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from faults.testbed.writes import Acknowledged
+from tests.faults.testbed.writes import Acknowledged
 
 
 def broken_order(writes: Iterable[Acknowledged]) -> Iterator[tuple[float, str]]:

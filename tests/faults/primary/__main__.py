@@ -13,9 +13,9 @@ from pathlib import Path
 from random import Random, randrange
 from time import monotonic
 
-from faults.primary import checks
-from faults.primary.trio import Trio
-from faults.testbed.machine import UNSHARE, has, missing_namespaces, raise_priority, start_loopback
+from tests.faults.primary import checks
+from tests.faults.primary.trio import Trio
+from tests.faults.testbed.machine import UNSHARE, has, missing_namespaces, raise_priority, start_loopback
 
 KEPT = Path("build/faults/primary")
 
@@ -25,7 +25,7 @@ TIMEOUT = 900.0
 
 def main() -> None:
     """See above."""
-    parser = argparse.ArgumentParser(prog="python -m faults.primary", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m tests.faults.primary", description=__doc__)
     parser.add_argument("--seed", type=int, default=0, help="decides when the connection breaks")
     parser.add_argument("--inside", help=argparse.SUPPRESS)
     options = parser.parse_args()
@@ -37,7 +37,7 @@ def main() -> None:
         return
     folder = Path(tempfile.mkdtemp(prefix="trunkline-primary-"))
     seed = options.seed or randrange(1, 1_000_000)
-    command = [*UNSHARE, sys.executable, "-m", "faults.primary", "--inside", str(folder), "--seed", str(seed)]
+    command = [*UNSHARE, sys.executable, "-m", "tests.faults.primary", "--inside", str(folder), "--seed", str(seed)]
     print("A primary and two replicas:", flush=True)
     code = subprocess.run(command, timeout=TIMEOUT).returncode
     if code:

@@ -11,8 +11,8 @@ from functools import partial
 from random import Random
 from time import monotonic, sleep
 
-from faults.cluster.silent_failures import silent_failures
-from faults.primary.trio import NAME, SITES, Trio, address, lost
+from tests.faults.cluster.silent_failures import silent_failures
+from tests.faults.primary.trio import NAME, SITES, Trio, address, lost
 
 SILENT = 15.0
 """Seconds after which nodes know that another one is gone."""

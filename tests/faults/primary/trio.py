@@ -14,18 +14,18 @@ from typing import Any
 import dns.message
 import dns.query
 
-from faults.cluster.bed import DETECTION, MAX_EXCUSED, REPORTS_LAST
-from faults.cluster.network import BED, Network, access_address, cluster_address, inside
-from faults.cluster.silent_failures import DeadAnswer, StatusWatch, dead_answers
-from faults.testbed.clock import Clock, library
-from faults.testbed.documents import INTERVAL
-from faults.testbed.http_api import Reply
-from faults.testbed.judge import LostTime
-from faults.testbed.node import COMMAND, Node
-from faults.testbed.queries import QueryLoad, Question
-from faults.testbed.servers import Servers
-from faults.testbed.testbed import ALLOWANCE
-from faults.testbed.timeline import Timeline
+from tests.faults.cluster.bed import DETECTION, MAX_EXCUSED, REPORTS_LAST
+from tests.faults.cluster.network import BED, Network, access_address, cluster_address, inside
+from tests.faults.cluster.silent_failures import DeadAnswer, StatusWatch, dead_answers
+from tests.faults.testbed.clock import Clock, library
+from tests.faults.testbed.documents import INTERVAL
+from tests.faults.testbed.http_api import Reply
+from tests.faults.testbed.judge import LostTime
+from tests.faults.testbed.node import COMMAND, Node
+from tests.faults.testbed.queries import QueryLoad, Question
+from tests.faults.testbed.servers import Servers
+from tests.faults.testbed.testbed import ALLOWANCE
+from tests.faults.testbed.timeline import Timeline
 
 SITES = (1, 2, 3)
 SERVER = "10.77.0.11"

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from faults.testbed.queries import Question
-from faults.testbed.servers import PORT
+from tests.faults.testbed.queries import Question
+from tests.faults.testbed.servers import PORT
 
 Documents = dict[str, Any]
 """By section."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from faults.testbed.testbed import Testbed
+from tests.faults.testbed.testbed import Testbed
 
 
 @dataclass(frozen=True, slots=True)

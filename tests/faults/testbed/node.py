@@ -15,9 +15,9 @@ from pathlib import Path
 from time import monotonic, sleep, time
 from typing import IO
 
-from faults.testbed.http_api import HttpApi
-from faults.testbed.judge import Interruption
-from faults.testbed.timeline import Timeline
+from tests.faults.testbed.http_api import HttpApi
+from tests.faults.testbed.judge import Interruption
+from tests.faults.testbed.timeline import Timeline
 
 COMMAND = (sys.executable, "-m", "trunkline")
 

@@ -16,8 +16,8 @@ import dns.message
 import dns.rcode
 import dns.rdatatype
 
-from faults.testbed.judge import Answer
-from faults.testbed.timeline import Timeline
+from tests.faults.testbed.judge import Answer
+from tests.faults.testbed.timeline import Timeline
 
 PAUSE = 0.005
 """Seconds from one query to the next."""

@@ -6,8 +6,8 @@ import itertools
 import subprocess
 import sys
 
-from faults.testbed.http_api import HttpApi, Reply
-from faults.testbed.node import Node
+from tests.faults.testbed.http_api import HttpApi, Reply
+from tests.faults.testbed.node import Node
 
 FIRST_PORTS = itertools.cycle(range(9_000, 10_000, 10))
 """Where the connections of the command line come from: see http_api.PORTS."""

@@ -10,8 +10,8 @@ from contextlib import suppress
 from time import monotonic
 from typing import Any, Literal
 
-from faults.testbed.judge import Interruption, Period
-from faults.testbed.timeline import Timeline
+from tests.faults.testbed.judge import Interruption, Period
+from tests.faults.testbed.timeline import Timeline
 
 PORT = 8080
 RESPONSE = b"HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: 3\r\nConnection: close\r\n\r\nok\n"

@@ -6,8 +6,8 @@ import threading
 from collections.abc import Callable
 from time import monotonic
 
-from faults.testbed.http_api import HttpApi
-from faults.testbed.judge import AllClear
+from tests.faults.testbed.http_api import HttpApi
+from tests.faults.testbed.judge import AllClear
 
 PAUSE = 0.25
 """Seconds from one look to the next."""

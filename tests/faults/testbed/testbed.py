@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from time import monotonic, sleep
 
-from faults.testbed.documents import (
+from tests.faults.testbed.documents import (
     CLIENTS,
     EVALUATION_COUNT,
     INTERVAL,
@@ -19,14 +19,14 @@ from faults.testbed.documents import (
     questions,
     questions_of_names,
 )
-from faults.testbed.judge import Figures, Interruption, Limits, judge, judge_status
-from faults.testbed.node import Node
-from faults.testbed.queries import QueryLoad
-from faults.testbed.reports import alerts_of, message_of, missing_reports, show
-from faults.testbed.servers import Failure, Servers, names_of
-from faults.testbed.status_watch import StatusWatch
-from faults.testbed.timeline import Timeline
-from faults.testbed.writes import WriteLoad
+from tests.faults.testbed.judge import Figures, Interruption, Limits, judge, judge_status
+from tests.faults.testbed.node import Node
+from tests.faults.testbed.queries import QueryLoad
+from tests.faults.testbed.reports import alerts_of, message_of, missing_reports, show
+from tests.faults.testbed.servers import Failure, Servers, names_of
+from tests.faults.testbed.status_watch import StatusWatch
+from tests.faults.testbed.timeline import Timeline
+from tests.faults.testbed.writes import WriteLoad
 
 ENDPOINTS = {"mobile": "127.1.1.1", "telecom": "127.2.2.2", "unicom": "127.3.3.3", "spare": "127.4.4.4"}
 

@@ -8,8 +8,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from time import monotonic
 
-from faults.testbed.http_api import HttpApi, Reply
-from faults.testbed.timeline import Timeline
+from tests.faults.testbed.http_api import HttpApi, Reply
+from tests.faults.testbed.timeline import Timeline
 
 PAUSE = 0.25
 """Seconds from one write to the next."""

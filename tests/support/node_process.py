@@ -7,10 +7,9 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import processes
-from processes import eventually
-
-from given import monitor
+from tests.support import processes
+from tests.support.given import monitor
+from tests.support.processes import eventually
 from trunkline.client import Client
 from trunkline.documents.document import Document
 

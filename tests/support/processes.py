@@ -22,8 +22,8 @@ import dns.edns
 import dns.exception
 import dns.message
 import dns.query
-from forked import ForkedProcess, run
 
+from tests.support.forked import ForkedProcess, run
 from trunkline.client import Client
 from trunkline.demo import processes as demo
 

@@ -19,8 +19,8 @@ from pathlib import Path
 from typing import IO
 from unittest.mock import patch
 
-from forked_worker import fork_workers
-from normal_priority import keep_priority
+from tests.support.forked_worker import fork_workers
+from tests.support.normal_priority import keep_priority
 from trunkline.__main__ import LOCAL_COMMANDS, main
 from trunkline.cli.app import COMMANDS
 from trunkline.lines.embedded import embedded
@@ -40,7 +40,7 @@ _FORKS.set_forkserver_preload(
         "socketio",  # half of the other modules that the console loads
         "uvicorn.protocols.websockets.auto",
         "trunkline.line_tables.worker",
-        "embedded_table",
+        "tests.support.embedded_table",
     ]
 )
 

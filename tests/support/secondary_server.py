@@ -15,8 +15,8 @@ import dns.message
 import dns.query
 import pytest
 
-from knot_process import KEY, TIMEOUT
-from secondary_programs import PROGRAMS, CopiedZone, Setup
+from tests.support.knot_process import KEY, TIMEOUT
+from tests.support.secondary_programs import PROGRAMS, CopiedZone, Setup
 
 
 class SecondaryServer:

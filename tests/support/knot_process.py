@@ -15,7 +15,7 @@ import dns.message
 import dns.query
 import pytest
 
-from ports import free_port
+from tests.support.ports import free_port
 
 TIMEOUT = 60.0
 SECRET = "bm90IGEgc2VjcmV0LCBqdXN0IGEgdGVzdA=="

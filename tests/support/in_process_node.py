@@ -12,8 +12,8 @@ from typing import Any
 
 import dns.message
 
-import given
-from memory_store import MemoryStore
+from tests.support import given
+from tests.support.memory_store import MemoryStore
 from trunkline.control.diagnostics.explain import client_query, read_response
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor

@@ -6,8 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from processes import CLIENTS, MOBILE, SERVERS, TELECOM, UNICOM, Node, Server, eventually
-
+from tests.support.processes import CLIENTS, MOBILE, SERVERS, TELECOM, UNICOM, Node, Server, eventually
 from trunkline.client.line_table import run_job
 from trunkline.documents.reading.read import read_texts
 from trunkline.results.line_table import JobStatus

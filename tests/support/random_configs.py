@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 
 from hypothesis import strategies as st
 
-from given import active_member, address, availability, domain, last_good, monitor, override, pool, zone
+from tests.support.given import active_member, address, availability, domain, last_good, monitor, override, pool, zone
 from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.reference import Judgement

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from line_table import table
+from tests.support.line_table import table
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.check import check
 from trunkline.documents.config import Config
@@ -41,7 +41,7 @@ NEEDED = {
 }
 """How many of one, two … five members must be up."""
 
-TUTORIAL = Path(__file__).parent.parent / "examples" / "carrier-failover" / "gtm.yaml"
+TUTORIAL = Path(__file__).parents[2] / "examples" / "carrier-failover" / "gtm.yaml"
 ANN = Holder("ann", Role.ADMIN)
 KNOWN_LINES = catalogue().keys() | ALIASES.keys()
 

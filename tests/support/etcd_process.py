@@ -14,7 +14,7 @@ from typing import Any
 import httpx
 import pytest
 
-from ports import free_port
+from tests.support.ports import free_port
 
 START_TIMEOUT = 60.0
 

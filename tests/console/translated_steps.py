@@ -1,0 +1,24 @@
+"""What a user does with the preview of a change, in either language."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import Locator, Page, expect
+
+from trunkline.console.i18n import Translator
+
+CLIENT = "192.0.2.99"
+in_both_languages = pytest.mark.parametrize("t", [Translator("en"), Translator("zh")], ids=["en", "zh"])
+
+
+def button(within: Page | Locator, label: str) -> Locator:
+    return within.get_by_role("button", name=label, exact=True)
+
+
+def preview(page: Page, t: Translator) -> Locator:
+    return page.get_by_role("dialog", name=t("Preview changes"))
+
+
+def agree(page: Page, t: Translator) -> None:
+    button(preview(page, t), t("Apply")).click()
+    expect(preview(page, t)).to_have_count(0)

@@ -1,0 +1,53 @@
+"""A node with a probe location on each carrier, and the reports that these locations send."""
+
+import time
+
+from tests.support.in_process_node import MOBILE, NodeHarness, two_names
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.settings import Settings
+from trunkline.health.observation import Report, Task
+from trunkline.reasons.reason import text
+from trunkline.results.checks import TaskState
+from trunkline.store.contract import ALERT
+
+ONE = "one.example.com"
+RIGHT = {"192.0.2.2"}
+PLACES = {"m": "mobile", "t": "telecom", "u": "unicom"}
+
+
+def report(harness, address, places, state=TaskState.OK, latency=None, lasts=600, later=0):
+    now = time.time() + later
+    task = Task(address, "web", 80)
+    harness.node.take_reports(
+        Report(task, one, state, text("seen"), now, now + lasts, False, now, latency) for one in places
+    )
+
+
+async def started(folder, *documents, by_line=True):
+    harness = NodeHarness(folder)
+    locations = (Location(name=name, lines=(line,)) for name, line in PLACES.items())
+    given_first = (*two_names(places=[*PLACES], timeout=0.1), *locations, Settings(by_line=by_line), *documents)
+    await harness.put(*{(one.kind, one.key): one for one in given_first}.values())
+    return harness
+
+
+async def all_up(harness):
+    await harness.first_checks()
+    for address in ("left", "right"):
+        report(harness, address, PLACES)
+    await harness.wait_until(lambda: harness.node.published.availability.addresses["left"].because == "seen")
+
+
+async def cut_mobile(harness):
+    report(harness, "left", "m", TaskState.ALERT)
+    await harness.wait_until(
+        lambda: harness.query(ONE, MOBILE) == RIGHT and harness.node.publisher.current.addresses["left"].lines
+    )
+
+
+async def alerts(harness, count, kind="address"):
+    found = []
+    while len(found) < count:
+        await harness.node.wait_for_change(harness.node.changes, 0.05)
+        found = [one.body["title"] for one in await harness.store.read_log(ALERT, limit=100) if one.kind == kind]
+    return found[::-1]
