@@ -266,7 +266,8 @@ def test_a_token_shows_its_own_role(gtm: Client, viewer: Client) -> None:
 def test_a_token_shows_what_it_may_do(gtm: Client, viewer: Client) -> None:
     of_admin = gtm.me().permissions
     of_viewer = viewer.me().permissions
-    assert of_admin and of_viewer
+    assert of_admin
+    assert of_viewer
     assert set(of_admin.writable_kinds) == set(SECTION_OF)
     assert of_viewer.writable_kinds == ()
     assert {"GET /status", "POST /logins"} <= set(of_viewer.routes) < set(of_admin.routes)
