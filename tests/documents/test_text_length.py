@@ -16,8 +16,9 @@ from trunkline.documents.kinds import KINDS
 from trunkline.documents.monitors.http import HttpMonitor
 from trunkline.documents.monitors.monitor import Location, Monitor
 from trunkline.documents.pool import Address, Override
+from trunkline.documents.reading.long_texts import texts_too_long
 from trunkline.documents.reading.read import read_document
-from trunkline.documents.reading.text_length import MaxText, texts_too_long
+from trunkline.documents.reading.text_length import MaxText
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError
 

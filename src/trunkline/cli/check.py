@@ -13,7 +13,7 @@ from trunkline.cli.session import print_json
 from trunkline.documents.check import check, refused_names
 from trunkline.documents.config import Config
 from trunkline.documents.contact_group import ContactGroup
-from trunkline.documents.reading.text_length import texts_too_long
+from trunkline.documents.reading.long_texts import texts_too_long
 from trunkline.documents.warn import warn
 from trunkline.documents.zones.secondary_zone import has_only_settings
 from trunkline.errors import DocumentError, Problem

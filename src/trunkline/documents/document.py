@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from functools import cache, lru_cache
-from typing import Annotated, Any, ClassVar, Self, TypeVar
+from typing import Annotated, Any, ClassVar, Self, TypeVar, get_args
 
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
 
@@ -118,6 +118,14 @@ def fill(part: P, fields: dict[str, Any], names: Collection[str]) -> P:
     _set(part, "__pydantic_extra__", None)
     _set(part, "__pydantic_private__", None)
     return part
+
+
+def parts_in(annotation: Any) -> Iterator[type[Part]]:
+    """The classes of parts that occur in a type annotation."""
+    if isinstance(annotation, type) and issubclass(annotation, Part):
+        yield annotation
+    for argument in get_args(annotation):
+        yield from parts_in(argument)
 
 
 @lru_cache(1000)

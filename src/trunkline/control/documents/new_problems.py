@@ -20,7 +20,7 @@ from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.pool import Address, Override, Pool
-from trunkline.documents.reading.text_length import texts_too_long
+from trunkline.documents.reading.long_texts import texts_too_long
 from trunkline.documents.settings import Settings
 from trunkline.documents.zones.secondary_zone import can_affect_others
 from trunkline.documents.zones.zone import Zone

@@ -12,7 +12,7 @@ from typing import Any
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.dns_name import MAX_NAME_LENGTH
-from trunkline.documents.reading.text_length import values_too_long
+from trunkline.documents.reading.long_texts import values_too_long
 from trunkline.documents.reading.value_errors import coerced_booleans
 
 MAX_KNOWN = 4096

@@ -15,8 +15,9 @@ from trunkline.documents.field_problem import problems_of
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.json_errors import ascii_punctuation, json_mistake
 from trunkline.documents.reading.known_domains import domain_in_data
+from trunkline.documents.reading.long_texts import values_too_long
 from trunkline.documents.reading.secret_values import hidden, is_secret, shown_path
-from trunkline.documents.reading.text_length import Path, values_too_long
+from trunkline.documents.reading.text_length import Path
 from trunkline.documents.reading.value_errors import coerced_booleans, short_repr, value_error
 from trunkline.documents.settings import Settings
 from trunkline.errors import DocumentError, Problem
