@@ -12,6 +12,7 @@ import pytest
 
 from tests.support.given import address, monitor
 from tests.support.node_process import NodeProcess
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import DocumentError, NotFound
@@ -116,10 +117,7 @@ def test_a_report_expires_after_three_intervals(gtm: Client) -> None:
     gtm.report(BEIJING, [report(lasts=0)])
     assert task_of_shop(gtm).stale
     gtm.report(BEIJING, [report(lasts=1_000_000)])
-    deadline = time.monotonic() + 10
-    while not task_of_shop(gtm).stale:
-        assert time.monotonic() < deadline
-        time.sleep(0.1)
+    eventually(lambda: task_of_shop(gtm).stale)
     assert task_of_shop(gtm).state == "alert"
 
 

@@ -8,6 +8,7 @@ import time
 import pytest
 
 from tests.support.given import address, monitor
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.pool import Address
 from trunkline.errors import DocumentError, NotFound
@@ -32,11 +33,7 @@ def _checked_at(name: str, port: int) -> Address:
 
 
 def _checked(gtm: Client) -> list[dict[str, object]]:
-    deadline = time.monotonic() + 30
-    while len(found := gtm.checks(["up", "down"], last=5)) < 2:
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
-    return found  # type: ignore[no-any-return]
+    return eventually(lambda: gtm.checks(["up", "down"], last=5), lambda checks: len(checks) >= 2)
 
 
 def test_unknown_addresses_and_empty_requests_are_refused(gtm: Client) -> None:

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 import uvicorn
 
+from tests.support.waiting import wait_until
 from trunkline.serve import http as connections
 from trunkline.serve.http import Connection
 
@@ -128,11 +129,8 @@ async def test_a_client_that_does_not_read_the_response_is_disconnected(
     port: int, state: uvicorn.server.ServerState
 ) -> None:
     reader, writer = await connect(port, QUICK.replace(b"quick", b"large"))
-    async with asyncio.timeout(20):
-        while not state.connections:  # noqa: ASYNC110 - uvicorn announces neither
-            await asyncio.sleep(0.01)
-        while state.connections:  # noqa: ASYNC110
-            await asyncio.sleep(0.01)
+    await wait_until(lambda: state.connections)
+    await wait_until(lambda: not state.connections)
     with pytest.raises((ConnectionError, asyncio.IncompleteReadError)):
         await asyncio.wait_for(reader.readexactly(LARGE), 5)
     writer.close()

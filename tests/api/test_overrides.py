@@ -10,7 +10,7 @@ import pytest
 
 from tests.support.given import address, domain, override, pool, zone
 from tests.support.node_process import NodeProcess
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.document import Document
 from trunkline.errors import DocumentError, StillReferenced

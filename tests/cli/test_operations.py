@@ -10,6 +10,7 @@ import pytest
 
 from tests.cli.conftest import Run
 from tests.support.given import address, domain, monitor, override, pool, records, zone
+from tests.support.waiting import eventually
 from trunkline.cli import drain
 from trunkline.cli.errors import TEST_FAILED
 from trunkline.client import Client
@@ -125,9 +126,7 @@ def test_a_past_answer_is_explained(run: Run, gtm: Client) -> None:
 def test_changed_answers_are_logged_with_their_reason(run: Run, gtm: Client) -> None:
     gtm.put(override("server-telecom", "down", "disk swap"))
     wanted = ("log", "switches", "--key", "gtm.example.com", "--contains", "TELECOM", "--since", "1m")
-    deadline = time.monotonic() + 10
-    while "127.2.2.2" not in (output := run(*wanted).stdout) and time.monotonic() < deadline:
-        pass
+    output = eventually(lambda: run(*wanted).stdout, lambda output: "127.2.2.2" in output)
     assert "telecom" in output
 
 

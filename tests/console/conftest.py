@@ -13,8 +13,9 @@ from playwright.sync_api import Browser, Page, expect, sync_playwright
 from tests.console.console_server import TutorialConsole, running_console
 from tests.console.recorded_day import record_day
 from tests.support.ports import free_port
-from tests.support.processes import eventually, example, running_node, running_servers
+from tests.support.processes import example, running_node, running_servers
 from tests.support.tutorial import Tutorial
+from tests.support.waiting import eventually
 
 CHROMIUM = find_chromium(windowless=True)
 

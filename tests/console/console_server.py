@@ -17,8 +17,8 @@ from urllib.parse import quote
 from playwright.sync_api import Page
 
 from tests.support.forked import ForkedProcess
-from tests.support.processes import TIMEOUT
 from tests.support.tutorial import Tutorial
+from tests.support.waiting import TIMEOUT
 
 READY = "window.did_handshake === true"
 """Of NiceGUI's script: the page is connected, so clicks have an effect."""

@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import CANVAS, card
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 
 
 def test_failover_and_recovery_of_a_line_are_shown(open_page: Open, console: TutorialConsole) -> None:

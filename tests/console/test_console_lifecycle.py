@@ -19,7 +19,8 @@ from tests.console.console_server import Console, TutorialConsole, running_conso
 from tests.support.certificates import renew, tls_options
 from tests.support.given import zone
 from tests.support.ports import free_port
-from tests.support.processes import Node, eventually, running_node
+from tests.support.processes import Node, running_node
+from tests.support.waiting import eventually
 
 PAGES = ("/zones", "/lines", "/probe", "/simulate", "/zones/example.com")
 """Pages that need further requests to the node."""

@@ -16,7 +16,8 @@ from tests.console.console_server import TutorialConsole
 from tests.console.steps import CANVAS, EVERY_CHANGE, card, enter
 from tests.support.given import address, domain, monitor, override
 from tests.support.ports import free_port
-from tests.support.processes import MOBILE, UNICOM, eventually
+from tests.support.processes import MOBILE, UNICOM
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.console.i18n import Translator
 from trunkline.results.logs import LoggedAlert

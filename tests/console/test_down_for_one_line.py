@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from tests.console.accessibility import findings_in_both_themes
 from tests.console.steps import CANVAS, card, enter
 from tests.support import given
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 from trunkline.console.i18n import Translator
 from trunkline.console.parts.search_words import search_filter
 from trunkline.console.series_panels import failures

@@ -15,7 +15,7 @@ from tests.console.console_server import TutorialConsole
 from tests.console.steps import EVERY_CHANGE
 from tests.support.given import domain, monitor, override
 from tests.support.ports import free_port
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.logs import LoggedAlert
 

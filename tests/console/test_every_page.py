@@ -12,7 +12,8 @@ from tests.console.accessibility import findings, findings_in_both_themes
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, SIZES, TABLES_THAT_SCROLL
 from tests.support.given import domain
-from tests.support.processes import MOBILE, eventually
+from tests.support.processes import MOBILE
+from tests.support.waiting import eventually
 from trunkline.console.page import all_pages
 
 EXAMPLES = {

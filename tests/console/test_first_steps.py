@@ -10,7 +10,8 @@ from playwright.sync_api import Browser, Page, expect
 
 from tests.console.console_server import READY, Console, running_console
 from tests.support.ports import free_port
-from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, eventually, running_node, running_servers
+from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, running_node, running_servers
+from tests.support.waiting import eventually
 from trunkline.console.i18n import CHINESE
 from trunkline.console.pages.getting_started import FIELDS, SUMMARIES, TITLES
 from trunkline.scenarios.presets import SCENARIOS

@@ -10,7 +10,8 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from tests.console.console_server import Console, running_console
-from tests.support.processes import eventually, running_node
+from tests.support.processes import running_node
+from tests.support.waiting import eventually
 from trunkline.console.pages.nodes import BEHIND, DIFFERS, HELD, UNREACHABLE, node_states
 from trunkline.console.parts.state import UP, State
 from trunkline.results.nodes import Member, NodeRole, RolloutState

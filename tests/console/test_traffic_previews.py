@@ -13,7 +13,8 @@ from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, TABLES_THAT_SCROLL
 from tests.support.given import address
-from tests.support.processes import CLIENTS, eventually
+from tests.support.processes import CLIENTS
+from tests.support.waiting import eventually
 
 NUMBER = r"([\d.]+)"
 

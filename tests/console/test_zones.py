@@ -12,7 +12,7 @@ from tests.console.console_server import TutorialConsole
 from tests.support.given import records, zone
 from tests.support.knot_process import running_knot
 from tests.support.ports import free_port
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 
 ZONE = "/zones/example.com"
 

@@ -12,7 +12,8 @@ import dns.asyncquery
 import dns.message
 from dns.rcode import Rcode
 
-from tests.support.in_process_node import TIMEOUT, NodeHarness
+from tests.support.in_process_node import NodeHarness
+from tests.support.waiting import TIMEOUT
 from trunkline.control.dns_requests.receive import DnsRequests
 from trunkline.documents.document import Document
 

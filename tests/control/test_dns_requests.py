@@ -17,8 +17,8 @@ from dns.rcode import Rcode
 
 from tests.control.served_node import served
 from tests.support import given
-from tests.support.in_process_node import TIMEOUT
 from tests.support.knot_process import KEY
+from tests.support.waiting import TIMEOUT
 from trunkline.control.dns_requests import receive as connections
 from trunkline.control.dns_requests.message import error_response, kind_of, zone_of
 from trunkline.snapshot.snapshot import RequestKinds

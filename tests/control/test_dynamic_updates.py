@@ -15,6 +15,7 @@ from structlog.testing import capture_logs
 
 from tests.support import given
 from tests.support.in_process_node import NodeHarness
+from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.explain import explain
 from trunkline.control.dns_requests import update
 from trunkline.control.dns_requests.dispatch import Dispatch
@@ -144,7 +145,7 @@ async def test_what_is_written_succeeds_also_before_it_is_answered(tool: Tool, m
     with capture_logs() as lines:
         assert await tool.send(lambda one: one.add(CHALLENGE, 60, "TXT", "x")) == "NOERROR"
     assert "but not answered yet" in lines[0]["event"]
-    await tool.harness.wait_until(lambda: tool.answers(CHALLENGE))
+    await wait_until(lambda: tool.answers(CHALLENGE))
 
 
 def _replace(update: UpdateMessage) -> None:

@@ -16,6 +16,7 @@ from dns.rcode import Rcode
 
 from tests.support import given
 from tests.support.in_process_node import NodeHarness
+from tests.support.waiting import wait_until
 from trunkline.control.dns_requests.tsig import key_of
 from trunkline.control.documents.apply import apply
 from trunkline.control.secondary.announce import Announcements
@@ -99,14 +100,14 @@ async def test_a_server_is_notified_until_it_confirms(tmp_path: Path) -> None:
             assert await secondary.next_serial() == serial
         assert str(failures(harness, found)[secondary.address]) == "no answer within 1 s"
         secondary.rcode = Rcode.REFUSED
-        await harness.wait_until(lambda: "REFUSED" in str(failures(harness, found)))
+        await wait_until(lambda: "REFUSED" in str(failures(harness, found)))
         secondary.rcode = Rcode.NOERROR  # its operator has corrected the key
-        await harness.wait_until(lambda: not failures(harness, found))
+        await wait_until(lambda: not failures(harness, found))
 
 
 async def test_nothing_is_sent_to_denied_destinations(tmp_path: Path) -> None:
     destinations = Destinations(denied=read_networks("loopback"))
     async with announcing(tmp_path, destinations=destinations) as (harness, secondary, found):
         await write(harness, given.zone(secondaries=[secondary.address]))
-        await harness.wait_until(lambda: "127.0.0.0/8" in str(failures(harness, found)))
+        await wait_until(lambda: "127.0.0.0/8" in str(failures(harness, found)))
         assert secondary.received.empty()

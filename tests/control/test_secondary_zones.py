@@ -14,6 +14,7 @@ import pytest
 from tests.support import given
 from tests.support.in_process_node import NodeHarness
 from tests.support.knot_process import KEY, Knot, running_knot
+from tests.support.waiting import wait_until
 from trunkline.control.documents.apply import apply
 from trunkline.control.documents.plan import plan
 from trunkline.control.documents.rollback import rollback
@@ -121,7 +122,7 @@ async def test_notifications_during_a_comparison_cause_one_more(
         found.knot.load("www 60 A 192.0.2.9")
         found.zones.notify("example.com")
         first = asyncio.create_task(found.zones.refresh())
-        await found.harness.wait_until(lambda: compared)
+        await wait_until(lambda: compared)
         for _ in range(3):
             found.zones.notify("example.com")
         await first

@@ -17,7 +17,7 @@ from dns.rcode import Rcode
 
 from tests.control.served_node import Served, served
 from tests.support import given
-from tests.support.in_process_node import TIMEOUT
+from tests.support.waiting import TIMEOUT
 from trunkline.control.dns_requests.tsig import key_of
 from trunkline.documents.document import Document
 from trunkline.documents.zones.primaries import TsigKey

@@ -19,6 +19,7 @@ from dns.rcode import Rcode
 
 from tests.support import given
 from tests.support.in_process_node import NodeHarness
+from tests.support.waiting import wait_until
 from trunkline.control.documents.apply import apply
 from trunkline.control.secondary.announce import Announcements
 from trunkline.control.secondary.follow import PROBLEM, SecondaryZones
@@ -144,7 +145,7 @@ async def test_every_message_comes_from_an_address_that_the_server_accepts(tmp_p
         following = SecondaryZones(harness.node, clock=lambda: 1000.0)
         now = harness.node.problems
         await following.refresh()
-        await harness.wait_until(lambda: ("NOTIFY", accepted) in server.queries)
+        await wait_until(lambda: ("NOTIFY", accepted) in server.queries)
         announcing.cancel()
         assert [one.message for one in now.present if one.code == PROBLEM] == []
         tried = [NODE, OTHER, SYSTEM]
@@ -163,8 +164,8 @@ async def test_a_lost_message_is_repeated_although_other_addresses_are_refused(t
         announcing = asyncio.create_task(announcements.run())
         zone = given.zone(secondaries=[address])
         await apply(harness.node, [zone], by=given.ANN, why="")
-        await harness.wait_until(lambda: len(server.queries) == 3)
-        await harness.wait_until(lambda: not announcements.failures(zone))
+        await wait_until(lambda: len(server.queries) == 3)
+        await wait_until(lambda: not announcements.failures(zone))
         assert [client for _, client in server.queries] == [NODE, SYSTEM, NODE]
         announcing.cancel()
 

@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 
 from tests.support import given
-from tests.support.in_process_node import TIMEOUT, NodeHarness
+from tests.support.in_process_node import NodeHarness
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.documents.apply import apply, put
 from trunkline.control.documents.rollback import rollback
 from trunkline.control.secondary import announce, fetch
@@ -46,8 +47,8 @@ async def test_other_zones_are_transferred(tmp_path: Path, monkeypatch: pytest.M
         zones = [Zone(name=name, primaries=(server,)) for name, server in {**servers, "z.example": GOOD}.items()]
         await apply(harness.node, zones, by=given.ANN, why="")
         running = asyncio.create_task(SecondaryZones(harness.node).run())
-        await harness.wait_until(lambda: harness.node.config.zones["z.example"].records)
-        await harness.wait_until(lambda: [one for one in harness.node.problems.present if one.code == PROBLEM])
+        await wait_until(lambda: harness.node.config.zones["z.example"].records)
+        await wait_until(lambda: [one for one in harness.node.problems.present if one.code == PROBLEM])
         (problem,) = (one.message for one in harness.node.problems.present if one.code == PROBLEM)
         assert "zone broken.example has not been transferred yet: an internal error: KeyError at" in problem
         assert not running.done()
@@ -69,7 +70,7 @@ async def test_servers_of_other_zones_are_notified(tmp_path: Path, monkeypatch: 
         await apply(harness.node, zones, by=given.ANN, why="")
         announcements = Announcements(harness.node)
         running = asyncio.create_task(announcements.run())
-        await harness.wait_until(lambda: GOOD in notified and announcements.failures(zones[2]))
+        await wait_until(lambda: GOOD in notified and announcements.failures(zones[2]))
         assert "KeyError at" in str(announcements.failures(zones[2])[BROKEN])
         assert not running.done()
         running.cancel()
@@ -103,7 +104,7 @@ async def test_others_are_written_while_a_large_zone_is_read(
             "rollback": lambda: rollback(node, first.revision, **author),
         }
         large = asyncio.create_task(changes[change]())
-        await harness.wait_until(is_reading.is_set)
+        await wait_until(is_reading.is_set)
         await apply(node, [given.zone("small.example", given.records("www", "A", "192.0.2.9"))], **author)
         assert harness.query("www.small.example") == {"192.0.2.9"}
         assert not large.done()

@@ -6,7 +6,6 @@ from __future__ import annotations
 import random
 import shutil
 import subprocess
-import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from itertools import permutations
@@ -26,6 +25,7 @@ from dns.rdatatype import RdataType
 
 from tests.support import given
 from tests.support.ports import free_port
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.control.dns_requests.changed_records import ChangedRecords, Served, check_prerequisites
 from trunkline.control.dns_requests.update_message import UpdateRefused, read_update
 from trunkline.documents.config import Config
@@ -38,7 +38,6 @@ Records = Mapping[str, frozenset[str]]
 
 SOA = dns.rdata.from_text("IN", "SOA", "ns1.example.com. admin.example.com. 7 1 1 1 1")
 ALL = {"types": ["A", "TXT", "CNAME", "DNAME", "NS", "MX", "WKS"]}
-TIMEOUT = 60.0
 
 
 def zone(*records: dict[str, Any], dynamic: tuple[dict[str, Any], ...] = ()) -> Zone:
@@ -253,10 +252,7 @@ def _running_bind(folder: Path) -> Iterator[int]:
     with (folder / "log").open("w") as log:
         process = subprocess.Popen(["named", "-g", "-n", "1", "-c", folder / "named.conf"], stderr=log)
     try:
-        until = time.monotonic() + TIMEOUT
-        while "all zones loaded" not in (folder / "log").read_text():
-            assert time.monotonic() < until, (folder / "log").read_text()
-            time.sleep(0.02)
+        eventually((folder / "log").read_text, lambda log: "all zones loaded" in log)
         yield port
     finally:
         process.terminate()

@@ -4,15 +4,13 @@ arguments."""
 from __future__ import annotations
 
 import socket
-import time
-from collections.abc import Callable
 
 import dns.message
 import dns.query
-import pytest
 
 from tests.support.hosting import TIMEOUT, Host, change, client_table, zone
-from trunkline.engine import Counters, Engine
+from tests.support.waiting import eventually
+from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Change, Limits
 
 ZONE = zone("example.com", "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\nmail 60 A 192.0.2.25\n")
@@ -37,28 +35,19 @@ def is_answered(connection: socket.socket) -> bool:
         return False
 
 
-def until(engine: Engine, holds: Callable[[Counters], bool]) -> None:
-    """Reads the engine's counters until the condition holds; the engine has no event for it."""
-    deadline = time.monotonic() + TIMEOUT
-    while time.monotonic() < deadline:
-        if holds(engine.counters()):
-            return
-    pytest.fail(f"not in time: {engine.counters()}")
-
-
 def test_above_the_limit_of_a_network_its_own_connections_are_closed(engine: Engine) -> None:
     host = serve(engine, Limits(connections=10, connections_per_network=3))
     other = host.connect("127.0.9.1")
     flood = [host.connect("127.0.1.1") for _ in range(3)]
     flood += [host.connect("127.0.1.2") for _ in range(3)]
-    until(engine, lambda now: now.connections_taken == 7)
+    eventually(engine.counters, lambda now: now.connections_taken == 7)
     assert [is_answered(one) for one in flood] == [False] * 3 + [True] * 3
     assert is_answered(other)
     counters = engine.counters()
     assert (counters.connections_open, counters.connections_displaced) == (4, 3)
     for one in [other, *flood]:
         one.close()
-    until(engine, lambda now: now.connections_open == 0)
+    eventually(engine.counters, lambda now: now.connections_open == 0)
 
 
 def test_connections_without_a_query_are_closed_first(engine: Engine) -> None:
@@ -66,7 +55,7 @@ def test_connections_without_a_query_are_closed_first(engine: Engine) -> None:
     first = host.connect("127.0.1.1")
     assert is_answered(first)
     silent = [host.connect(f"127.0.{n}.1") for n in (2, 3, 4)]
-    until(engine, lambda now: now.connections_displaced == 1)
+    eventually(engine.counters, lambda now: now.connections_displaced == 1)
     assert is_answered(first)
     assert [is_answered(one) for one in silent] == [False, True, True]
     for one in [first, *silent]:
@@ -106,4 +95,4 @@ def test_a_thousand_successive_connections_leave_none_open(engine: Engine) -> No
     for number in range(1000):
         with socket.create_connection(host.address, TIMEOUT, (f"127.0.{number % 200}.1", 0)):
             pass
-    until(engine, lambda now: (now.connections_taken, now.connections_open) == (1000, 0))
+    eventually(engine.counters, lambda now: (now.connections_taken, now.connections_open) == (1000, 0))

@@ -8,7 +8,7 @@ import socket
 import dns.message
 
 from tests.support.hosting import answer, change, client_table, group, steered, zone
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 from trunkline.engine import Counters, Engine
 from trunkline.node.overload import LostQueryWatch
 from trunkline.node.problems import Problems

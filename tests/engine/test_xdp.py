@@ -18,7 +18,7 @@ from veth import CLIENT, SERVER, Pair
 
 from tests.support import through_xdp
 from tests.support.hosting import TIMEOUT, Host, answer, change, client_table, data, group, is_truncated, steered, zone
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 from trunkline.engine import Engine, XdpDestination, XdpSockets
 from trunkline.serve.options import XdpMode
 from trunkline.serve.xdp import XdpInterfaces

@@ -19,7 +19,7 @@ from pathlib import Path
 import pytest
 
 from tests.guides.pages import ROOT
-from tests.support.processes import TIMEOUT
+from tests.support.waiting import TIMEOUT
 
 PROGRAMS = ("unshare", "nsenter", "ip", "make", "dig", "nsupdate", "curl", "useradd")
 UNSHARE = ("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")

@@ -11,7 +11,7 @@ from pathlib import Path
 from tests.guides.machine import Machine, Process
 from tests.guides.not_run import LISTED, bare
 from tests.guides.pages import ROOT, Command, Page
-from tests.support.processes import TIMEOUT, eventually
+from tests.support.waiting import TIMEOUT, eventually
 
 STATE = "/var/lib/trunkline"
 SOURCE = ("Makefile", "engine", "bench", "packaging")

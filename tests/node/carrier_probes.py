@@ -3,6 +3,7 @@
 import time
 
 from tests.support.in_process_node import MOBILE, NodeHarness, two_names
+from tests.support.waiting import wait_until
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 from trunkline.health.observation import Report, Task
@@ -35,12 +36,12 @@ async def all_up(harness):
     await harness.first_checks()
     for address in ("left", "right"):
         report(harness, address, PLACES)
-    await harness.wait_until(lambda: harness.node.published.availability.addresses["left"].because == "seen")
+    await wait_until(lambda: harness.node.published.availability.addresses["left"].because == "seen")
 
 
 async def cut_mobile(harness):
     report(harness, "left", "m", TaskState.ALERT)
-    await harness.wait_until(
+    await wait_until(
         lambda: harness.query(ONE, MOBILE) == RIGHT and harness.node.publisher.current.addresses["left"].lines
     )
 

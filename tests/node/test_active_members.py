@@ -1,12 +1,12 @@
 """The active member of a sequence that does not preempt: stored, the same for all nodes, and kept after a restart."""
 
-import asyncio
 from pathlib import Path
 
 import pytest
 
 from tests.support import given
-from tests.support.in_process_node import DOWN, TIMEOUT, UP, NodeHarness, web
+from tests.support.in_process_node import DOWN, UP, NodeHarness, web
+from tests.support.waiting import wait_until
 from trunkline.documents.document import Document
 from trunkline.node import own_changes, store_session
 from trunkline.runtime import supervise
@@ -25,11 +25,16 @@ def three_pools(**fields: object) -> list[Document]:
 
 
 async def wait_for_answer(harness: NodeHarness, endpoint: str) -> None:
-    await harness.wait_until(lambda: harness.query("one.example.com") == {endpoint})
+    await wait_until(lambda: harness.query("one.example.com") == {endpoint})
 
 
 async def wait_for_active_pool(harness: NodeHarness, pool: str) -> None:
-    await harness.wait_until(lambda: [one.member for one in harness.node.config.active_members.values()] == [pool])
+    await wait_until(lambda: [one.member for one in harness.node.config.active_members.values()] == [pool])
+
+
+async def stored_active_members(harness: NodeHarness) -> list[str]:
+    contents = await harness.store.read("incumbent")
+    return [document.body["member"] for document in contents.documents]
 
 
 async def wait_until_all_up(harness: NodeHarness) -> None:
@@ -48,7 +53,7 @@ async def test_active_member_stays_when_earlier_members_recover(tmp_path: Path) 
         await wait_for_answer(harness, P3)
         await wait_for_active_pool(harness, "P3")
         await wait_until_all_up(harness)
-        await harness.wait_until(
+        await wait_until(
             lambda: all(one.available for one in harness.node.publisher.published.availability.pools.values())
         )
         assert harness.query("one.example.com") == {P3}
@@ -76,20 +81,18 @@ async def test_active_member_chosen_during_a_store_failure_is_stored_afterwards(
         await wait_for_answer(harness, P1)
         await wait_for_active_pool(harness, "P1")
         vars(harness.store).update(failure)
-        await harness.wait_until(lambda: harness.node.problems.present)
+        await wait_until(lambda: harness.node.problems.present)
         harness.prober.set_result(P1, DOWN)
         await wait_for_answer(harness, P2)
         await wait_for_active_pool(harness, "P2")
         await wait_until_all_up(harness)
-        await harness.wait_until(
+        await wait_until(
             lambda: all(one.available for one in harness.node.publisher.published.availability.pools.values())
         )
         assert harness.query("one.example.com") == {P2}
         vars(harness.store).update(dict.fromkeys(failure))
-        await harness.wait_until(lambda: not harness.node.problems.present)
-        async with asyncio.timeout(TIMEOUT):
-            while [one.body["member"] for one in (await harness.store.read("incumbent")).documents] != ["P2"]:  # noqa: ASYNC110
-                await asyncio.sleep(0.01)
+        await wait_until(lambda: not harness.node.problems.present)
+        await wait_until(lambda: stored_active_members(harness), lambda members: members == ["P2"])
         assert harness.query("one.example.com") == {P2}
 
 
@@ -106,7 +109,7 @@ async def test_active_member_is_kept_after_a_restart(tmp_path: Path) -> None:
     await wait_until_all_up(later)
     async with later.running():
         await later.first_checks()
-        await later.wait_until(lambda: later.node.publisher.published.availability.pools["P1"].available)
+        await wait_until(lambda: later.node.publisher.published.availability.pools["P1"].available)
         assert later.query("one.example.com") == {P2}
 
 
@@ -121,7 +124,7 @@ async def test_changing_the_mode_clears_the_active_member(tmp_path: Path) -> Non
         await wait_until_all_up(harness)
         await harness.put(*three_pools(sequence_mode="preemptive"))
         await wait_for_answer(harness, P1)
-        await harness.wait_until(lambda: not harness.node.config.active_members)
+        await wait_until(lambda: not harness.node.config.active_members)
 
 
 async def test_preempting_sequence_stores_no_active_member(tmp_path: Path) -> None:
@@ -144,7 +147,7 @@ async def test_last_available_addresses_are_answered_when_all_are_down(tmp_path:
         harness.prober.set_result(P1, DOWN)
         harness.prober.set_result(P3, DOWN)
         await wait_for_answer(harness, P2)
-        await harness.wait_until(lambda: [one.addresses for one in harness.node.config.last_good.values()] == [("a2",)])
+        await wait_until(lambda: [one.addresses for one in harness.node.config.last_good.values()] == [("a2",)])
         harness.prober.set_result(P2, DOWN)
-        await harness.wait_until(lambda: not harness.node.publisher.published.availability.pools["P2"].available)
+        await wait_until(lambda: not harness.node.publisher.published.availability.pools["P2"].available)
         assert harness.query("one.example.com") == {P2}

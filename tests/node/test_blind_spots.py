@@ -8,7 +8,8 @@ import pytest
 
 from tests.node.carrier_probes import ONE, RIGHT, alerts, all_up, cut_mobile, report, started
 from tests.support import given
-from tests.support.in_process_node import MOBILE, TIMEOUT, UP, NodeHarness, healthy, two_names
+from tests.support.in_process_node import MOBILE, UP, NodeHarness, healthy, two_names
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control import object_status
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
@@ -138,7 +139,7 @@ async def test_a_clock_that_is_set_back_does_not_hide_that_all_agents_are_silent
         report(harness, "left", PLACES, lasts=1)
         real_time = time.time
         monkeypatch.setattr(time, "time", lambda: real_time() - 86_400)
-        await harness.wait_until(lambda: not node.health.reporting_locations(time.time()))
+        await wait_until(lambda: not node.health.reporting_locations(time.time()))
 
 
 async def test_a_node_that_cannot_check_shows_it_until_it_can(tmp_path):
@@ -149,11 +150,11 @@ async def test_a_node_that_cannot_check_shows_it_until_it_can(tmp_path):
     node = harness.node
     async with harness.running():
         await harness.first_checks()
-        await harness.wait_until(lambda: node.problems.present)
+        await wait_until(lambda: node.problems.present)
         assert [problem.code for problem in node.problems.present] == ["cannot_check"]
         assert [object_status.address(node, name).unchecked for name in ("left", "right")] == [True, False]
         harness.prober.set_result("192.0.2.1", UP)
-        await harness.wait_until(lambda: object_status.address(node, "left").because == "connected")
+        await wait_until(lambda: object_status.address(node, "left").because == "connected")
         assert not object_status.address(node, "left").unchecked
 
 
@@ -180,10 +181,10 @@ async def test_the_cause_is_shown_again_after_a_restart_and_the_log_has_its_begi
     harness = harness.restarted()
     harness.prober.set_result("192.0.2.2", UP)
     async with harness.running():
-        await harness.wait_until(lambda: harness.prober.checks)
+        await wait_until(lambda: harness.prober.checks)
         harness.prober.set_result("192.0.2.9", unable)
         await harness.first_checks()
-        await harness.wait_until(lambda: object_status.address(harness.node, "left").reason == NO_PING)
+        await wait_until(lambda: object_status.address(harness.node, "left").reason == NO_PING)
 
 
 async def test_a_failure_that_ends_without_a_check_from_its_line_is_no_recovery(tmp_path):
@@ -195,7 +196,7 @@ async def test_a_failure_that_ends_without_a_check_from_its_line_is_no_recovery(
         now = time.time()
         expired = Report(Task("left", "web", 80), "m", TaskState.ALERT, text("seen"), now, 0.0, checked=now)
         harness.node.take_reports([expired])
-        await harness.wait_until(lambda: "stale" in object_status.address(harness.node, "left").because)
+        await wait_until(lambda: "stale" in object_status.address(harness.node, "left").because)
         assert harness.query(ONE, MOBILE) == RIGHT
         await harness.put(Settings(by_line=True, stale_seconds=0))
         assert (await alerts(harness, 2))[1] == "left is used again for China Mobile, without a successful check"

@@ -9,6 +9,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.control.internal_documents import release_brake
 from trunkline.documents.node_documents import BrakeRelease
 from trunkline.documents.settings import Settings
@@ -21,7 +22,7 @@ def brake(per_cent: int | None) -> Settings:
 
 
 async def wait_until_frozen(harness: NodeHarness) -> None:
-    await harness.wait_until(lambda: harness.node.publisher.held)
+    await wait_until(lambda: harness.node.publisher.held)
 
 
 async def test_changes_above_the_limit_are_frozen(tmp_path: Path) -> None:
@@ -54,7 +55,7 @@ async def test_recovered_addresses_are_no_longer_frozen(tmp_path: Path) -> None:
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until_frozen(harness)
         harness.prober.set_result("192.0.2.1", UP)
-        await harness.wait_until(lambda: harness.node.publisher.held is None)
+        await wait_until(lambda: harness.node.publisher.held is None)
         assert harness.query("one.example.com") == {"192.0.2.1"}
 
 
@@ -81,7 +82,7 @@ async def test_changes_within_the_limit_are_published_immediately(tmp_path: Path
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(brake(50))
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         assert harness.node.publisher.held is None
 
 

@@ -8,6 +8,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, healthy, two_names, web
+from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.explain import explain
 from trunkline.control.documents.plan import plan
 from trunkline.documents.dns_name import text_to_wire
@@ -21,7 +22,7 @@ async def test_status_change_publishes_only_the_names_that_use_the_address(tmp_p
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = len(harness.engine.published)
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         (change, whole), *more = harness.engine.published[before:]
         assert more == []
         assert not whole
@@ -33,7 +34,7 @@ async def test_unchanged_status_publishes_nothing(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = len(harness.engine.published)
         checks = len(harness.prober.checks)
-        await harness.wait_until(lambda: len(harness.prober.checks) >= checks + 2)
+        await wait_until(lambda: len(harness.prober.checks) >= checks + 2)
         assert len(harness.engine.published) == before
 
 
@@ -93,7 +94,7 @@ async def test_disabling_or_deleting_an_access_domain_restores_the_zone_record(t
 async def test_reports_on_deleted_documents_are_dropped(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.2", DOWN)
-        await harness.wait_until(
+        await wait_until(
             lambda: harness.query("two.example.com") == {"192.0.2.2"} and len(harness.node.health.reports) == 2
         )
         gone = next(task for task in harness.node.health.reports if task.address == "right")
@@ -130,17 +131,17 @@ async def test_deleting_documents_while_reports_arrive_leaves_nothing_behind(tmp
 async def test_address_stays_down_while_its_monitor_is_edited(tmp_path: Path, edit: dict[str, object]) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         checks = len(harness.prober.checks)
         edited = web(protocol="http").model_copy(update=edit)
         assert (await plan(harness.node, [edited])).answers == ()
         await harness.put(edited)
         assert harness.query("one.example.com") == {"192.0.2.2"}
-        await harness.wait_until(lambda: ("192.0.2.1", edited) in harness.prober.checks[checks:])
+        await wait_until(lambda: ("192.0.2.1", edited) in harness.prober.checks[checks:])
         assert harness.query("one.example.com") == {"192.0.2.2"}
         harness.prober.set_result("192.0.2.1", UP)
         await harness.put(web())
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
 
 
 async def test_override_takes_precedence_over_health_until_cleared(tmp_path: Path) -> None:
@@ -159,7 +160,7 @@ async def test_simultaneous_document_and_status_changes_are_both_published(tmp_p
             await harness.put(web(remark=f"{number}"), given.domain("one.example.com", pools, policy="sequence"))
         harness.prober.set_result("192.0.2.1", UP)
         await harness.put(*two_names())
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
         choices = harness.node.publisher.compiled.choices["one.example.com/A"]
         assert {choice.endpoints for choice in choices.values()} == {("192.0.2.1",)}
 
@@ -188,7 +189,7 @@ async def test_existing_name_does_not_get_a_wildcard_reason(tmp_path: Path) -> N
 async def test_address_stays_down_after_it_or_its_monitor_is_renamed(tmp_path: Path, renamed: str) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         harness.prober.hang("192.0.2.1")
         if renamed == "the address":
             other = given.address("left-again", "192.0.2.1", monitors=["web"])

@@ -12,6 +12,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.control.documents.rollback import rollback
 from trunkline.control.internal_documents import cookie_status, create_internal_documents, rotate_cookie_secret
 from trunkline.control.logs import history
@@ -36,7 +37,7 @@ def query_with_cookie(harness: NodeHarness, cookie: bytes) -> tuple[dns.rcode.Rc
 
 async def wait_until_stored(harness: NodeHarness) -> None:
     await create_internal_documents(harness.store, "s" * 32)
-    await harness.wait_until(lambda: harness.node.publisher.compiled.config.cookie_secret is not None)
+    await wait_until(lambda: harness.node.publisher.compiled.config.cookie_secret is not None)
 
 
 async def test_secret_is_created_at_the_first_start_and_kept(tmp_path: Path) -> None:
@@ -92,7 +93,7 @@ async def test_old_secret_is_rotated_automatically(tmp_path: Path) -> None:
     old = CookieSecret(present="ab" * 16, made=time.time() - SECRET_LASTS)
     await harness.put(old)
     async with healthy(harness):
-        await harness.wait_until(
+        await wait_until(
             lambda: (found := harness.node.config.cookie_secret) is not None and found.former == old.present
         )
 
@@ -103,9 +104,7 @@ async def test_previous_secret_is_deleted_when_its_cookies_have_expired(tmp_path
     rolled = CookieSecret(present="ab" * 16, former="cd" * 16, made=made)
     await harness.put(rolled)
     async with healthy(harness):
-        await harness.wait_until(
-            lambda: harness.node.config.cookie_secret == CookieSecret(present="ab" * 16, made=made)
-        )
+        await wait_until(lambda: harness.node.config.cookie_secret == CookieSecret(present="ab" * 16, made=made))
 
 
 async def test_previous_secret_is_kept_while_its_cookies_are_valid(tmp_path: Path) -> None:

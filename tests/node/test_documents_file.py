@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.waiting import wait_until
 from trunkline.node.documents_file import DocumentsFile
 from trunkline.node.journal import Journal
 from trunkline.node.problems import Problems
@@ -25,9 +26,7 @@ async def following(file: DocumentsFile, store: SqliteStore) -> AsyncIterator[No
 
 
 async def saved(path: Path, revision: Revision) -> None:
-    async with asyncio.timeout(60):
-        while (Journal(path).last() or 0) < revision:  # noqa: ASYNC110 - there is no event for it
-            await asyncio.sleep(0.01)
+    await wait_until(lambda: (Journal(path).last() or 0) >= revision)
 
 
 async def test_the_file_has_the_changes_of_large_documents_in_few_bytes(tmp_path: Path) -> None:

@@ -1,12 +1,12 @@
 """The event log: status changes, answer changes of each line, and alerts."""
 
-import asyncio
 from pathlib import Path
 
 import pytest
 
 from tests.support import given
-from tests.support.in_process_node import DOWN, TIMEOUT, UP, NodeHarness, healthy
+from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.store.contract import ALERT, STATUS, SWITCH
 
 pytestmark = pytest.mark.anyio
@@ -17,16 +17,11 @@ async def alerts(harness: NodeHarness) -> list[str]:
 
 
 async def wait_for_alerts(harness: NodeHarness, count: int) -> list[str]:
-    async with asyncio.timeout(TIMEOUT):
-        while len(found := await alerts(harness)) < count:  # noqa: ASYNC110 - no event for it
-            await asyncio.sleep(0.005)
-    return found
+    return await wait_until(lambda: alerts(harness), lambda logged: len(logged) >= count)
 
 
 async def wait_for_statuses(harness: NodeHarness) -> None:
-    async with asyncio.timeout(TIMEOUT):
-        while not await harness.store.last_per_subject(STATUS):  # noqa: ASYNC110
-            await asyncio.sleep(0.005)
+    await wait_until(lambda: harness.store.last_per_subject(STATUS))
 
 
 async def test_failure_and_recovery_raise_four_alerts_in_order(tmp_path: Path) -> None:
@@ -79,7 +74,5 @@ async def test_new_address_logs_the_result_of_its_first_check(tmp_path: Path) ->
 
 
 async def wait_for_status_entries(harness: NodeHarness, name: str, count: int) -> list[str]:
-    async with asyncio.timeout(TIMEOUT):
-        while len(found := await harness.store.read_log(STATUS, key=name)) < count:  # noqa: ASYNC110
-            await asyncio.sleep(0.005)
-    return [entry.body["because"] for entry in reversed(found)]
+    entries = await wait_until(lambda: harness.store.read_log(STATUS, key=name), lambda logged: len(logged) >= count)
+    return [entry.body["because"] for entry in reversed(entries)]

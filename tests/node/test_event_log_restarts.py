@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 
 from tests.support import given
-from tests.support.in_process_node import TIMEOUT
 from tests.support.memory_store import MemoryStore
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import AlertSettings, Settings
@@ -133,13 +133,11 @@ async def test_the_end_of_flapping_is_sent_by_the_next_process(store: NotifyingS
     async with running(earlier, store), asyncio.timeout(TIMEOUT):
         for second, down in enumerate(("", "a", "", "a", "", "a")):
             earlier.take(replace(publication(*down), config=patient, at=time.time() - 400 + second))
-        while len(await store.read_log(ALERT)) < 5:  # noqa: ASYNC110 - no event for it
-            await asyncio.sleep(0.005)
+        await wait_until(lambda: store.read_log(ALERT), lambda alerts: len(alerts) >= 5)
     later = EventLog(outbox, lambda: config)
     async with running(later, store), asyncio.timeout(TIMEOUT):
         later.take(replace(publication("a"), config=config))
-        while not any(number < 0 for number, _, _ in outbox.took):  # noqa: ASYNC110 - no event for it
-            await asyncio.sleep(0.005)
+        await wait_until(lambda: any(number < 0 for number, _, _ in outbox.took))
     (last,) = await store.read_log(ALERT, limit=1)
     assert (last.body["title"], last.body["body"].splitlines()[0]) == ("a is down", "It is no longer flapping")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -13,6 +13,7 @@ import pytest
 
 from tests.support import given
 from tests.support.memory_store import MemoryStore
+from tests.support.waiting import wait_until
 from trunkline.alerts.text import Alert
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.settings import Settings
@@ -78,12 +79,6 @@ class Setup:
         await wait_until(lambda: len(self.sent) == 1)
 
 
-async def wait_until(holds: Callable[[], object]) -> None:
-    async with asyncio.timeout(60):
-        while not holds():  # noqa: ASYNC110
-            await asyncio.sleep(0.002)
-
-
 @asynccontextmanager
 async def running(setup: Setup, store: MemoryStore) -> AsyncIterator[None]:
     task = asyncio.create_task(setup.event_log.keep(store))
@@ -96,11 +91,13 @@ async def running(setup: Setup, store: MemoryStore) -> AsyncIterator[None]:
             await task
 
 
+async def logged_events(store: MemoryStore) -> list[str]:
+    """The events of the logged alerts, oldest first."""
+    return [entry.body["event"] for entry in reversed(await store.read_log(ALERT))]
+
+
 async def entries_of(store: MemoryStore, log: str, count: int) -> tuple[LogEntry, ...]:
-    async with asyncio.timeout(60):
-        while len(found := await store.read_log(log)) < count:  # noqa: ASYNC110
-            await asyncio.sleep(0.002)
-    return found
+    return await wait_until(lambda: store.read_log(log), lambda entries: len(entries) >= count)
 
 
 @pytest.fixture(autouse=True)
@@ -180,9 +177,11 @@ async def test_changes_during_downtime_are_alerted_when_the_store_opens_late() -
         before.publish("b")
         await entries_of(store, STATUS, 2)
     later = Setup()
+    earlier_tasks = asyncio.all_tasks()
     later.publish("a")
     later.publish("a")
-    await asyncio.sleep(0.02)
+    creating_alerts = asyncio.all_tasks() - earlier_tasks
+    await asyncio.wait(creating_alerts)
     assert later.events == []
     async with running(later, store):
         await entries_of(store, ALERT, 1)
@@ -204,9 +203,10 @@ async def test_write_in_progress_when_the_store_closes_is_made_once() -> None:
     async with running(setup, store):
         await writing.wait()
     async with running(setup, store):
-        await asyncio.sleep(0.05)
-    assert len(await store.read_log(ALERT)) == 1
-    assert setup.events == ["addr_alert"]
+        setup.event_log.node_problem(PROBLEM, True)  # its alert is logged after everything that was still waiting
+        await wait_until(lambda: logged_events(store), lambda events: "node_problem" in events)
+    assert await logged_events(store) == ["addr_alert", "node_problem"]
+    assert setup.events == ["addr_alert", "node_problem"]
 
 
 async def test_unreadable_store_ends_the_loop() -> None:
@@ -231,5 +231,7 @@ async def test_short_node_problem_raises_no_alert() -> None:
     setup = Setup(delay=0.02)
     setup.event_log.node_problem(PROBLEM, True)
     setup.event_log.node_problem(PROBLEM, False)
-    await asyncio.sleep(0.05)
-    assert setup.events == []
+    lasting_problem = NodeProblem("state_file", text("the disk is full"), 0.0)
+    setup.event_log.node_problem(lasting_problem, True)  # its alert is due after that of the short problem
+    await wait_until(lambda: setup.sent)
+    assert [alert.body for alert in setup.sent] == ["the disk is full"]

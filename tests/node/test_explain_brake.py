@@ -1,17 +1,18 @@
 """Explanations and simulations while the brake freezes a change."""
 
-import asyncio
 import time
+from collections.abc import Iterable
 from pathlib import Path
 
 import pytest
 
-from tests.support.in_process_node import DOWN, TIMEOUT, NodeHarness, healthy
+from tests.support.in_process_node import DOWN, NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.internal_documents import release_brake
 from trunkline.documents.settings import Settings
-from trunkline.store.contract import STATUS
+from trunkline.store.contract import STATUS, LogEntry
 
 pytestmark = pytest.mark.anyio
 
@@ -21,16 +22,12 @@ QUERY = "one.example.com", "192.0.2.53", "A"
 
 async def wait_for_log_entry(harness: NodeHarness, *, held: bool) -> None:
     """Waits until the log has an entry that says whether `left`, which is down, is frozen."""
-    async with asyncio.timeout(TIMEOUT):
-        while True:
-            found = {
-                entry.key: entry.body
-                for entry in await harness.store.last_per_subject(STATUS)
-                if entry.kind == "address"
-            }
-            if "left" in found and not found["left"]["available"] and found["left"]["held"] is held:
-                return
-            await asyncio.sleep(0.005)
+
+    def is_logged(entries: Iterable[LogEntry]) -> bool:
+        statuses = [entry.body for entry in entries if (entry.kind, entry.key) == ("address", "left")]
+        return any(not status["available"] and status["held"] is held for status in statuses)
+
+    await wait_until(lambda: harness.store.last_per_subject(STATUS), is_logged)
 
 
 async def freeze_left(harness: NodeHarness) -> None:
@@ -66,6 +63,6 @@ async def test_simulation_counts_recent_changes_against_the_limit(tmp_path: Path
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(Settings.model_validate({"brake": {"per_cent": 50, "window": 3600}}))
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         assert harness.node.publisher.held is None
         assert "1 of them already" in (await simulate(harness.node, Failing(addresses=["right"]))).brake

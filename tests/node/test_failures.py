@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
-from tests.support.in_process_node import DOWN, TIMEOUT, UP, NodeHarness, healthy, two_names
+from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy, two_names
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.status import node_status
 from trunkline.control.tokens import authenticate, create_token
 from trunkline.engine import Engine
@@ -40,7 +41,7 @@ async def test_store_failure_at_run_time_stops_writes_but_not_failover(tmp_path:
         harness.store.broken = "the disk is gone"
         plain = given.domain("one.example.com", ["Left"], enabled=False)
         await harness.store.write([edit_of(plain)], by="a test", why="", at=0.0)
-        await harness.wait_until(lambda: harness.node.problems.present)
+        await wait_until(lambda: harness.node.problems.present)
         assert harness.node.ready
         assert harness.node.because.startswith(
             "answering from revision 1; the store cannot be used: the disk is gone; writes"
@@ -50,11 +51,11 @@ async def test_store_failure_at_run_time_stops_writes_but_not_failover(tmp_path:
         with pytest.raises(StoreUnreadable, match="the disk is gone"):
             _ = harness.node.store
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         harness.prober.set_result("192.0.2.1", UP)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
         harness.store.broken = None
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"203.0.113.9"})
+        await wait_until(lambda: harness.query("one.example.com") == {"203.0.113.9"})
         assert harness.node.problems.present == ()
 
 
@@ -63,7 +64,7 @@ async def test_existing_tokens_can_read_the_status_during_a_store_failure(tmp_pa
         secret = await create_token(harness.node, "alice", expires=None, by="a test")
         harness.store.broken = "the disk is gone"
         await harness.store.write([edit_of(given.monitor("other"))], by="a test", why="", at=0.0)
-        await harness.wait_until(lambda: harness.node.problems.present)
+        await wait_until(lambda: harness.node.problems.present)
         assert (await authenticate(harness.node, secret)).name == "alice"
         assert "the disk is gone" in node_status(harness.node).because
         with pytest.raises(Unauthorized):
@@ -73,10 +74,10 @@ async def test_existing_tokens_can_read_the_status_during_a_store_failure(tmp_pa
 async def test_address_down_during_a_store_failure_is_down_afterwards(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         harness.store.broken = "the disk is gone"
         revision = await harness.store.write([edit_of(given.monitor("other"))], by="a test", why="", at=0.0)
-        await harness.wait_until(lambda: harness.node.problems.present)
+        await wait_until(lambda: harness.node.problems.present)
         harness.store.broken = None
         assert await harness.node.wait_for_revision(revision, within=TIMEOUT)
         assert harness.query("one.example.com") == {"192.0.2.2"}
@@ -86,12 +87,12 @@ async def test_without_store_and_saved_documents_the_snapshot_answers_without_re
     tmp_path: Path,
 ) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.wait_until(harness.saved.exists)
+        await wait_until(harness.saved.exists)
     (tmp_path / "documents.jsonl").unlink()
     again = harness.restarted()
     again.store.broken = "the disk is gone"
     async with again.running():
-        await again.wait_until(lambda: again.store.opened >= 3)
+        await wait_until(lambda: again.store.opened >= 3)
         assert again.node.because.startswith("answering from the snapshot of ")
         assert again.query("one.example.com") == {"192.0.2.1"}
         with pytest.raises(NotReady, match="the disk is gone"):
@@ -108,27 +109,27 @@ async def test_with_an_unreadable_store_at_start_saved_documents_are_checked_and
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.domain("two.example.com", ["Right", "Left"], policy="sequence"))
         documents = tmp_path / "documents.jsonl"
-        await harness.wait_until(lambda: documents.exists() and b"\n2\n" in documents.read_bytes())
+        await wait_until(lambda: documents.exists() and b"\n2\n" in documents.read_bytes())
     again = harness.restarted()
     again.store.broken = "the disk is gone"
     again.prober.set_result("192.0.2.1", UP)
     again.prober.set_result("192.0.2.2", DOWN)
     async with again.running():
-        await again.wait_until(lambda: again.query("two.example.com") == {"192.0.2.1"})
+        await wait_until(lambda: again.query("two.example.com") == {"192.0.2.1"})
         assert again.node.stale
         again.store.broken = None
-        await again.wait_until(lambda: not again.node.problems.present)
+        await wait_until(lambda: not again.node.problems.present)
 
 
 async def test_a_write_right_before_the_store_fails_is_saved(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     documents = tmp_path / "documents.jsonl"
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.wait_until(documents.exists)
+        await wait_until(documents.exists)
         monkeypatch.setattr(Journal, "append", lambda *_, **__: None)  # the store fails before that
         await harness.put(given.domain("two.example.com", ["Right", "Left"], policy="sequence"))
         assert Journal(documents).last() == 1
         harness.store.broken = "the disk is gone"
-        await harness.wait_until(lambda: Journal(documents).last() == 2)
+        await wait_until(lambda: Journal(documents).last() == 2)
         assert b"two.example.com/A" in documents.read_bytes()
 
 
@@ -137,7 +138,7 @@ async def test_unreadable_store_is_retried_with_pauses(tmp_path: Path, capsys: p
     harness = NodeHarness(tmp_path)
     harness.store.broken = "the disk is gone"
     async with harness.running():
-        await harness.wait_until(lambda: harness.store.opened >= 3)
+        await wait_until(lambda: harness.store.opened >= 3)
     assert capsys.readouterr().out.count("the disk is gone") == 1
 
 
@@ -151,21 +152,19 @@ async def test_full_disk_does_not_stop_the_node(tmp_path: Path, monkeypatch: pyt
         await harness.put(given.domain("one.example.com", ["Right"], policy="sequence"))
         assert harness.query("one.example.com") == {"192.0.2.2"}
         monkeypatch.setattr(saved, "save", real)
-        await harness.wait_until(harness.saved.exists)
+        await wait_until(harness.saved.exists)
 
 
 async def test_every_publication_is_saved_in_the_snapshot(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.domain("one.example.com", ["Right"], policy="sequence"))
-        await harness.wait_until(
-            lambda: harness.saved.exists() and harness.query_saved("one.example.com") == {"192.0.2.2"}
-        )
+        await wait_until(lambda: harness.saved.exists() and harness.query_saved("one.example.com") == {"192.0.2.2"})
 
 
 async def test_last_publication_is_saved_at_shutdown(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(saved, "MIN_DELAY", 3600.0)
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.wait_until(harness.saved.exists)
+        await wait_until(harness.saved.exists)
         await harness.put(given.domain("one.example.com", ["Right"], policy="sequence"))
         assert harness.query_saved("one.example.com") == {"192.0.2.1"}
     assert harness.query_saved("one.example.com") == {"192.0.2.2"}
@@ -184,7 +183,7 @@ async def test_unpublished_write_is_saved_at_shutdown(tmp_path: Path, monkeypatc
         monkeypatch.setattr(harness.engine, "publish", slowly)
         one, two = (given.domain(f"{name}.example.com", ["Left"], policy="sequence", ttl=61) for name in ("one", "two"))
         await harness.store.write([edit_of(one)], by="a test", why="", at=0.0)
-        await harness.wait_until(begun.is_set)
+        await wait_until(begun.is_set)
         revision = await harness.store.write([edit_of(two)], by="a test", why="", at=0.0)
         assert await harness.node.wait_for_revision(revision, published=False, within=TIMEOUT)
         asyncio.get_running_loop().call_soon(go_on.set)
@@ -209,7 +208,7 @@ async def test_save_in_progress_at_shutdown_does_not_mix_with_the_last_save(
 
     monkeypatch.setattr(saved, "save", slowly)
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.wait_until(begun.is_set)
+        await wait_until(begun.is_set)
         await harness.put(given.domain("one.example.com", ["Right"], policy="sequence"))
     assert saves == ["begun", "ended"] * 2
 
@@ -266,16 +265,16 @@ async def test_internal_error_in_the_store_does_not_stop_the_node(
         raise KeyError("an internal error")
 
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.wait_until((tmp_path / "documents.jsonl").exists)
+        await wait_until((tmp_path / "documents.jsonl").exists)
     again = harness.restarted()
     again.prober.set_result("192.0.2.1", DOWN)
     again.prober.set_result("192.0.2.2", UP)
     monkeypatch.setattr(again.store, "read", fail)
     async with again.running():
-        await again.wait_until(lambda: again.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: again.query("one.example.com") == {"192.0.2.2"})
         assert "an internal error" in again.node.because
         monkeypatch.undo()
-        await again.wait_until(lambda: not again.node.problems.present)
+        await wait_until(lambda: not again.node.problems.present)
 
 
 async def test_store_that_does_not_respond_is_a_problem(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -283,7 +282,7 @@ async def test_store_that_does_not_respond_is_a_problem(tmp_path: Path, monkeypa
     monkeypatch.setattr(store_session, "SILENCE_TIMEOUT", 0.05)
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.store.hangs = True
-        await harness.wait_until(lambda: harness.node.problems.present)
+        await wait_until(lambda: harness.node.problems.present)
         assert "does not answer" in harness.node.because
         harness.store.hangs = False
-        await harness.wait_until(lambda: not harness.node.problems.present)
+        await wait_until(lambda: not harness.node.problems.present)

@@ -7,6 +7,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, SpiedEngine, healthy, two_names
+from tests.support.waiting import wait_until
 from trunkline.control.documents.plan import plan
 from trunkline.control.internal_documents import release_brake
 from trunkline.documents.settings import Settings
@@ -23,7 +24,7 @@ async def freeze_left(harness: NodeHarness) -> None:
     """`left` is down and still in the answers."""
     await harness.put(brake(20))
     harness.prober.set_result("192.0.2.1", DOWN)
-    await harness.wait_until(lambda: harness.node.publisher.held)
+    await wait_until(lambda: harness.node.publisher.held)
     assert harness.query("one.example.com") == {"192.0.2.1"}
 
 
@@ -36,7 +37,7 @@ async def test_frozen_address_can_be_deleted(tmp_path: Path) -> None:
         await harness.delete(config.pools["Left"], config.addresses["left"])
         assert harness.node.publisher.held is None
         harness.prober.set_result("192.0.2.2", DOWN)
-        await harness.wait_until(lambda: not harness.node.publisher.current.addresses["right"].available)
+        await wait_until(lambda: not harness.node.publisher.current.addresses["right"].available)
 
 
 @pytest.mark.parametrize("state", ["down", "drain"])
@@ -52,7 +53,7 @@ async def test_raising_the_limit_publishes_frozen_changes(tmp_path: Path) -> Non
     async with healthy(NodeHarness(tmp_path)) as harness:
         await freeze_left(harness)
         await harness.put(brake(50))
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         assert harness.node.publisher.held is None
 
 

@@ -7,6 +7,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, NodeHarness, healthy, two_names
+from tests.support.waiting import wait_until
 from trunkline.errors import StoreUnreadable
 from trunkline.node import state_file, store_session
 from trunkline.store.document_codec import edit_of
@@ -32,11 +33,11 @@ async def test_node_answers_without_the_store_and_then_follows_new_writes(tmp_pa
 async def test_saved_snapshot_is_current_and_another_node_can_start_from_it(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         async with harness.node.handing_over():
             successor = NodeHarness(tmp_path, harness.store, takes_over=True)
             async with successor.running():
-                await successor.wait_until(lambda: successor.node.because.startswith("answering from revision"))
+                await wait_until(lambda: successor.node.because.startswith("answering from revision"))
                 assert successor.query("one.example.com") == {"192.0.2.2"}
                 assert harness.query("one.example.com") == {"192.0.2.2"}
 
@@ -50,17 +51,17 @@ async def test_new_process_ends_on_errors_where_others_answer_from_the_snapshot(
                 await asyncio.wait_for(successor.node.run(), 5)
             harness.store.broken = None
         await harness.put(given.override("left", "down"))
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
 
 
 async def test_handover_works_while_the_first_check_is_pending(tmp_path: Path) -> None:
     harness = NodeHarness(tmp_path)
     await harness.put(*two_names())
     async with harness.running():
-        await harness.wait_until(lambda: "waiting for the first round" in harness.node.because)
+        await wait_until(lambda: "waiting for the first round" in harness.node.because)
         async with harness.node.handing_over():
             assert not harness.node.ready
-        await harness.wait_until(lambda: "waiting for the first round" in harness.node.because)
+        await wait_until(lambda: "waiting for the first round" in harness.node.because)
 
 
 async def test_handover_works_after_a_store_failure(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -68,7 +69,7 @@ async def test_handover_works_after_a_store_failure(tmp_path: Path, monkeypatch:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.store.broken = "the disk is gone"
         await harness.store.write([edit_of(given.monitor("other"))], by="a test", why="", at=0.0)
-        await harness.wait_until(lambda: harness.node.problems.present)
+        await wait_until(lambda: harness.node.problems.present)
         async with harness.node.handing_over():
             assert harness.node.documents.is_used_elsewhere
 
@@ -80,9 +81,10 @@ async def test_current_check_state_is_saved_for_the_new_process(
     monkeypatch.setattr(state_file, "MIN_DELAY", 0.01)
     async with healthy(NodeHarness(tmp_path)) as harness:
         health = tmp_path / "state.jsonl"
-        await harness.wait_until(health.exists)
+        state = harness.node._state_file
+        await wait_until(health.exists)
         for _ in range(5):
-            await asyncio.sleep(0.2)  # until there is nothing left to save
+            await wait_until(lambda: not state.due.is_set() and not state._one_at_a_time.locked())  # all is saved
             health.unlink()
             async with harness.node.handing_over():
                 assert health.exists()

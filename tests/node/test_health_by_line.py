@@ -10,6 +10,7 @@ import pytest
 from tests.node.carrier_probes import ONE, PLACES, RIGHT, alerts, all_up, cut_mobile, report, started
 from tests.support import given
 from tests.support.in_process_node import MOBILE, TELECOM
+from tests.support.waiting import wait_until
 from trunkline.control import agents
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.simulate import Failing, simulate
@@ -62,7 +63,7 @@ async def test_a_failure_that_the_locations_notice_one_after_the_other_is_one_al
             for place in PLACES:
                 before = harness.node.published
                 report(harness, "left", place, state)
-                await harness.wait_until(lambda before=before: harness.node.published is not before)
+                await wait_until(lambda before=before: harness.node.published is not before)
             assert await alerts(harness, count) == ["left is down", "left is up again"][:count]
 
 
@@ -72,13 +73,13 @@ async def test_the_brake_holds_a_change_on_one_line_also_after_a_restart(tmp_pat
         await all_up(harness)
         simulated = await simulate(harness.node, Failing(cuts=["left:mobile"]))
         report(harness, "left", "m", TaskState.ALERT)
-        await harness.wait_until(lambda: harness.node.publisher.held)
+        await wait_until(lambda: harness.node.publisher.held)
         assert harness.node.publisher.held.reason == simulated.brake_reason
         assert harness.query(ONE, MOBILE) == LEFT
         await harness.put(BrakeRelease(at=time.time()))
         assert harness.query(ONE, MOBILE) == RIGHT
         report(harness, "left", "m")
-        await harness.wait_until(lambda: harness.node.publisher.held)
+        await wait_until(lambda: harness.node.publisher.held)
     harness = harness.restarted()
     async with harness.running():
         await harness.first_checks()
@@ -96,7 +97,7 @@ async def test_plan_and_scenarios_show_what_the_setting_would_do(tmp_path):
         (change,) = (await plan(harness.node, [Settings(by_line=True)])).answers
         assert (change.line, {*change.after}, harness.query(ONE, MOBILE)) == ("mobile", RIGHT, LEFT)
         await harness.put(Settings(by_line=True))
-        await harness.wait_until(lambda: harness.query(ONE, MOBILE) == RIGHT)
+        await wait_until(lambda: harness.query(ONE, MOBILE) == RIGHT)
         assert not any("by_line" in step for step in (await draft(harness.node, scenario)).next_steps)
 
 
@@ -137,7 +138,7 @@ async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has
         node.dns = (("10.3.0.1", 53), ("127.0.0.1", 53))
         for place in "mt":
             node.location_lines.note(place, MOBILE)
-        await harness.wait_until(lambda: lines()["m"] and lines()["here"])
+        await wait_until(lambda: lines()["m"] and lines()["here"])
         assert lines() == {
             "m": ("cn_mobile_beijing", "cn_mobile_huabei", "mobile"),
             "t": ("telecom",),
@@ -146,7 +147,7 @@ async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has
         }
         await cut_mobile(harness)
         node.location_lines.note("m", "192.0.2.77")
-        await harness.wait_until(lambda: harness.query(ONE, MOBILE) == LEFT)
+        await wait_until(lambda: harness.query(ONE, MOBILE) == LEFT)
 
 
 async def test_found_lines_follow_the_line_table_at_once_and_nodes_do_not_overwrite_each_other(tmp_path, monkeypatch):
@@ -155,8 +156,8 @@ async def test_found_lines_follow_the_line_table_at_once_and_nodes_do_not_overwr
     node = harness.node
 
     async def first_line_is(place, line):
-        await harness.wait_until(lambda: place in node.config.found_lines)
-        await harness.wait_until(lambda: node.config.found_lines[place].lines[0] == line)
+        await wait_until(lambda: place in node.config.found_lines)
+        await wait_until(lambda: node.config.found_lines[place].lines[0] == line)
 
     async with harness.running():
         await all_up(harness)
@@ -180,9 +181,9 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
             report(harness, address, places, latency=latency)
         unranked = "not ordered by time yet, first available: Left (10 ms from telecom) → left"
         assert explain(harness.node, ONE, TELECOM).because == unranked
-        await harness.wait_until(lambda: harness.node.published.availability.addresses["right"].because == "seen")
+        await wait_until(lambda: harness.node.published.availability.addresses["right"].because == "seen")
         await harness.node.rankings.update(0)
-        await harness.wait_until(lambda: harness.node.compiled_config.rankings)
+        await wait_until(lambda: harness.node.compiled_config.rankings)
         found = explain(harness.node, ONE, MOBILE)
         assert found.because.startswith("fastest from mobile: Right (50 ms from mobile)")
         assert found.pools[0].because == "200 ms from mobile; available, but not clearly faster than Right"
@@ -273,9 +274,9 @@ async def test_fastest_does_not_leave_a_server_that_the_brake_holds(tmp_path):
         for address, latency in (("left", 0.01), ("right", 0.05)):
             report(harness, address, PLACES, latency=latency)
         await node.rankings.update(0)
-        await harness.wait_until(lambda: node.compiled_config.rankings)
+        await wait_until(lambda: node.compiled_config.rankings)
         report(harness, "left", PLACES, TaskState.ALERT)
-        await harness.wait_until(lambda: node.publisher.held)
+        await wait_until(lambda: node.publisher.held)
         for now in (0, LASTING):
             await node.rankings.update(now)
         assert {order.active for one in node.config.rankings.values() for order in one.orders} == {"Left"}
@@ -315,7 +316,7 @@ async def test_a_location_that_falls_silent_or_returns_causes_no_alert_by_its_vo
         for lasts, lines_down in ((0, 1), (600, 2)):
             report(harness, "left", "m", TaskState.ALERT, lasts=lasts)
             report(harness, "left", "u", later=10)
-            await harness.wait_until(
+            await wait_until(
                 lambda count=lines_down: len(harness.node.publisher.current.addresses["left"].down_lines) == count
             )
             report(harness, "right", "t", TaskState.OK if lasts else TaskState.ALERT)  # its alert would come later

@@ -9,6 +9,7 @@ import pytest
 
 from tests.support.given import override
 from tests.support.in_process_node import DOWN, NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.control import status
 from trunkline.control.status import IncidentReader
 from trunkline.documents.settings import Settings
@@ -25,7 +26,7 @@ async def test_a_failure_is_an_incident_since_its_check_failed(tmp_path: Path, m
     async with healthy(NodeHarness(tmp_path)) as harness:
         assert (await reader.read(harness.node, 10)).count == 0
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: not harness.node.published.availability.addresses["left"].available)
+        await wait_until(lambda: not harness.node.published.availability.addresses["left"].available)
         (found,) = (await reader.read(harness.node, 10)).incidents
         assert (found.name, found.state, found.because, found.access_domains) == ("left", "down", "refused", 1)
         assert found.since is not None
@@ -42,6 +43,6 @@ async def test_a_failure_that_the_brake_holds_is_an_incident(tmp_path: Path) -> 
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(Settings.model_validate({"brake": {"per_cent": 20}}))
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.node.publisher.held)
+        await wait_until(lambda: harness.node.publisher.held)
         (found,) = (await IncidentReader().read(harness.node, 10)).incidents
         assert (found.state, found.because) == ("held", "held by the brake, checks fail now (refused)")

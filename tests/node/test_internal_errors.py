@@ -1,6 +1,5 @@
 """An internal error in logging or alerting, or documents that cannot be published, do not stop DNS answers."""
 
-import asyncio
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -8,7 +7,8 @@ from typing import Any
 import pytest
 
 from tests.support import given
-from tests.support.in_process_node import DOWN, TIMEOUT, UP, FragileStore, NodeHarness, SpiedEngine, healthy, two_names
+from tests.support.in_process_node import DOWN, UP, FragileStore, NodeHarness, SpiedEngine, healthy, two_names
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.alerts import compose
 from trunkline.control.documents.apply import apply
 from trunkline.documents.document import Document
@@ -30,9 +30,10 @@ def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 async def wait_for_alerts(harness: NodeHarness, event: str) -> None:
-    async with asyncio.timeout(TIMEOUT):
-        while event not in [entry.body["event"] for entry in await harness.store.read_log(ALERT)]:  # noqa: ASYNC110
-            await asyncio.sleep(0.005)
+    async def logged_events() -> list[str]:
+        return [entry.body["event"] for entry in await harness.store.read_log(ALERT)]
+
+    await wait_until(logged_events, lambda events: event in events)
 
 
 def failing_once(work: Any) -> Any:
@@ -50,7 +51,7 @@ async def test_internal_error_in_an_alert_loses_only_that_one(tmp_path: Path, mo
     async with healthy(NodeHarness(tmp_path)) as harness:
         monkeypatch.setattr(compose, "alert_message", failing_once(compose.alert_message))
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         harness.prober.set_result("192.0.2.2", DOWN)
         await wait_for_alerts(harness, "addr_alert")
         harness.prober.set_result("192.0.2.2", UP)
@@ -61,7 +62,7 @@ async def test_internal_error_in_the_memory_changes_no_answer(tmp_path: Path, mo
     monkeypatch.setattr(upkeep, "documents_to_store", failing_once(upkeep.documents_to_store))
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         assert not harness.node.stale
 
 
@@ -106,28 +107,26 @@ async def test_unpublishable_documents_stop_nothing_and_can_be_corrected(
     monkeypatch.setattr("trunkline.control.documents.commit.PUBLISH_WITHIN", 0.05)
     async with healthy(picky(tmp_path)) as harness:
         assert not await write(harness, with_text("a"))
-        await harness.wait_until(
-            lambda: "revision 2 cannot be used because of an internal error" in harness.node.because
-        )
+        await wait_until(lambda: "revision 2 cannot be used because of an internal error" in harness.node.because)
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         monkeypatch.undo()
         assert await write(harness, with_text())
-        await harness.wait_until(lambda: harness.node.because == "answering from revision 3")
+        await wait_until(lambda: harness.node.because == "answering from revision 3")
         assert harness.engine.published[-1][1], "the state of the engine is unknown, so everything is published"
 
 
 @pytest.mark.usefixtures("no_second_try")
 async def test_node_starting_with_unpublishable_documents_answers_from_the_snapshot(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.wait_until(harness.saved.with_name("state.jsonl").exists)
+        await wait_until(harness.saved.with_name("state.jsonl").exists)
     after = picky(tmp_path, harness.store)
     await after.put(with_text("a"))
     async with after.running():
-        await after.wait_until(lambda: "revision 2 cannot be used because of an internal error:" in after.node.because)
+        await wait_until(lambda: "revision 2 cannot be used because of an internal error:" in after.node.because)
         assert after.query("one.example.com") == {"192.0.2.1"}
         assert await write(after, with_text())
-        await after.wait_until(lambda: after.node.because.startswith("answering from revision 3"))
+        await wait_until(lambda: after.node.because.startswith("answering from revision 3"))
 
 
 @pytest.mark.usefixtures("no_second_try")
@@ -135,7 +134,7 @@ async def test_node_without_a_snapshot_reports_why_it_does_not_answer(tmp_path: 
     harness = picky(tmp_path)
     await harness.put(with_text("a"))
     async with harness.running():
-        await harness.wait_until(
+        await wait_until(
             lambda: "revision 1 cannot be used because of an internal error: a text" in harness.node.because
         )
         with pytest.raises(NotReady, match="a text"):

@@ -10,6 +10,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, NodeHarness, ScriptedProber, answered, healthy, two_names
+from tests.support.waiting import wait_until
 from trunkline.engine import Engine
 from trunkline.health.observation import Report, Task
 from trunkline.health.tally import Tally
@@ -37,10 +38,10 @@ async def test_save_during_a_failover_does_not_undo_it(tmp_path: Path, monkeypat
 
     (tmp_path / "state").mkdir()
     async with healthy(NodeHarness(tmp_path / "state")) as harness:
-        await harness.wait_until(harness.saved.with_name("state.jsonl").exists)
+        await wait_until(harness.saved.with_name("state.jsonl").exists)
         monkeypatch.setattr(StateFile, "record", record_and_save)
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
     state, is_current = load_state(Journal(killed / STATE))
     assert state
     engine = Engine()

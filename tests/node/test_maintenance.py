@@ -9,6 +9,7 @@ import pytest
 from tests.support.given import ANN
 from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from tests.support.local_servers import Webhook
+from tests.support.waiting import wait_until
 from trunkline.control.documents.apply import put
 from trunkline.control.documents.exclusive import change_to
 from trunkline.control.documents.undo import undone
@@ -28,7 +29,7 @@ async def test_maintenance_drains_from_its_start_to_its_end(tmp_path: Path) -> N
     async with healthy(NodeHarness(tmp_path)) as harness:
         starts = time.time() + 0.5
         await harness.put(planned(starts, starts + 3600))
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         drain = harness.node.config.overrides["left"]
         assert (drain.state, drain.expires) == ("drain", pytest.approx(starts + 3600, abs=0.01))
         assert drain.since >= starts - 0.01
@@ -39,7 +40,7 @@ async def test_undo_of_its_start_ends_maintenance(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node
         await put(node, planned(time.time() - 1, time.time() + 3600), by=ANN, why="")
-        await harness.wait_until(lambda: node.config.overrides)
+        await wait_until(lambda: node.config.overrides)
         started = node.config.revisions["override", "left"]
         done = await change_to(node, partial(undone, node, started, "ann"), by=ANN, why="")
         assert [(one.kind, one.what) for one in done.documents] == [("override", "deleted")]
@@ -68,7 +69,7 @@ async def test_a_webhook_learns_what_clients_get(tmp_path: Path) -> None:
         group = ContactGroup(name="ops", channels=(Channel(url=hook.url),))
         await harness.put(group, Settings(alert_groups=("ops",), alerts=alerts))
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(hook.got.qsize)
+        await wait_until(hook.got.qsize)
     got = hook.got.get_nowait()
     first, *_, when, link = got["message"].splitlines()
     assert (got["title"], got["type"]) == ("trunkline: left is down", "warning")

@@ -7,6 +7,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import NodeHarness, healthy
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.anyio
 
@@ -15,7 +16,7 @@ async def test_expired_override_is_deleted_and_the_address_answers_again(tmp_pat
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.override("left", "down", expires=time.time() + 0.3))
         assert harness.query("one.example.com") == {"192.0.2.2"}
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
         (last, *_) = await harness.store.history(limit=1)
         assert (last.by, last.why) == ("trunkline", "the override expired")
 
@@ -23,14 +24,14 @@ async def test_expired_override_is_deleted_and_the_address_answers_again(tmp_pat
 async def test_override_expired_during_downtime_is_deleted_at_start(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.override("left", "down", expires=1.0))
-        await harness.wait_until(lambda: not harness.node.config.overrides)
+        await wait_until(lambda: not harness.node.config.overrides)
 
 
 async def test_override_without_expiry_stays(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(given.override("left", "down"))
         await harness.put(given.override("right", "up", expires=1.0))
-        await harness.wait_until(lambda: "right" not in harness.node.config.overrides)
+        await wait_until(lambda: "right" not in harness.node.config.overrides)
         assert "left" in harness.node.config.overrides
 
 

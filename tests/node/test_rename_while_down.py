@@ -8,6 +8,7 @@ import pytest
 
 from tests.support.given import ANN
 from tests.support.in_process_node import DOWN, NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.control.documents.plan import plan_rename
 from trunkline.control.documents.rename import rename
 
@@ -18,7 +19,7 @@ pytestmark = pytest.mark.anyio
 async def test_rename_changes_no_answer(tmp_path: Path, kind: str, name: str) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         harness.prober.hang("192.0.2.1")
         planned = await plan_rename(harness.node, (kind, name), "other")
         assert planned.documents

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from tests.support.in_process_node import DOWN, UP, NodeHarness, two_names, web
+from tests.support.waiting import wait_until
 from trunkline.documents.monitors.monitor import Location
 from trunkline.health.observation import Report, Task
 from trunkline.reasons.reason import text
@@ -30,7 +31,7 @@ def report_of(task: Task, state: TaskState, location: str) -> Report:
 async def take_reports_from(harness: NodeHarness, state: TaskState, *locations: str) -> None:
     """These locations report on `left`, and the node receives it."""
     harness.node.take_reports([report_of(LEFT, state, location) for location in locations])
-    await harness.wait_until(lambda: {*locations} <= harness.node.health.reports.get(LEFT, {}).keys())
+    await wait_until(lambda: {*locations} <= harness.node.health.reports.get(LEFT, {}).keys())
 
 
 async def start_with_locations(harness: NodeHarness, **fields: Any) -> None:
@@ -47,7 +48,7 @@ async def test_node_does_not_wait_for_the_first_reports_of_other_locations(tmp_p
         assert harness.query(ONE) == LEFT_ANSWERS
         assert harness.prober.checks == []
         await take_reports_from(harness, TaskState.ALERT, "beijing")
-        await harness.wait_until(lambda: harness.query(ONE) == RIGHT_ANSWERS)
+        await wait_until(lambda: harness.query(ONE) == RIGHT_ANSWERS)
 
 
 async def test_only_locations_of_the_monitor_count(tmp_path: Path) -> None:
@@ -57,9 +58,9 @@ async def test_only_locations_of_the_monitor_count(tmp_path: Path) -> None:
     async with harness.running():
         await harness.first_checks()
         await take_reports_from(harness, TaskState.ALERT, "beijing", "shanghai")
-        await harness.wait_until(lambda: harness.query(ONE) == RIGHT_ANSWERS)
+        await wait_until(lambda: harness.query(ONE) == RIGHT_ANSWERS)
         await harness.put(web(failure_rate=50, places=["here"]))
-        await harness.wait_until(lambda: harness.query(ONE) == LEFT_ANSWERS)
+        await wait_until(lambda: harness.query(ONE) == LEFT_ANSWERS)
 
 
 async def test_deleted_location_no_longer_counts(tmp_path: Path) -> None:
@@ -69,20 +70,20 @@ async def test_deleted_location_no_longer_counts(tmp_path: Path) -> None:
     async with harness.running():
         await harness.first_checks()
         await take_reports_from(harness, TaskState.ALERT, "beijing")
-        await harness.wait_until(lambda: harness.query(ONE) == RIGHT_ANSWERS)
+        await wait_until(lambda: harness.query(ONE) == RIGHT_ANSWERS)
         await harness.delete(Location(name="beijing"))
-        await harness.wait_until(lambda: harness.query(ONE) == LEFT_ANSWERS)
+        await wait_until(lambda: harness.query(ONE) == LEFT_ANSWERS)
 
 
 async def test_restarted_node_keeps_the_majority_status_until_other_locations_report(tmp_path: Path) -> None:
     harness, lasting = NodeHarness(tmp_path), {"interval": 60}  # so that no report expires, however slow the machine is
     await start_with_locations(harness, failure_rate=50, **lasting)
     async with harness.running():
-        await harness.wait_until(lambda: harness.prober.checks)
+        await wait_until(lambda: harness.prober.checks)
         await take_reports_from(harness, TaskState.OK, "beijing", "shanghai")
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: "here" in harness.node.health.reports[LEFT])
-        await harness.wait_until(lambda: harness.query(ONE) == LEFT_ANSWERS)
+        await wait_until(lambda: "here" in harness.node.health.reports[LEFT])
+        await wait_until(lambda: harness.query(ONE) == LEFT_ANSWERS)
         await harness.put(web(failure_rate=51, **lasting))  # so that all of this is saved to disk
     again = harness.restarted()
     again.prober.set_result("192.0.2.1", DOWN)

@@ -10,6 +10,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.control.documents.apply import put
 from trunkline.control.documents.plan import plan_rollback
 from trunkline.control.documents.rollback import config_at, rollback
@@ -51,12 +52,12 @@ async def test_plan_shows_the_answers_that_depend_on_checks_of_a_restored_server
         before = harness.node.config.revision
         harness.prober.set_result("192.0.2.8", DOWN)
         await harness.put(given.address("left", "192.0.2.8", monitors=["web"]))
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         planned = await plan_rollback(harness.node, before)
         (later,) = planned.answers_when_up
         assert (planned.answers, later.before, later.after) == ((), ("192.0.2.2",), ("192.0.2.1",))
         await rollback(harness.node, before, **ACCOUNT)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.1"})
 
 
 async def test_rollback_deletes_created_and_restores_deleted_documents(tmp_path: Path) -> None:
@@ -79,7 +80,7 @@ async def test_rollback_keeps_overrides_tokens_and_internal_documents(tmp_path: 
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(one_stays)
         before = harness.node.config.revision
-        await harness.wait_until(lambda: memory in harness.node.config.documents.values())
+        await wait_until(lambda: memory in harness.node.config.documents.values())
         await harness.put(given.override("left", "up"), given.zone("example.net"))
         await create_token(harness.node, "ci", expires=None, by="ann")
         await rollback(harness.node, before, **ACCOUNT)

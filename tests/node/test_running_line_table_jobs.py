@@ -9,9 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.in_process_node import TIMEOUT, NodeHarness, healthy
+from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.line_table import table
 from tests.support.line_table_jobs import import_table, wait_for_end
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.line_table.jobs import roll_back_table, start
 from trunkline.control.line_table.status import table_status
 from trunkline.control.status import node_status
@@ -134,7 +135,7 @@ async def test_table_change_is_notified_after_layers_and_rollback_target_are_vis
 
         monkeypatch.setattr(folder, "use", slowly)
         under = await import_table(harness)
-        await harness.wait_until(lambda: "mine" in node.table.version)
+        await wait_until(lambda: "mine" in node.table.version)
         assert "mine" not in node_status(node).line_table
         may_note.set()
         while "mine" not in node_status(node).line_table:
@@ -149,7 +150,7 @@ async def test_without_a_store_no_table_is_published_and_writers_do_not_wait(tmp
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_for_end(harness, await import_table(harness))
         async with harness.node.handing_over():
-            await harness.wait_until(lambda: "another process" in harness.node.because)
+            await wait_until(lambda: "another process" in harness.node.because)
             with pytest.raises(StoreUnreadable):
                 await roll_back_table(harness.node, by="a test", why="")
             assert not harness.node.writing.locked()
@@ -166,7 +167,7 @@ async def test_unwritable_state_folder_is_reported_to_the_importing_client(tmp_p
 async def test_table_imported_during_a_store_failure_is_used_afterwards(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         async with harness.node.handing_over():
-            await harness.wait_until(lambda: "another process" in harness.node.because)
+            await wait_until(lambda: "another process" in harness.node.because)
             under_way = asyncio.create_task(harness.node.use_table(SWAPPED_TABLE))
             await asyncio.sleep(0)
             assert not under_way.done()

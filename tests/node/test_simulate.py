@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy
 from tests.support.random_configs import ADDRESSES, Situation, situations
+from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.simulate import Failing, _simulate, failing_addresses, simulate
 from trunkline.documents.document import Document
 from trunkline.errors import DocumentError
@@ -44,7 +45,7 @@ async def test_simulated_answers_appear_when_the_servers_fail(tmp_path: Path) ->
         assert harness.query("one.example.com") == {"192.0.2.1"}
         (change,) = result.answers
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == set(change.after))
+        await wait_until(lambda: harness.query("one.example.com") == set(change.after))
 
 
 @pytest.mark.anyio

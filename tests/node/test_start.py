@@ -8,6 +8,7 @@ import pytest
 from tests.support import given
 from tests.support.in_process_node import DOWN, MOBILE, UP, FragileStore, NodeHarness, healthy, two_names
 from tests.support.line_table import table
+from tests.support.waiting import wait_until
 from trunkline.control.line_table.jobs import roll_back_table
 from trunkline.errors import CannotProbe, NotReady, StoreUnreadable
 from trunkline.line_tables.folder import Folder, InUse
@@ -24,9 +25,7 @@ async def test_no_answers_before_every_address_was_checked(tmp_path: Path) -> No
     await harness.put(*two_names())
     async with harness.running():
         harness.prober.set_result("192.0.2.1", UP)
-        await harness.wait_until(
-            lambda: "first round of 1 health tasks, such as web on right port 80" in harness.node.because
-        )
+        await wait_until(lambda: "first round of 1 health tasks, such as web on right port 80" in harness.node.because)
         assert not harness.node.ready
         assert not harness.engine.started
         assert harness.engine.published == []
@@ -76,7 +75,7 @@ async def test_first_start_waits_for_a_slow_store(tmp_path: Path, monkeypatch: p
         return str(found.value)
 
     async with harness.running():
-        await harness.wait_until(lambda: "has not opened yet" in failure())
+        await wait_until(lambda: "has not opened yet" in failure())
         assert not harness.node.ready
         may_open.set()
         await harness.first_checks()
@@ -88,7 +87,7 @@ async def test_address_added_later_is_answered_before_its_first_check(tmp_path: 
         await harness.put(new, given.pool("Right", ["new", "right"], policy="sequence"))
         assert harness.query("two.example.com") == {"192.0.2.3"}
         harness.prober.set_result("192.0.2.3", DOWN)
-        await harness.wait_until(lambda: harness.query("two.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("two.example.com") == {"192.0.2.2"})
 
 
 async def test_deleting_a_pending_address_does_not_block_the_start(tmp_path: Path) -> None:
@@ -96,7 +95,7 @@ async def test_deleting_a_pending_address_does_not_block_the_start(tmp_path: Pat
     await harness.put(*two_names())
     harness.prober.set_result("192.0.2.1", UP)
     async with harness.running():
-        await harness.wait_until(lambda: "such as web on right" in harness.node.because)
+        await wait_until(lambda: "such as web on right" in harness.node.because)
         await harness.put(given.address("right", "192.0.2.2"))
         await harness.first_checks()
         assert harness.query("two.example.com") == {"192.0.2.2"}
@@ -104,10 +103,10 @@ async def test_deleting_a_pending_address_does_not_block_the_start(tmp_path: Pat
 
 async def test_saved_snapshot_answers_until_the_first_checks_are_complete(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.wait_until(harness.saved.exists)
+        await wait_until(harness.saved.exists)
     again = harness.restarted()
     async with again.running():
-        await again.wait_until(lambda: again.node.ready)
+        await wait_until(lambda: again.node.ready)
         assert again.node.stale
         assert again.node.because.startswith("answering ")
         assert again.query("one.example.com") == {"192.0.2.1"}
@@ -128,13 +127,13 @@ async def test_after_an_upgrade_with_an_unreadable_snapshot_the_saved_health_is_
     tmp_path: Path,
 ) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.wait_until(harness.saved.with_name("state.jsonl").exists)
+        await wait_until(harness.saved.with_name("state.jsonl").exists)
     older = bytearray(harness.saved.read_bytes())
     older[4] = 1
     harness.saved.write_bytes(older)
     again = harness.restarted()
     async with again.running():
-        await again.wait_until(lambda: again.node.ready)
+        await wait_until(lambda: again.node.ready)
         assert again.query("one.example.com") == {"192.0.2.1"}
         assert "the last known health" in again.node.because
 
@@ -159,7 +158,7 @@ async def test_document_unreadable_for_this_version_ends_the_start_with_an_error
 async def test_documents_written_after_the_last_snapshot_are_used_immediately(tmp_path: Path) -> None:
     """An acknowledged write is not undone while the first checks run (here they never finish)."""
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.wait_until(harness.saved.with_name("state.jsonl").exists)
+        await wait_until(harness.saved.with_name("state.jsonl").exists)
         old = harness.saved.read_bytes(), harness.saved.with_name("state.jsonl").read_bytes()
         await harness.put(given.override("left", "down"))
         assert harness.query("one.example.com") == {"192.0.2.2"}
@@ -167,7 +166,7 @@ async def test_documents_written_after_the_last_snapshot_are_used_immediately(tm
     harness.saved.with_name("state.jsonl").write_bytes(old[1])
     again = harness.restarted()
     async with again.running():
-        await again.wait_until(lambda: again.node.ready)
+        await wait_until(lambda: again.node.ready)
         assert again.query("one.example.com") == {"192.0.2.2"}
         assert again.node.stale
         assert "the last known health" in again.node.because
@@ -188,7 +187,7 @@ async def test_line_table_changed_after_the_last_snapshot_is_used_from_the_first
     old = harness.saved.read_bytes(), harness.saved.with_name("state.jsonl").read_bytes()
     harness = harness.restarted()
     async with harness.running():
-        await harness.wait_until(lambda: harness.node._loop.published)
+        await wait_until(lambda: harness.node._loop.published)
         await roll_back_table(harness.node, by="a test", why="")
     harness.saved.write_bytes(old[0])
     harness.saved.with_name("state.jsonl").write_bytes(old[1])
@@ -196,19 +195,19 @@ async def test_line_table_changed_after_the_last_snapshot_is_used_from_the_first
     answered: list[set[str]] = []
     monkeypatch.setattr(again.engine, "start", lambda: answered.append(again.query("one.example.com", MOBILE)))
     async with again.running():
-        await again.wait_until(lambda: answered)
+        await wait_until(lambda: answered)
     assert answered[0] == {"192.0.2.1"}
 
 
 async def test_address_stays_down_after_a_restart_until_a_check_succeeds(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})
         health = harness.saved.with_name("state.jsonl")
-        await harness.wait_until(lambda: health.exists() and "refused" in health.read_text())
+        await wait_until(lambda: health.exists() and "refused" in health.read_text())
     again = harness.restarted()
     async with again.running():
-        await again.wait_until(lambda: again.node.ready and again.node.publisher.compiled.choices)
+        await wait_until(lambda: again.node.ready and again.node.publisher.compiled.choices)
         assert again.query("one.example.com") == {"192.0.2.2"}
         again.prober.set_result("192.0.2.1", UP)
         again.prober.set_result("192.0.2.2", UP)
@@ -220,11 +219,11 @@ async def test_without_saved_health_the_snapshot_answers_until_the_first_checks_
     tmp_path: Path,
 ) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        await harness.wait_until(harness.saved.exists)
+        await wait_until(harness.saved.exists)
     harness.saved.with_name("state.jsonl").write_text("not json")
     again = harness.restarted()
     async with again.running():
-        await again.wait_until(lambda: again.node.ready)
+        await wait_until(lambda: again.node.ready)
         assert again.query("one.example.com") == {"192.0.2.1"}
         assert "answering from the snapshot" in again.node.because
 
@@ -233,5 +232,5 @@ async def test_node_without_documents_saves_that_there_are_none(tmp_path: Path) 
     """A missing file was reported as a disk that cannot be written."""
     harness = NodeHarness(tmp_path)
     async with harness.running():
-        await harness.wait_until((tmp_path / "documents.jsonl").exists)
+        await wait_until((tmp_path / "documents.jsonl").exists)
         assert not harness.node.problems.present

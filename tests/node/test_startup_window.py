@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.in_process_node import MOBILE, FragileStore, NodeHarness
+from tests.support.waiting import wait_until
 from trunkline.control import status
 from trunkline.control.diagnostics.explain import explain
 from trunkline.control.diagnostics.probe import probe
@@ -48,4 +49,4 @@ async def test_tokens_and_statuses_are_unavailable_while_documents_are_read(tmp_
         with pytest.raises(NotReady):
             await probe(harness.node, "www.example.com")
         store.let_go.set()
-        await harness.wait_until(lambda: harness.node.ready)
+        await wait_until(lambda: harness.node.ready)

@@ -11,10 +11,12 @@ from threading import Event, Semaphore
 import pytest
 
 from tests.support import given
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.node import state_file as saved
 from trunkline.node.journal import Journal, Row
 from trunkline.node.saved_state import SavedState
 from trunkline.node.state_file import HealthChange, StateFile
+from trunkline.runtime.threads import is_set_within
 from trunkline.snapshot.snapshot import Snapshot
 
 pytestmark = pytest.mark.anyio
@@ -31,22 +33,32 @@ async def test_failures_are_saved_soon(
     """After a kill, the next process would otherwise answer with a server that was known to be down."""
     monkeypatch.setattr(saved, "MIN_DELAY", gap)
     monkeypatch.setattr(saved, "MAX_SHARE", share)
-    begun = Semaphore(0)
+    saves: list[None] = []
+    waits_for_urgency = asyncio.Event()
 
     def state_to_save() -> tuple[Snapshot, SavedState]:
-        begun.release()
-        time.sleep(0.1)
+        saves.append(None)
+        time.sleep(0.1)  # a slow save
         return Snapshot(given.carriers().client_classes), SavedState(1, {})
 
-    one = StateFile(tmp_path / "snapshot.bin", state_to_save)
-    one.due.set()
-    keeping = asyncio.create_task(one.save_loop())
-    assert await asyncio.to_thread(begun.acquire, timeout=10)
-    one.due.set()
+    async def note_long_wait(event: asyncio.Event, seconds: float) -> bool:
+        if event is state_file.urgent and seconds > TIMEOUT:
+            waits_for_urgency.set()
+        return await is_set_within(event, seconds)
+
+    monkeypatch.setattr(saved, "is_set_within", note_long_wait)
+    state_file = StateFile(tmp_path / "snapshot.bin", state_to_save)
+    state_file.due.set()
+    saving = asyncio.create_task(state_file.save_loop())
+    await wait_until(lambda: saves)
+    state_file.due.set()
     if health_changed:
-        one.urgent.set()
-    assert await asyncio.to_thread(begun.acquire, timeout=10 if health_changed else 0.5) == health_changed
-    keeping.cancel()
+        state_file.urgent.set()
+        await wait_until(lambda: len(saves) == 2)
+    else:
+        await wait_until(waits_for_urgency.is_set)
+        assert len(saves) == 1
+    saving.cancel()
 
 
 async def test_few_health_changes_wait_for_a_hanging_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -6,6 +6,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy, web
+from tests.support.waiting import wait_until
 from trunkline.control import object_status, status
 from trunkline.control.internal_documents import release_brake
 from trunkline.control.lookup import Referrer, references
@@ -22,7 +23,7 @@ BRAKE = Settings.model_validate({"brake": {"per_cent": 20}})
 async def wait_until_frozen(harness: NodeHarness) -> None:
     await harness.put(BRAKE)
     harness.prober.set_result("192.0.2.1", DOWN)
-    await harness.wait_until(lambda: harness.node.publisher.held)
+    await wait_until(lambda: harness.node.publisher.held)
 
 
 async def test_frozen_changes_are_reported_for_the_node_and_the_address(tmp_path: Path) -> None:
@@ -48,10 +49,10 @@ async def test_current_check_results_of_a_frozen_address_are_reported(tmp_path: 
 async def test_frozen_recovery_reports_that_checks_pass(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
-        await harness.wait_until(lambda: not object_status.address(harness.node, "left").available)
+        await wait_until(lambda: not object_status.address(harness.node, "left").available)
         await harness.put(BRAKE)
         harness.prober.set_result("192.0.2.1", UP)
-        await harness.wait_until(lambda: harness.node.publisher.held)
+        await wait_until(lambda: harness.node.publisher.held)
         reason = object_status.address(harness.node, "left").because
         assert reason == "refused; held by the brake, checks pass now (connected)"
 
@@ -77,7 +78,7 @@ async def test_active_members_are_reported_for_pools_and_addresses(tmp_path: Pat
         given.domain(pools=["P", "Q"], **stays),
     )
     async with harness.running():
-        await harness.wait_until(lambda: harness.node.ready and len(harness.node.compiled_config.active_members) == 2)
+        await wait_until(lambda: harness.node.ready and len(harness.node.compiled_config.active_members) == 2)
         assert object_status.access_domain(harness.node, "gtm.example.com/A").on_duty == "P"
         assert [object_status.pool(harness.node, name).on_duty for name in ("P", "Q")] == ["a", None]
 
@@ -88,7 +89,7 @@ async def test_probe_task_is_a_health_task_at_a_location(tmp_path: Path) -> None
     near = given.monitor("near", port=81, places=["here"])
     await harness.put(web(), near, Location(name="afar"), given.address("a", monitors=["web", "near"]))
     async with harness.running():
-        await harness.wait_until(lambda: harness.node.config.addresses)
+        await wait_until(lambda: harness.node.config.addresses)
         found = status.summary(harness.node)
     assert (found.health_tasks, found.probe_tasks, found.documents["addresses"]) == (2, 3, 1)
 

@@ -17,6 +17,7 @@ from tests.node.carrier_probes import ONE, alerts, all_up, cut_mobile, started
 from tests.support import given
 from tests.support.in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
 from tests.support.line_table import table
+from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.explain import client_query
 from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.documents.plan import plan, plan_rename
@@ -157,7 +158,7 @@ async def test_a_simulation_has_the_figures_of_the_real_failure_and_warns_of_the
         found = (await simulate(clients.node, Failing(["b"]))).traffic
         assert clients.loads("c").addresses == (Load("c", 0.5, None, 2),)
         clients.harness.prober.set_result("192.0.2.2", DOWN)
-        await clients.harness.wait_until(lambda: "192.0.2.2" not in clients.harness.query(GTM, TELECOM))
+        await wait_until(lambda: "192.0.2.2" not in clients.harness.query(GTM, TELECOM))
         after = clients.minute({MOBILE: 3, TELECOM: 4, ABROAD: 1})
         assert (
             str(clients.loads("", "Global").addresses[0].warning) == "c gets 2.5 queries/s, 125 % of its capacity of 2"

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import asyncio
 from pathlib import Path
 
 import pytest
 
 from tests.support import given
-from tests.support.in_process_node import TIMEOUT, NodeHarness, healthy
+from tests.support.in_process_node import NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.documents.pool import Override
 from trunkline.node import store_session
 from trunkline.runtime import supervise
@@ -29,9 +29,7 @@ def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
 
 async def wait_until_stored(harness: NodeHarness) -> None:
     """Returns when the pending changes are in the store."""
-    async with asyncio.timeout(TIMEOUT):
-        while "other" not in {one.key for one in (await harness.store.read()).documents}:  # noqa: ASYNC110
-            await asyncio.sleep(0.005)
+    await wait_until(harness.store.read, lambda stored: any(document.key == "other" for document in stored.documents))
 
 
 async def test_override_set_again_after_a_full_disk_stays(tmp_path: Path) -> None:
@@ -39,7 +37,7 @@ async def test_override_set_again_after_a_full_disk_stays(tmp_path: Path) -> Non
         await harness.put(given.override("left", "down"))
         harness.store.full = True
         await harness.node.documents.change_without_store([given.monitor("other")], [LEFT])  # as at its expiry
-        await harness.wait_until(lambda: harness.node.problems.present)
+        await wait_until(lambda: harness.node.problems.present)
         harness.store.full = False
         await harness.put(given.override("left", "drain"))
         await wait_until_stored(harness)
@@ -52,11 +50,11 @@ async def test_override_stored_by_another_node_meanwhile_stays(tmp_path: Path) -
         await harness.put(given.override("left", "down"))
         harness.store.broken = "another node has it"
         await harness.store.write([edit_of(given.monitor("third"))], by="a test", why="", at=0.0)  # wakes the watch
-        await harness.wait_until(lambda: harness.node.problems.present)
+        await wait_until(lambda: harness.node.problems.present)
         await harness.node.documents.change_without_store([given.monitor("other")], [LEFT])
         await harness.put(given.override("left", "drain"))
         harness.store.broken = None
-        await harness.wait_until(lambda: not harness.node.problems.present)
+        await wait_until(lambda: not harness.node.problems.present)
         await wait_until_stored(harness)
         assert (await harness.store.read(Override.kind)).documents
         assert harness.node.config.overrides["left"].state == "drain"
@@ -74,7 +72,7 @@ async def test_end_of_an_override_that_the_full_disk_does_not_have_is_written_la
 
         harness.store.full, harness.store.read = True, read_late  # type: ignore[method-assign]
         await harness.node.documents.change_without_store([given.monitor("other")], [LEFT])
-        await harness.wait_until(lambda: harness.node.problems.present)
+        await wait_until(lambda: harness.node.problems.present)
         harness.store.full, harness.store.read = False, read  # type: ignore[method-assign]
         await wait_until_stored(harness)
         assert not (await harness.store.read(Override.kind)).documents

@@ -10,6 +10,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.control.documents import apply as urgent
 from trunkline.control.documents.apply import apply, delete, put
 from trunkline.control.documents.exclusive import prepared
@@ -44,7 +45,7 @@ async def test_override_does_not_wait(tmp_path: Path, cause: str) -> None:
         harness.store.hangs = False
         if node.writing.locked():
             node.writing.release()
-        await harness.wait_until(lambda: not node.documents.has_unwritten_changes)
+        await wait_until(lambda: not node.documents.has_unwritten_changes)
         (stored,) = (await harness.store.read(Override.kind)).documents
         assert stored.body["state"] == "drain"
 
@@ -85,7 +86,7 @@ async def test_end_of_an_override_counts_though_the_store_gets_the_override_late
         await documents.change_without_store([override], [])
         await documents.change_without_store([], [(Override.kind, "left")])
         await harness.store.write([edit_of(override)], by="ann", why="", at=1.0)
-        await harness.wait_until(lambda: not documents.has_unwritten_changes)
+        await wait_until(lambda: not documents.has_unwritten_changes)
         assert await harness.node.wait_for_revision(await harness.store.revision())
         assert harness.query("one.example.com") == {"192.0.2.1"}
         assert not (await harness.store.read(Override.kind)).documents

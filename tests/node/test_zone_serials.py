@@ -8,6 +8,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import NodeHarness
+from tests.support.waiting import wait_until
 from trunkline.documents.node_documents import STEP
 from trunkline.documents.zones.serial import published_serial
 
@@ -27,13 +28,13 @@ def serial(harness: NodeHarness) -> int:
 async def test_writes_of_an_older_node_do_not_lower_a_serial(tmp_path: Path) -> None:
     async with NodeHarness(tmp_path).running() as harness:
         await harness.put(IMPORTED)
-        await harness.wait_until(lambda: serial(harness) == 2026122202)
+        await wait_until(lambda: serial(harness) == 2026122202)
         await harness.put(COPIED)
-        await harness.wait_until(lambda: serial(harness) > 2026122202)
+        await wait_until(lambda: serial(harness) > 2026122202)
         await harness.delete(COPIED)
-        await harness.wait_until(lambda: not harness.node.config.zones)
+        await wait_until(lambda: not harness.node.config.zones)
         await harness.put(COPIED)
-        await harness.wait_until(lambda: serial(harness) > 2026122203)
+        await wait_until(lambda: serial(harness) > 2026122203)
 
 
 async def test_an_older_store_skips_serials(tmp_path: Path) -> None:
@@ -46,4 +47,4 @@ async def test_an_older_store_skips_serials(tmp_path: Path) -> None:
     restored = NodeHarness(tmp_path)
     await restored.put(COPIED)
     async with restored.running():
-        await harness.wait_until(lambda: serial(restored) == STEP + 1)
+        await wait_until(lambda: serial(restored) == STEP + 1)

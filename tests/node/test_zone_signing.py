@@ -10,6 +10,7 @@ import pytest
 from tests.support import given
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.loopback_server import name_server
+from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.parent_zone import Lookup
 from trunkline.control.dnssec import retire_old_key, roll_key, signing_status
 from trunkline.control.documents.apply import apply
@@ -41,7 +42,7 @@ def published_tags(harness: NodeHarness) -> list[int]:
 async def sign(harness: NodeHarness) -> ZoneKeys:
     """Signs the zone, and returns its keys when the engine has them."""
     await harness.put(signed())
-    await harness.wait_until(lambda: published_tags(harness))
+    await wait_until(lambda: published_tags(harness))
     return harness.node.config.zone_keys[NAME]
 
 
@@ -49,10 +50,10 @@ async def test_a_zone_gets_a_key_when_it_is_signed_and_keeps_it_after_a_mistake(
     async with healthy(NodeHarness(tmp_path)) as harness:
         before = await sign(harness)
         await harness.put(signed(dnssec=False))
-        await harness.wait_until(lambda: harness.node.config.zone_keys[NAME].ended)
-        await harness.wait_until(lambda: not published_tags(harness))
+        await wait_until(lambda: harness.node.config.zone_keys[NAME].ended)
+        await wait_until(lambda: not published_tags(harness))
         await harness.put(signed())
-        await harness.wait_until(lambda: harness.node.config.zone_keys[NAME].ended is None)
+        await wait_until(lambda: harness.node.config.zone_keys[NAME].ended is None)
         assert published_tags(harness) == [before.newest.tag]
 
 
@@ -66,7 +67,7 @@ async def test_a_second_key_signs_beside_the_first_until_it_is_retired(tmp_path:
         with pytest.raises(DocumentError, match="already has an old and a new key"):
             await roll_key(harness.node, NAME, by="ops", why="again")
         await harness.put(harness.node.config.zone_keys[NAME].retired(time.time()))
-        await harness.wait_until(lambda: published_tags(harness) == [second.tag])
+        await wait_until(lambda: published_tags(harness) == [second.tag])
 
 
 async def test_keys_are_deleted_with_their_zone_only_after_some_time(tmp_path: Path) -> None:
@@ -74,10 +75,10 @@ async def test_keys_are_deleted_with_their_zone_only_after_some_time(tmp_path: P
     old = ZoneKeys(name=NAME, keys=(new_key(0.0),), since=0.0, ended=0.0)
     await harness.put(old)
     async with healthy(harness):
-        await harness.wait_until(lambda: NAME not in harness.node.config.zone_keys)
+        await wait_until(lambda: NAME not in harness.node.config.zone_keys)
         await sign(harness)
         await harness.delete(signed())
-        await harness.wait_until(lambda: harness.node.config.zone_keys[NAME].ended)
+        await wait_until(lambda: harness.node.config.zone_keys[NAME].ended)
 
 
 async def test_the_history_has_no_keys_and_a_rollback_leaves_them(tmp_path: Path) -> None:

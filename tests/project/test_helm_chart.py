@@ -28,7 +28,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 from tests.faults.testbed.machine import UNSHARE, has, missing_namespaces
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 
 PACKAGING = Path(__file__).parents[2] / "packaging"
 CHART = PACKAGING / "helm" / "trunkline"

@@ -8,7 +8,8 @@ from octodns.provider.yaml import YamlProvider
 from octodns.zone import Zone
 from octodns_trunkline import TrunklineProvider
 
-from tests.support.processes import eventually, running_node
+from tests.support.processes import running_node
+from tests.support.waiting import eventually
 
 CONFIG = """
 '':

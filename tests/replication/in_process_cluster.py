@@ -10,6 +10,7 @@ from pathlib import Path
 
 from tests.support import given
 from tests.support.in_process_node import UP, FragileStore, NodeHarness, steered_names
+from tests.support.waiting import wait_until
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.settings import Settings
@@ -79,7 +80,7 @@ class Cluster:
         return await self.store.write([*map(edit_of, documents), *deleted], by="a test", why="", at=time.time())
 
     async def until(self, condition: Callable[[], object]) -> None:
-        await self.nodes[0].wait_until(condition)
+        await wait_until(condition)
 
     @asynccontextmanager
     async def running(self, *documents: Document) -> AsyncIterator[Sequence[Member]]:
@@ -91,7 +92,7 @@ class Cluster:
             stack.callback(talking.cancel)
             for one in self.nodes:
                 await stack.enter_async_context(one.taking_part())
-            await self.until(lambda: all(one.node.answers_by(revision) for one in self.nodes))
+            await wait_until(lambda: all(one.node.answers_by(revision) for one in self.nodes))
             yield self.nodes
 
     async def _talk(self) -> None:

@@ -13,6 +13,7 @@ import pytest
 from tests.support.etcd_process import running_etcd
 from tests.support.memory_store import MemoryStore
 from tests.support.store_primary import StorePrimary, follow, join_etcd, problem
+from tests.support.waiting import wait_until
 from trunkline.errors import BadRequest, StoreNotWritable
 from trunkline.replication import etcd_log, replicated_store
 from trunkline.replication.etcd_client import EtcdClient
@@ -49,11 +50,7 @@ async def body(store: Store) -> Any:
 
 async def holds(store: Store, bodies: list[Any]) -> None:
     """Returns when the store has these documents; fails after a while."""
-    async with asyncio.timeout(20):
-        while True:
-            if await body(store) == bodies:
-                return
-            await asyncio.sleep(0.01)
+    await wait_until(lambda: body(store), lambda stored: stored == bodies)
 
 
 @pytest.mark.parametrize("numbers", [(1,), (8, 9, 10)], ids=["older", "as many revisions, other content"])

@@ -16,6 +16,7 @@ from tests.support.etcd_process import running_etcd
 from tests.support.memory_store import MemoryStore
 from tests.support.ports import free_port
 from tests.support.store_primary import StorePrimary, follow, join_etcd, problem
+from tests.support.waiting import wait_until
 from trunkline.errors import Conflict, StoreNotWritable, WriteTimeout
 from trunkline.replication import replicated_store
 from trunkline.replication.etcd_client import EtcdClient, EtcdWatch
@@ -81,9 +82,7 @@ async def test_write_to_a_disk_that_hangs_ends_and_names_the_disk(replica: Repli
     disk_works = threading.Event()
     stalled = asyncio.create_task(replica.local._run(disk_works.wait))
     try:
-        async with asyncio.timeout(NEVER):
-            while not replica.local.is_stalled:  # noqa: ASYNC110
-                await asyncio.sleep(0.01)
+        await wait_until(lambda: replica.local.is_stalled)
         with pytest.raises(WriteTimeout, match="the disk, or another program"):
             await write(replica, 2)
     finally:

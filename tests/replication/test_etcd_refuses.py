@@ -14,7 +14,8 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from tests.support.etcd_process import Operator, running_etcd
-from tests.support.store_primary import join_etcd
+from tests.support.store_primary import join_etcd, present_problem
+from tests.support.waiting import wait_until
 from trunkline.errors import StoreNotWritable, Unauthorized
 from trunkline.replication import etcd_source
 from trunkline.replication.etcd_client import EtcdClient
@@ -118,24 +119,12 @@ async def test_user_is_not_needed_while_etcd_has_no_authentication(etcd: str) ->
 
 async def is_reported(store: Store, text: str) -> None:
     """Returns when the store reports that it takes no writes, for this reason."""
-    async with asyncio.timeout(60):
-        while True:
-            try:
-                await store.check()
-            except StoreNotWritable as problem:
-                if text in str(problem):
-                    return
-            await asyncio.sleep(0.01)
+    await wait_until(lambda: present_problem(store), lambda problem: text in problem)
 
 
 async def works(store: Store) -> None:
     """Returns when the store reports no problem."""
-    async with asyncio.timeout(60):
-        while True:
-            try:
-                return await store.check()
-            except StoreNotWritable:
-                await asyncio.sleep(0.01)
+    await wait_until(lambda: present_problem(store), lambda problem: not problem)
 
 
 async def test_full_etcd_is_a_problem_until_it_has_space_again(tmp_path: Path) -> None:

@@ -9,6 +9,7 @@ import pytest
 from pydantic import TypeAdapter
 
 from tests.support.in_process_node import NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.probes.agent_protocol import Reports
 from trunkline.replication.source import COPY, REQUEST, WRITES
 from trunkline.results.nodes import Member
@@ -92,5 +93,5 @@ async def test_document_of_a_newer_release_leaves_the_former_answers(tmp_path: P
         answer = harness.query("one.example.com")
         await harness.store.write([Edit("setup", "new", {"x": 1})], by="ns2", why="", at=1.0)
         await harness.store.write([Edit("pool", "Left", {"name": "Left", "new": 1})], by="ns2", why="", at=1.0)
-        await harness.wait_until(lambda: "this version cannot read" in str(harness.node.reason))
+        await wait_until(lambda: "this version cannot read" in str(harness.node.reason))
         assert harness.query("one.example.com") == answer != set()

@@ -14,6 +14,7 @@ from structlog.testing import capture_logs
 
 from tests.replication.in_process_cluster import Cluster, Member
 from tests.support.ports import free_port
+from tests.support.waiting import wait_until
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, Unauthorized
@@ -43,7 +44,7 @@ async def registered(folder: Path) -> AsyncIterator[tuple[Cluster, Member]]:
     async with cluster.running() as (member, *_):
         exchange = asyncio.create_task(Mesh(member.node, member.members, FIRST, "secret").run())
         try:
-            await cluster.until(lambda: member.node.config.nodes["ns1"].url == FIRST)
+            await wait_until(lambda: member.node.config.nodes["ns1"].url == FIRST)
             yield cluster, member
         finally:
             exchange.cancel()
@@ -59,10 +60,10 @@ async def test_node_gets_its_url_back_when_another_one_with_its_name_has_gone(
     async with registered(tmp_path) as (cluster, member):
         node = member.node
         await cluster.write(ClusterNode(name="ns1", url=SECOND, joined=1.0))
-        await cluster.until(lambda: any(SECOND in one.message for one in node.problems.present))
+        await wait_until(lambda: any(SECOND in one.message for one in node.problems.present))
         assert node.config.nodes["ns1"].url == SECOND
         monkeypatch.setattr(mesh, "PrimaryNode", lambda url, secret: Renamed())
-        await cluster.until(lambda: node.config.nodes["ns1"].url == FIRST and not node.problems.present)
+        await wait_until(lambda: node.config.nodes["ns1"].url == FIRST and not node.problems.present)
 
 
 @pytest.mark.anyio
@@ -70,8 +71,8 @@ async def test_node_that_was_removed_while_it_ran_joins_again_with_its_token(tmp
     async with registered(tmp_path) as (cluster, member):
         config = member.node.config
         await cluster.write(gone=[config.nodes["ns1"]])
-        await cluster.until(lambda: member.node.config is not config)
-        await cluster.until(lambda: {"ns1", "local-ns1"} <= {*member.node.config.nodes, *member.node.config.tokens})
+        await wait_until(lambda: member.node.config is not config)
+        await wait_until(lambda: {"ns1", "local-ns1"} <= {*member.node.config.nodes, *member.node.config.tokens})
 
 
 @pytest.mark.anyio
@@ -83,7 +84,7 @@ async def test_replica_that_was_removed_while_it_was_away_gets_its_token_back(tm
             member.node, member.members, SECOND, FIRST, tmp_path, lambda: "secret", lambda url: cast("Any", Namesake())
         )
         running = asyncio.create_task(replicas.run())
-        await cluster.until(lambda: "local-ns1" in member.node.config.tokens)
+        await wait_until(lambda: "local-ns1" in member.node.config.tokens)
         running.cancel()
         await asyncio.wait({running})
 
@@ -119,7 +120,7 @@ async def test_stopped_node_is_removed_with_its_token(
         else:
             urls = {name: f"http://127.0.0.1:{free_port()}" for name in ("ns1", "ns3")}
             await cluster.write(*(ClusterNode(name=name, url=url, joined=1.0) for name, url in urls.items()))
-            await cluster.until(lambda: member.node.config.nodes["ns3"].url)
+            await wait_until(lambda: member.node.config.nodes["ns3"].url)
         await member.members.remove("ns3", by="ann")
         assert not {"ns3", "local-ns3"} & {*member.node.config.nodes, *member.node.config.tokens}
 
@@ -130,10 +131,10 @@ async def test_node_and_its_clone_are_reported(tmp_path: Path, monkeypatch: pyte
     cluster = Cluster(tmp_path)
     async with cluster.running() as (first, second, _):
         watching = asyncio.create_task(ClusterWatch(first.node, first.members).run())
-        await cluster.until(lambda: {one.name for one in first.members.others() if one.heard} == {"ns2", "ns3"})
+        await wait_until(lambda: {one.name for one in first.members.others() if one.heard} == {"ns2", "ns3"})
         assert not first.members.names_used_twice()
         first.members.note(Members(second.node).this())
-        await cluster.until(lambda: any("the name ns2," in one.message for one in first.node.problems.present))
+        await wait_until(lambda: any("the name ns2," in one.message for one in first.node.problems.present))
         watching.cancel()
         await asyncio.wait({watching})
 
@@ -150,9 +151,9 @@ async def test_second_primary_is_reported_until_a_promotion_decides(
         one, other = (replace(Members(first.node).this(), name=name, role=NodeRole.PRIMARY) for name in ("ns8", "ns9"))
         for primary in (one, other, one):
             first.members.note(primary)
-        await cluster.until(lambda: any("ns8 and ns9 each" in one.message for one in first.node.problems.present))
+        await wait_until(lambda: any("ns8 and ns9 each" in one.message for one in first.node.problems.present))
         first.members.primary = "ns2"
-        await cluster.until(lambda: not first.node.problems.present)
+        await wait_until(lambda: not first.node.problems.present)
         watching.cancel()
         await asyncio.wait({watching})
 
@@ -206,7 +207,7 @@ async def test_replica_with_the_name_of_its_primary_has_a_problem(tmp_path: Path
         member.members.role = NodeRole.REPLICA
         exchange = Exchange(member.node, member.members, cast("Any", Namesake()))
         running = asyncio.create_task(exchange.run())
-        await cluster.until(lambda: any(f"ns1 runs at {FIRST}" in one.message for one in member.node.problems.present))
+        await wait_until(lambda: any(f"ns1 runs at {FIRST}" in one.message for one in member.node.problems.present))
         running.cancel()
         await asyncio.wait({running})
 
@@ -255,6 +256,6 @@ async def test_equal_node_with_other_documents_is_named_as_such(tmp_path: Path) 
         with capture_logs() as logs:
             exchange = Exchange(member.node, member.members, cast("Any", OtherCluster()), sends=False)
             running = asyncio.create_task(exchange.run())
-            await cluster.until(lambda: any("start both with the same --store" in one["event"] for one in logs))
+            await wait_until(lambda: any("start both with the same --store" in one["event"] for one in logs))
             running.cancel()
             await asyncio.wait({running})

@@ -9,6 +9,7 @@ import pytest
 from tests.replication.in_process_cluster import Cluster, domain, first
 from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, two_names, web
+from tests.support.waiting import wait_until
 
 SERVERS = ("192.0.2.1", "192.0.2.2", "192.0.2.3")
 
@@ -33,11 +34,11 @@ async def test_aws_2025_delayed_worker_replaces_nothing_newer_and_clean_up_empti
         return [one.member for one in harness.node.config.active_members.values()]
 
     async with harness.running():
-        await harness.wait_until(lambda: active() == ["P1"])
+        await wait_until(lambda: active() == ["P1"])
         async with harness.node.writing:  # what the node decides now is written late
             harness.prober.set_result(one, DOWN)
-            await harness.wait_until(lambda: harness.query("www.example.com") == {two})
-            await harness.wait_until(lambda: harness.node.writing._waiters)
+            await wait_until(lambda: harness.query("www.example.com") == {two})
+            await wait_until(lambda: harness.node.writing._waiters)
             await harness.put(given.active_member(domain, "P3"))
         async with harness.node.writing:  # behind the late write
             assert active() == ["P3"]
@@ -45,9 +46,7 @@ async def test_aws_2025_delayed_worker_replaces_nothing_newer_and_clean_up_empti
 
         for server in SERVERS:
             harness.prober.set_result(server, DOWN)
-        await harness.wait_until(
-            lambda: not any(one.available for one in harness.node.published.availability.pools.values())
-        )
+        await wait_until(lambda: not any(one.available for one in harness.node.published.availability.pools.values()))
         assert harness.query("www.example.com")
         await harness.delete(given.active_member(domain, "P3"))
         assert harness.query("www.example.com")
@@ -61,12 +60,12 @@ async def test_cloudflare_2025_snapshot_that_one_node_cannot_load_never_reaches_
         large = domain("large.example.com", "Left")
         moved = domain("two.example.com", "Left")
         revision = await cluster.write(large, moved)
-        await cluster.until(lambda: "exceeds a limit" in ns1.members.this().because)
+        await wait_until(lambda: "exceeds a limit" in ns1.members.this().because)
         for one in nodes:
             assert not one.node.answers_by(revision)
             assert one.query("two.example.com") == {"192.0.2.2"}
         assert not ns1.query("large.example.com")
 
         corrected = await cluster.write(gone=[large])
-        await cluster.until(lambda: all(one.node.answers_by(corrected) for one in nodes))
+        await wait_until(lambda: all(one.node.answers_by(corrected) for one in nodes))
         assert {*map(frozenset, (one.query("two.example.com") for one in nodes))} == {frozenset({"192.0.2.1"})}

@@ -16,7 +16,8 @@ import pytest
 from tests.support.etcd_process import running_etcd
 from tests.support.given import address, domain, pool, records, zone
 from tests.support.ports import free_port
-from tests.support.processes import CLIENTS, MOBILE, TELECOM, Node, eventually, running_node
+from tests.support.processes import CLIENTS, MOBILE, TELECOM, Node, running_node
+from tests.support.waiting import eventually
 
 ACME = "_acme-challenge.example.com"
 

@@ -14,6 +14,7 @@ from tests.replication.replicated_stores import ACCOUNT, Connections, pools, pro
 from tests.support import store_primary
 from tests.support.memory_store import MemoryStore
 from tests.support.store_primary import StorePrimary, problem
+from tests.support.waiting import wait_until
 from trunkline.documents.node_documents import STEP, Promotion, SerialSkip
 from trunkline.errors import Conflict, StoreNotWritable, StoreReplaced, StoreUnreadable, Unauthorized
 from trunkline.replication import history, roles
@@ -56,12 +57,6 @@ async def test_planned_switch_keeps_every_write_and_lasts_over_a_restart(join: C
     assert saved_writes(first.local.path.parent) == {}
 
 
-async def until(condition: Callable[[], bool]) -> None:
-    async with asyncio.timeout(20):
-        while not condition():  # noqa: ASYNC110 - no event for it
-            await asyncio.sleep(0.01)
-
-
 @pytest.mark.parametrize("moment", ["before the last write", "before the question", "before the answer"])
 async def test_one_node_is_the_primary_when_the_connection_breaks_during_a_switch(
     join: Callable[..., Any], connections: Connections, monkeypatch: pytest.MonkeyPatch, moment: str
@@ -86,12 +81,12 @@ async def test_one_node_is_the_primary_when_the_connection_breaks_during_a_switc
     if moment == "before the answer":
         assert "as soon as it reaches ns1" in str(refusal.value)
         connections.repair()
-        await until(lambda: second.roles.is_primary)
+        await wait_until(lambda: second.roles.is_primary)
     else:
         assert "ns1 is still the primary" in str(refusal.value)
         await write(first, 2)
         connections.repair()
-        await until(lambda: second.roles.promotion == promotion("ns1", 2))
+        await wait_until(lambda: second.roles.promotion == promotion("ns1", 2))
     for one in (first, second, third):
         await third.roles.learn(first.roles.promotion)
         await write(one, 3)
@@ -188,9 +183,7 @@ async def test_new_replica_has_the_whole_history(join: Callable[..., Any], monke
     await primary.write([Edit("pool", str(number), None) for number in (1, 2, 3)], **ACCOUNT)
     await write(primary, 4)
     replica = await join("b", follow="a")
-    async with asyncio.timeout(20):
-        while await replica.first_revision() > 1:  # noqa: ASYNC110 - no event for it
-            await asyncio.sleep(0.01)
+    await wait_until(replica.first_revision, lambda revision: revision <= 1)
     assert await replica.history() == await primary.history()
     for revision in range(6):
         assert await replica.read_at(revision) == await primary.read_at(revision)

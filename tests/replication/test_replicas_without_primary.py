@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from tests.replication.in_process_cluster import Cluster, Member
+from tests.support.waiting import wait_until
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.replication import members
 from trunkline.replication.replica_set import ReplicaSet
@@ -50,7 +51,7 @@ async def test_one_of_two_replicas_sends_the_alerts_when_the_primary_is_gone(
         for url, one in by_url.items():
             one.members.role = NodeRole.PRIMARY if one is first else NodeRole.REPLICA
             one.members.url = url
-        await cluster.until(lambda: {one.role for one in second.members.others()} == {"primary", "replica"})
+        await wait_until(lambda: {one.role for one in second.members.others()} == {"primary", "replica"})
         for one in nodes:
             one.is_silent = True  # from now on only what they send directly counts
         documents = [ClusterNode(name=one.node.place, url=url, joined=1.0) for url, one in by_url.items()]
@@ -61,7 +62,7 @@ async def test_one_of_two_replicas_sends_the_alerts_when_the_primary_is_gone(
             running = asyncio.create_task(replicas._exchange_with_replicas())
             stack.callback(running.cancel)
         monkeypatch.setattr(members, "SILENT_AFTER", 7.0)  # longer than two messages take
-        await cluster.until(lambda: not any(one.reachable for one in second.members.others() if one.name == "ns1"))
+        await wait_until(lambda: not any(one.reachable for one in second.members.others() if one.name == "ns1"))
         for one in (second, third):
             assert {each.name for each in one.members.present() if each.reachable} == {"ns2", "ns3"}
             assert one.members.is_alerting() == (one is second)

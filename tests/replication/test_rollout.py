@@ -13,6 +13,7 @@ from tests.replication.in_process_cluster import Cluster, domain, first
 from tests.support import given
 from tests.support.in_process_node import DOWN, two_names
 from tests.support.line_table_jobs import import_table, wait_for_end
+from tests.support.waiting import wait_until
 from trunkline.control.line_table.jobs import roll_back_table
 from trunkline.documents.config import Config
 from trunkline.errors import Conflict
@@ -84,7 +85,7 @@ async def test_failover_overrides_and_restarts_change_nothing_else_while_a_revis
         ns3.refuse(b"large")
         large = domain("large.example.com", "Left")
         held = await cluster.write(large, domain("two.example.com", "Left"))
-        await cluster.until(lambda: ns1.members.this().rollout is RolloutState.HELD)
+        await wait_until(lambda: ns1.members.this().rollout is RolloutState.HELD)
         assert "repair that node" in ns1.members.this().because
         assert not await ns1.node.wait_for_revision(held)
 
@@ -97,7 +98,7 @@ async def test_failover_overrides_and_restarts_change_nothing_else_while_a_revis
 
         for one in (ns1, ns2, ns3):
             one.prober.set_result("192.0.2.1", DOWN)
-            await cluster.until(lambda one=one: one.query("one.example.com") == {"192.0.2.2"})
+            await wait_until(lambda one=one: one.query("one.example.com") == {"192.0.2.2"})
 
         assert not any(one.node.answers_by(held) for one in (ns1, ns2, ns3))
 
@@ -109,7 +110,7 @@ async def test_failover_overrides_and_restarts_change_nothing_else_while_a_revis
         assert restarted.query("two.example.com") == {"192.0.2.2"}
         assert "ns3" in restarted.node.because
         restarted.members.note(member("ns3", newest + 1, newest + 1))
-        await restarted.wait_until(lambda: restarted.query("two.example.com") == {"192.0.2.1"})
+        await wait_until(lambda: restarted.query("two.example.com") == {"192.0.2.1"})
 
 
 async def test_first_node_that_was_gone_before_the_change_is_skipped(
@@ -122,7 +123,7 @@ async def test_first_node_that_was_gone_before_the_change_is_skipped(
         revision = await cluster.write(domain("two.example.com", "Left"))
         assert not await ns1.node.wait_for_revision(revision)
         monkeypatch.setattr(members, "SILENT_AFTER", 0.5)  # they notice only now
-        await cluster.until(lambda: ns1.node.answers_by(revision) and ns2.node.answers_by(revision))
+        await wait_until(lambda: ns1.node.answers_by(revision) and ns2.node.answers_by(revision))
 
 
 async def test_first_node_that_fails_with_the_change_holds_it_back(
@@ -140,10 +141,10 @@ async def test_first_node_that_fails_with_the_change_holds_it_back(
         monkeypatch.setattr(ns3.engine, "publish", crash)
         monkeypatch.setattr(members, "SILENT_AFTER", 0.5)
         held = await cluster.write(domain("two.example.com", "Left"))
-        await cluster.until(lambda: "ns3 cannot be reached" in ns1.members.this().because)
+        await wait_until(lambda: "ns3 cannot be reached" in ns1.members.this().because)
         assert not any(one.node.answers_by(held) for one in (ns1, ns2))
         corrected = await cluster.write(domain("two.example.com", "Left", "Right"))
-        await cluster.until(lambda: ns1.node.answers_by(corrected) and ns2.node.answers_by(corrected))
+        await wait_until(lambda: ns1.node.answers_by(corrected) and ns2.node.answers_by(corrected))
 
 
 async def test_new_node_answers_by_what_the_others_answer_by_and_by_nothing_that_is_held_back(tmp_path: Path) -> None:
@@ -152,16 +153,16 @@ async def test_new_node_answers_by_what_the_others_answer_by_and_by_nothing_that
         fourth, fifth = (cluster.new(name) for name in ("ns4", "ns5"))
         cluster.nodes = [*nodes, fourth, fifth]
         await stack.enter_async_context(fourth.taking_part())
-        await cluster.until(lambda: fourth.node.ready and fourth.query("two.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: fourth.node.ready and fourth.query("two.example.com") == {"192.0.2.2"})
 
         nodes[2].refuse(b"large")
         large = domain("large.example.com", "Left")
         await cluster.write(large)
         await stack.enter_async_context(fifth.taking_part())
-        await cluster.until(lambda: "exceeds a limit" in fifth.node.because)
+        await wait_until(lambda: "exceeds a limit" in fifth.node.because)
         assert not fifth.node.ready
         await cluster.write(gone=[large])
-        await cluster.until(lambda: fifth.node.ready and fifth.query("two.example.com") == {"192.0.2.2"})
+        await wait_until(lambda: fifth.node.ready and fifth.query("two.example.com") == {"192.0.2.2"})
 
 
 async def test_line_table_waits_for_the_first_node_and_can_be_discarded(
@@ -185,18 +186,18 @@ async def test_line_table_waits_for_the_first_node_and_can_be_discarded(
         ns3.is_silent = True
         job = await import_table(ns1)
         assert (await wait_for_end(ns1, job)).result.waits
-        await cluster.until(lambda: "the new line table waits" in ns2.members.this().because)
-        await cluster.until(lambda: lines() == [before, before, "unicom"])
+        await wait_until(lambda: "the new line table waits" in ns2.members.this().because)
+        await wait_until(lambda: lines() == [before, before, "unicom"])
         assert LineTables(ns1.saved.with_name("lines"), given.carriers).waiting
-        await cluster.until(are_idle)
+        await wait_until(are_idle)
         with pytest.raises(Conflict, match="in a few seconds"):
             await import_table(ns1)
 
         ns3.is_silent = False
-        await cluster.until(lambda: lines() == ["unicom"] * 3 and are_idle())
+        await wait_until(lambda: lines() == ["unicom"] * 3 and are_idle())
 
         ns3.is_silent = True
         for _ in range(2):  # to the table before, and then not to it
             await roll_back_table(ns1.node, by="a test", why="")
-        await cluster.until(lambda: not any(one.line_tables.waiting for one in cluster.nodes))
-        await cluster.until(lambda: lines() == ["unicom"] * 3)
+        await wait_until(lambda: not any(one.line_tables.waiting for one in cluster.nodes))
+        await wait_until(lambda: lines() == ["unicom"] * 3)

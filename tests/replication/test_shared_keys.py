@@ -8,6 +8,7 @@ import pytest
 
 from tests.replication.in_process_cluster import Cluster, first
 from tests.support import given
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.anyio
 
@@ -24,6 +25,6 @@ async def test_every_node_signs_with_the_key_of_the_first_that_made_one(tmp_path
             zones = [one.node.publisher.compiled.snapshot.zones.values() for one in nodes]
             return [tuple(key.tag for zone in found for key in zone.keys) for found in zones]
 
-        await cluster.until(lambda: all(tags()))
+        await wait_until(lambda: all(tags()))
         (keys,) = nodes[0].node.config.zone_keys.values()
         assert tags() == [(keys.newest.tag,)] * 3

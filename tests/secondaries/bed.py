@@ -17,9 +17,10 @@ from tests.secondaries.changes import Operator
 from tests.secondaries.documents import COPIED, documents
 from tests.secondaries.records import Records, difference, is_newer, records_at, serial_at, serial_of
 from tests.support.ports import free_port
-from tests.support.processes import Node, eventually
+from tests.support.processes import Node
 from tests.support.secondary_programs import Key
 from tests.support.secondary_server import SecondaryServer
+from tests.support.waiting import eventually
 from trunkline.results.documents import ApplyResult
 
 PRIMARY = "127.0.5.1"

@@ -18,7 +18,7 @@ import trustme
 from tests.api.route_roles import roles_by_route
 from tests.support.certificates import renew
 from tests.support.ports import free_port
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 from trunkline.api.router import PREFIX
 from trunkline.control.roles import REPLICAS
 from trunkline.documents.token import Role

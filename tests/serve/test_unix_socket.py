@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 
 from tests.support.forked import run
-from tests.support.processes import TIMEOUT, environment, eventually, running_node
+from tests.support.processes import environment, running_node
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.cli.node_address import running_node_url
 from trunkline.client import Client
 from trunkline.errors import AddressInUse, TrunklineError

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-import asyncio
 import os
 from pathlib import Path
 
 import pytest
+from structlog.testing import capture_logs
 
+from tests.support.waiting import wait_until
 from trunkline.cli.node_address import URL_FILE, running_node_url
 from trunkline.serve import url_file
 from trunkline.serve.url_file import UrlFile, local_url
@@ -24,10 +25,8 @@ def anyio_backend() -> str:
     return "asyncio"
 
 
-async def eventually_reads(state: Path, url: str) -> None:
-    async with asyncio.timeout(60):
-        while running_node_url(state) != url:  # noqa: ASYNC110 - another node would not set an event either
-            await asyncio.sleep(0.01)
+async def wait_for_url(state: Path, url: str) -> None:
+    await wait_until(lambda: running_node_url(state) == url)
 
 
 def modes(folder: Path) -> dict[str, int]:
@@ -51,7 +50,7 @@ def test_url_is_reachable_from_the_same_machine(http: tuple[str, int], url: str)
 async def test_file_exists_while_the_node_runs_and_is_readable(tmp_path: Path) -> None:
     assert running_node_url(tmp_path) is None
     async with UrlFile(tmp_path, FIRST).written():
-        await eventually_reads(tmp_path, FIRST)
+        await wait_for_url(tmp_path, FIRST)
         assert modes(tmp_path) == {URL_FILE: 0o644}
     assert modes(tmp_path) == {}
 
@@ -60,10 +59,11 @@ async def test_a_second_node_waits_until_the_first_has_ended(tmp_path: Path, mon
     monkeypatch.setattr(url_file, "RETRY_DELAY", 0.01)
     second = UrlFile(tmp_path, SECOND)
     async with second.written():
-        await eventually_reads(tmp_path, SECOND)
-        async with UrlFile(tmp_path, FIRST).written():
-            await asyncio.sleep(0.1)
-            assert running_node_url(tmp_path) == SECOND
+        await wait_for_url(tmp_path, SECOND)
+        with capture_logs() as log:
+            async with UrlFile(tmp_path, FIRST).written():
+                await wait_until(lambda: any("another node uses the state folder" in line["event"] for line in log))
+                assert running_node_url(tmp_path) == SECOND
         assert running_node_url(tmp_path) == SECOND, "a node removes only its own file"
 
 
@@ -71,13 +71,13 @@ async def test_file_of_a_killed_node_is_ignored_and_replaced(tmp_path: Path) -> 
     (tmp_path / URL_FILE).write_text(f"{FIRST}\n")
     assert running_node_url(tmp_path) is None
     async with UrlFile(tmp_path, SECOND).written():
-        await eventually_reads(tmp_path, SECOND)
+        await wait_for_url(tmp_path, SECOND)
 
 
 async def test_file_stays_valid_during_a_hot_upgrade(tmp_path: Path) -> None:
     old = UrlFile(tmp_path, FIRST)
     async with old.written():
-        await eventually_reads(tmp_path, FIRST)
+        await wait_for_url(tmp_path, FIRST)
         assert old.lock is not None
         new = UrlFile(tmp_path, FIRST, os.dup(old.lock))  # as a process inherits it
     assert running_node_url(tmp_path) == FIRST

@@ -1,11 +1,12 @@
 """Damage in the file of an open store is found even if no query reads it."""
 
-import asyncio
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from tests.support import given
+from tests.support.waiting import wait_until
 from trunkline.errors import StoreUnreadable
 from trunkline.store import sqlite_damage
 from trunkline.store.document_codec import edit_of
@@ -34,20 +35,13 @@ async def test_an_open_store_reports_damage_that_no_query_meets(
     monkeypatch.setattr(sqlite_damage, "MIN_INTERVAL", 0.0)
     monkeypatch.setattr(sqlite_damage, "MAX_SHARE", 1.0)
     store = await filled(path := tmp_path / "store.sqlite")
-    for _ in range(5):
-        await store.check()
-        await asyncio.sleep(0.01)
+    find_damage = Mock(wraps=sqlite_damage.find_damage)
+    monkeypatch.setattr(sqlite_damage, "find_damage", find_damage)
+    await wait_until(store.check, lambda _: find_damage.call_count > 1)  # the first search has ended without damage
     damage(path)
     with pytest.raises(StoreUnreadable, match=r"is damaged: .*restore it from a backup"):
-        await checked_frequently(store)
+        await wait_until(store.check)  # which returns None until it raises
     await store.close()
-
-
-async def checked_frequently(store: SqliteStore) -> None:
-    async with asyncio.timeout(10):
-        while True:
-            await store.check()
-            await asyncio.sleep(0.01)
 
 
 async def test_a_file_that_cannot_be_opened_is_not_reported_as_damaged(tmp_path: Path) -> None:

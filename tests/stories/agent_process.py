@@ -13,7 +13,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from tests.support.processes import TIMEOUT, Node
+from tests.support.processes import Node
+from tests.support.waiting import TIMEOUT
 
 FROM = """
 import os, socket, uvloop

@@ -5,8 +5,9 @@ from collections.abc import Iterator
 import pytest
 
 from tests.support.ports import free_port
-from tests.support.processes import eventually, example, running_node, running_servers
+from tests.support.processes import example, running_node, running_servers
 from tests.support.tutorial import Tutorial
+from tests.support.waiting import eventually
 
 
 @pytest.fixture(scope="module")

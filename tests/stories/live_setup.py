@@ -11,7 +11,8 @@ from typing import Any
 import yaml
 
 from tests.support.ports import free_port
-from tests.support.processes import Node, Server, eventually, running_node
+from tests.support.processes import Node, Server, running_node
+from tests.support.waiting import eventually
 from trunkline.results.status import AddressStatus
 
 SERVERS = {"one": "127.4.0.1", "two": "127.4.0.2", "three": "127.4.0.3"}

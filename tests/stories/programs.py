@@ -13,7 +13,8 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Any
 
-from tests.support.processes import TIMEOUT, Node, environment, eventually
+from tests.support.processes import Node, environment
+from tests.support.waiting import TIMEOUT, eventually
 
 REPLACED = "answers; this one ends"
 """The message in which a process names its replacement."""

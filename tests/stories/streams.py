@@ -10,7 +10,8 @@ from contextlib import suppress
 import dns.edns
 import dns.message
 
-from tests.support.processes import TIMEOUT, Node, addresses_of, eventually
+from tests.support.processes import Node, addresses_of
+from tests.support.waiting import TIMEOUT, eventually
 
 AT_ONCE = 50
 """Limit of pending queries: far fewer than the smallest receive buffer holds."""

@@ -13,7 +13,8 @@ import pytest
 from tests.stories.agent_process import Agent, RefusingServer, running_agent
 from tests.support.given import address, domain, monitor, pool, records, zone
 from tests.support.ports import free_port
-from tests.support.processes import CLIENTS, GTM, Node, eventually, running_node
+from tests.support.processes import CLIENTS, GTM, Node, running_node
+from tests.support.waiting import eventually
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.checks import LocationStatus
 from trunkline.results.status import AddressStatus, TaskStatus

@@ -8,8 +8,9 @@ import signal
 
 import pytest
 
-from tests.support.processes import CLIENTS, GTM, MOBILE, PLAIN, TELECOM, UNICOM, AnswerMonitor, Server, eventually
+from tests.support.processes import CLIENTS, GTM, MOBILE, PLAIN, TELECOM, UNICOM, AnswerMonitor, Server
 from tests.support.tutorial import OWN, Tutorial, expected_answers
+from tests.support.waiting import eventually
 
 
 @pytest.mark.parametrize("how", ["pause", "kill"])

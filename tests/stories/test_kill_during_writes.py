@@ -9,7 +9,8 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
-from tests.support.processes import Node, eventually, running_node
+from tests.support.processes import Node, running_node
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.document import Document
 from trunkline.errors import TrunklineError

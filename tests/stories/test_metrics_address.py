@@ -8,7 +8,7 @@ import httpx
 
 from tests.stories.programs import running_program
 from tests.support.ports import free_port
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 
 
 def test_metrics_have_an_address_of_their_own_also_after_a_replacement(tmp_path: Path) -> None:

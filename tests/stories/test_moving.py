@@ -7,7 +7,8 @@ import pytest
 
 from tests.stories.old_provider import old_provider
 from tests.support.forked import run
-from tests.support.processes import TIMEOUT, environment, eventually, running_node
+from tests.support.processes import environment, running_node
+from tests.support.waiting import TIMEOUT, eventually
 
 EXPORTS = Path(__file__).parents[1] / "providers" / "exports"
 RECORDS = [EXPORTS / "alidns-records-1.json", EXPORTS / "alidns-records-2.json"]

@@ -20,7 +20,8 @@ import yaml
 from tests.stories.one_name import DOCUMENTS, NAME, SERVER, query
 from tests.stories.programs import Program, default_sighup, running_program
 from tests.stories.streams import Stream
-from tests.support.processes import TIMEOUT, addresses_of, eventually
+from tests.support.processes import addresses_of
+from tests.support.waiting import TIMEOUT, eventually
 
 OTHER = "other.example.com"
 NEW = "192.0.2.2"

@@ -13,16 +13,15 @@ from tests.support.processes import (
     GTM,
     MOBILE,
     TELECOM,
-    TIMEOUT,
     UNICOM,
     Node,
     Server,
-    eventually,
     example,
     running_node,
     running_servers,
 )
 from tests.support.tutorial import OWN, expected_answers
+from tests.support.waiting import TIMEOUT, eventually
 
 
 def previous_run(state: Path, port: int, **replacements: str) -> None:

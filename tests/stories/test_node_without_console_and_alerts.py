@@ -8,7 +8,8 @@ import sys
 from pathlib import Path
 
 from tests.stories.programs import running_program
-from tests.support.processes import environment, eventually
+from tests.support.processes import environment
+from tests.support.waiting import eventually
 
 MISSING = """
 import sys

@@ -11,7 +11,8 @@ import dns.message
 import dns.query
 import pytest
 
-from tests.support.processes import TIMEOUT, Node, eventually, running_node
+from tests.support.processes import Node, running_node
+from tests.support.waiting import TIMEOUT, eventually
 
 pytestmark = pytest.mark.skipif(not shutil.which("nsupdate"), reason="needs nsupdate: `make tools` installs it")
 

@@ -13,7 +13,7 @@ import pytest
 
 from tests.stories.as_nobody import NOBODY, command, threads_run_as_nobody
 from tests.stories.programs import Program, running_program
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 
 HOST = "127.0.0.153"
 

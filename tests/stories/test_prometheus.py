@@ -15,7 +15,8 @@ import pytest
 
 from tests.support.given import address, domain, override, pool, zone
 from tests.support.ports import free_port
-from tests.support.processes import CLIENTS, Node, eventually, running_node
+from tests.support.processes import CLIENTS, Node, running_node
+from tests.support.waiting import eventually
 
 MONITORING = Path(__file__).parents[2] / "packaging" / "monitoring"
 

@@ -6,7 +6,8 @@ import signal
 from pathlib import Path
 
 from tests.support.ports import free_port
-from tests.support.processes import CLIENTS, MOBILE, UNICOM, Node, eventually, example, running_node, running_servers
+from tests.support.processes import CLIENTS, MOBILE, UNICOM, Node, example, running_node, running_servers
+from tests.support.waiting import eventually
 
 
 def test_planned_switch_then_a_dead_primary_that_comes_back(tmp_path: Path) -> None:

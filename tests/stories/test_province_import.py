@@ -11,8 +11,9 @@ import pytest
 from tests.stories.streams import Stream
 from tests.support.given import addresses, domain, pool, records, zone
 from tests.support.ports import free_port
-from tests.support.processes import Node, eventually, running_node
+from tests.support.processes import Node, running_node
 from tests.support.real_files import ip2region
+from tests.support.waiting import eventually
 
 NAME = "www.example.com"
 GUANGDONG = "192.0.2.1"

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.processes import CLIENTS, Node, eventually, running_node
+from tests.support.processes import CLIENTS, Node, running_node
+from tests.support.waiting import eventually
 
 DOCUMENTS = """
 zones: [{name: example.com, records: [{name: "@", type: NS, data: [ns1]}, {name: ns1, type: A, data: [192.0.2.53]}]}]

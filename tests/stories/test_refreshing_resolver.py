@@ -12,7 +12,8 @@ import pytest
 
 from tests.support import given
 from tests.support.ports import free_port
-from tests.support.processes import CLIENTS, addresses_of, eventually, running_node
+from tests.support.processes import CLIENTS, addresses_of, running_node
+from tests.support.waiting import eventually
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
 

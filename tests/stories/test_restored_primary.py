@@ -9,7 +9,8 @@ import pytest
 from tests.support import given
 from tests.support.forked import run
 from tests.support.ports import free_port
-from tests.support.processes import Node, environment, eventually, running_node
+from tests.support.processes import Node, environment, running_node
+from tests.support.waiting import eventually
 
 
 @pytest.mark.parametrize(("option", "kept"), [((), ["new.example", "old.example"]), (("--force",), ["old.example"])])

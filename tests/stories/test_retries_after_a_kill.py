@@ -10,7 +10,8 @@ import httpx
 import pytest
 
 from tests.support import given
-from tests.support.processes import TIMEOUT, Node, eventually, running_node
+from tests.support.processes import Node, running_node
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.client import ONCE, sections_of
 
 

@@ -14,7 +14,8 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.support.ports import free_port
-from tests.support.processes import CLIENTS, Node, Server, eventually, running_node
+from tests.support.processes import CLIENTS, Node, Server, running_node
+from tests.support.waiting import eventually
 from trunkline.cli.app import create_cli
 from trunkline.results.status import AddressStatus
 

@@ -10,8 +10,9 @@ import pytest
 from tests.support import given
 from tests.support.knot_process import KEY
 from tests.support.ports import free_port
-from tests.support.processes import eventually, running_node
+from tests.support.processes import running_node
 from tests.support.secondary_server import PROGRAMS, running_secondary
+from tests.support.waiting import eventually
 
 HOSTS = [given.records(f"host{number}", "A", "192.0.2.1") for number in range(2000)]
 SHOP = "shop.example.com"

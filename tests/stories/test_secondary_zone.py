@@ -9,7 +9,8 @@ from pathlib import Path
 
 from tests.support.knot_process import KEY, running_knot
 from tests.support.ports import free_port
-from tests.support.processes import eventually, running_node
+from tests.support.processes import running_node
+from tests.support.waiting import eventually
 from trunkline.control.secondary.fetch import AUTHOR
 from trunkline.control.secondary.follow import LONGEST
 from trunkline.documents.zones.zone import Zone

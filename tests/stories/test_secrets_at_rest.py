@@ -16,7 +16,8 @@ import pytest
 from tests.stories.programs import Program, running_program
 from tests.support.forked import run
 from tests.support.given import address, domain, monitor, pool, records, zone
-from tests.support.processes import TIMEOUT, environment, eventually
+from tests.support.processes import environment
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.client import Client
 from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.monitors.monitor import Location

@@ -11,8 +11,9 @@ from tests.support import given
 from tests.support.forked import run
 from tests.support.knot_process import KEY
 from tests.support.ports import free_port
-from tests.support.processes import Node, environment, eventually, running_node
+from tests.support.processes import Node, environment, running_node
 from tests.support.secondary_server import SecondaryServer, running_secondary
+from tests.support.waiting import eventually
 
 WWW = "www.example.com"
 FILE = """$TTL 300

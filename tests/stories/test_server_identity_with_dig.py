@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.processes import Node, eventually, running_node
+from tests.support.processes import Node, running_node
+from tests.support.waiting import eventually
 
 SETTINGS = """
 zones: [{name: example.com, records: [{name: "@", type: NS, data: [ns1]}, {name: ns1, type: A, data: [192.0.2.1]}]}]

@@ -18,11 +18,11 @@ from tests.support.processes import (
     UNICOM,
     Node,
     environment,
-    eventually,
     example,
     running_node,
     running_servers,
 )
+from tests.support.waiting import eventually
 from trunkline.results.status import AddressStatus
 
 

@@ -13,7 +13,8 @@ import dns.rdatatype
 import dns.rrset
 
 from tests.support.given import address, domain, pool, records, zone
-from tests.support.processes import Node, eventually, running_node
+from tests.support.processes import Node, running_node
+from tests.support.waiting import eventually
 
 SHOP = "shop.example"
 APEX = dns.name.from_text(SHOP)

@@ -12,17 +12,8 @@ from pathlib import Path
 
 from tests.stories.programs import running_program
 from tests.support.ports import free_port
-from tests.support.processes import (
-    CLIENTS,
-    MOBILE,
-    TELECOM,
-    UNICOM,
-    Node,
-    eventually,
-    example,
-    running_node,
-    running_servers,
-)
+from tests.support.processes import CLIENTS, MOBILE, TELECOM, UNICOM, Node, example, running_node, running_servers
+from tests.support.waiting import eventually
 
 SETTINGS = """
 contact_groups:

@@ -19,7 +19,8 @@ from tests.support.certificates import renew, tls_options
 from tests.support.forked import ForkedProcess
 from tests.support.given import address, monitor
 from tests.support.ports import free_port
-from tests.support.processes import eventually, running_node
+from tests.support.processes import running_node
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.client import Client
 from trunkline.documents.monitors.monitor import Location
 from trunkline.results.status import AddressStatus, TaskStatus
@@ -81,7 +82,7 @@ def running_agent(folder: Path, token: Path, url: str, other: str) -> Iterator[P
         yield log
     finally:
         agent.kill()
-        agent.wait(processes.TIMEOUT)
+        agent.wait(TIMEOUT)
 
 
 @contextmanager

@@ -8,7 +8,8 @@ from pathlib import Path
 from tests.support import given
 from tests.support.forked import run
 from tests.support.ports import free_port
-from tests.support.processes import Node, environment, eventually, running_node
+from tests.support.processes import Node, environment, running_node
+from tests.support.waiting import eventually
 
 
 def follow(http: int, token: Path) -> tuple[str, ...]:

@@ -24,7 +24,8 @@ from tests.stories.one_name import SERVER as ANSWER
 from tests.stories.programs import Program, running_program
 from tests.stories.streams import Stream
 from tests.support import through_xdp
-from tests.support.processes import TIMEOUT, environment, eventually
+from tests.support.processes import environment
+from tests.support.waiting import TIMEOUT, eventually
 
 pytestmark = pytest.mark.needs_root
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import shutil
 import subprocess
-import time
 from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -15,8 +14,7 @@ import httpx
 import pytest
 
 from tests.support.ports import free_port
-
-START_TIMEOUT = 60.0
+from tests.support.waiting import eventually
 
 
 @contextmanager
@@ -41,20 +39,17 @@ def running_etcd(folder: Path, port: int = 0, **more: str) -> Iterator[str]:
     folder.mkdir(exist_ok=True)
     with folder.with_suffix(".log").open("w") as log, subprocess.Popen(command, stdout=log, stderr=log) as process:
         try:
-            _wait(url, time.monotonic() + START_TIMEOUT)
+            eventually(lambda: _is_healthy(url))
             yield url
         finally:
             process.terminate()
 
 
-def _wait(url: str, until: float) -> None:
-    while True:
-        try:
-            if httpx.get(f"{url}/health").json()["health"] == "true":
-                return
-        except (httpx.HTTPError, ValueError):
-            assert time.monotonic() < until, "etcd does not start"
-        time.sleep(0.05)
+def _is_healthy(url: str) -> bool:
+    try:
+        return httpx.get(f"{url}/health").json()["health"] == "true"
+    except (httpx.HTTPError, ValueError):
+        return False
 
 
 class Operator:

@@ -14,6 +14,7 @@ import dns.message
 
 from tests.support import given
 from tests.support.memory_store import MemoryStore
+from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.diagnostics.explain import client_query, read_response
 from trunkline.documents.document import Document
 from trunkline.documents.monitors.monitor import Monitor
@@ -29,8 +30,7 @@ from trunkline.store.document_codec import edit_of
 
 UP = Observation(True, text("connected"))
 DOWN = Observation(False, text("refused"))
-TIMEOUT = 120.0
-"""Seconds that a test waits for an expected event."""
+
 
 MOBILE = "10.1.0.1"
 TELECOM = "10.2.0.1"
@@ -117,8 +117,7 @@ class FragileStore(MemoryStore):
         """The next node that opens it finds what was written."""
 
     async def wait_while_it_hangs(self) -> None:
-        while self.hangs:  # noqa: ASYNC110 - no event for it
-            await asyncio.sleep(0.005)
+        await wait_until(lambda: not self.hangs)
 
     def refuse_if_broken(self) -> None:
         if self.broken:
@@ -163,12 +162,10 @@ class NodeHarness:
 
     async def wait_until(self, condition: Callable[[], Any]) -> None:
         """Waits until the condition is true; fails after a timeout."""
-        async with asyncio.timeout(TIMEOUT):
-            while not condition():  # noqa: ASYNC110 - no event for it
-                await asyncio.sleep(0.005)
+        await wait_until(condition)
 
     async def first_checks(self) -> None:
-        await self.wait_until(lambda: self.node.ready and not self.node.stale)
+        await wait_until(lambda: self.node.ready and not self.node.stale)
 
     @asynccontextmanager
     async def running(self) -> AsyncIterator[NodeHarness]:

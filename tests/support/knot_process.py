@@ -5,7 +5,6 @@ from __future__ import annotations
 import shutil
 import signal
 import subprocess
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -16,8 +15,8 @@ import dns.query
 import pytest
 
 from tests.support.ports import free_port
+from tests.support.waiting import TIMEOUT, eventually
 
-TIMEOUT = 60.0
 SECRET = "bm90IGEgc2VjcmV0LCBqdXN0IGEgdGVzdA=="
 KEY = {"name": "transfer", "secret": SECRET}
 
@@ -84,7 +83,7 @@ class Knot:
         (self._folder / "example.com.zone").write_text(text)
         if self._process:
             self._process.send_signal(signal.SIGHUP)
-            self._wait()
+            self._wait_for_serial()
         return self._serial
 
     def restore(self, *records: str) -> None:
@@ -102,7 +101,7 @@ class Knot:
         with (self._folder / "log").open("a") as log:
             command = ["knotd", "--config", str(self._folder / "knot.conf")]
             self._process = subprocess.Popen(command, stdout=log, stderr=log)
-        self._wait()
+        self._wait_for_serial()
 
     def stop(self) -> None:
         """Returns when it has ended."""
@@ -111,18 +110,21 @@ class Knot:
             self._process.wait(TIMEOUT)
             self._process = None
 
-    def _wait(self) -> None:
-        until = time.monotonic() + TIMEOUT
+    def _served_serial(self) -> int | None:
+        """The serial of example.com; None while the server does not listen or has not loaded the zone."""
         query = dns.message.make_query("example.com", "SOA")
-        while True:
-            try:
-                response = dns.query.tcp(query, "127.0.0.1", port=self.port, timeout=5)
-                if response.answer and response.answer[0][0].serial == self._serial:
-                    return
-            except (OSError, EOFError, dns.exception.DNSException):
-                pass  # it does not listen yet
-            assert time.monotonic() < until, (self._folder / "log").read_text()
-            time.sleep(0.02)
+        try:
+            response = dns.query.tcp(query, "127.0.0.1", port=self.port, timeout=5)
+        except (OSError, EOFError, dns.exception.DNSException):
+            return None
+        return response.answer[0][0].serial if response.answer else None
+
+    def _wait_for_serial(self) -> None:
+        try:
+            eventually(self._served_serial, lambda serial: serial == self._serial)
+        except AssertionError as error:
+            error.add_note((self._folder / "log").read_text())
+            raise
 
 
 @contextmanager

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator
 
 from tests.support.in_process_node import NodeHarness
+from tests.support.waiting import wait_until
 from trunkline.control.line_table.jobs import start_with_file
 from trunkline.line_tables.jobs import Job, JobRequest
 
@@ -19,5 +20,5 @@ async def import_table(harness: NodeHarness, file: str = "list.txt", name: str =
 
 
 async def wait_for_end(harness: NodeHarness, under: Job) -> Job:
-    await harness.wait_until(lambda: harness.line_tables.jobs.find(under.id).state != "running")
+    await wait_until(lambda: harness.line_tables.jobs.find(under.id).state != "running")
     return harness.line_tables.jobs.find(under.id)

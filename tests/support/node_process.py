@@ -9,7 +9,7 @@ from pathlib import Path
 
 from tests.support import processes
 from tests.support.given import monitor
-from tests.support.processes import eventually
+from tests.support.waiting import eventually
 from trunkline.client import Client
 from trunkline.documents.document import Document
 

@@ -10,13 +10,12 @@ import socket
 import subprocess
 import sys
 import threading
-import time
 import urllib.error
 import urllib.request
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import IO, Any, TypeVar
+from typing import IO, Any
 
 import dns.edns
 import dns.exception
@@ -24,10 +23,9 @@ import dns.message
 import dns.query
 
 from tests.support.forked import ForkedProcess, run
+from tests.support.waiting import TIMEOUT, eventually
 from trunkline.client import Client
 from trunkline.demo import processes as demo
-
-T = TypeVar("T")
 
 EXAMPLE = Path(__file__).parents[2] / "examples" / "carrier-failover"
 SERVERS = {"mobile": "127.1.1.1", "telecom": "127.2.2.2", "unicom": "127.3.3.3"}
@@ -37,18 +35,6 @@ PLAIN = "127.9.9.9"
 
 CLIENTS = {"mobile": "221.130.33.52", "telecom": "202.96.128.86", "unicom": "123.123.123.123", "default": "8.8.8.8"}
 GTM = "gtm.example.com"
-
-TIMEOUT = 120.0
-"""Seconds until a test fails that waits for something; it takes much less on an idle machine."""
-
-
-def eventually(look: Callable[[], T], wanted: Callable[[T], bool] = bool) -> T:
-    """Repeats the check until its result is the expected one; fails with the last result."""
-    deadline = time.monotonic() + TIMEOUT
-    while not wanted(found := look()):
-        assert time.monotonic() < deadline, f"still {found!r} after {TIMEOUT:g} s"
-        time.sleep(0.02)
-    return found
 
 
 class Node:

@@ -15,8 +15,9 @@ import dns.message
 import dns.query
 import pytest
 
-from tests.support.knot_process import KEY, TIMEOUT
+from tests.support.knot_process import KEY
 from tests.support.secondary_programs import PROGRAMS, CopiedZone, Setup
+from tests.support.waiting import TIMEOUT
 
 
 class SecondaryServer:

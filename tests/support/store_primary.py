@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Callable
 from dataclasses import fields
 from pathlib import Path
 from typing import Any
 
+from tests.support.waiting import wait_until
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import StoreNotWritable, StoreUnreadable
 from trunkline.replication.etcd_log import EtcdLog
@@ -75,15 +75,18 @@ class StorePrimary:
         return self.store.roles.promotion
 
 
+async def present_problem(store: Store) -> str:
+    """Why the store takes no writes now; empty if it takes them."""
+    try:
+        await store.check()
+    except StoreNotWritable as error:
+        return str(error)
+    return ""
+
+
 async def problem(store: Store) -> str:
     """Why the store cannot be followed, once that is known."""
-    async with asyncio.timeout(20):
-        while True:
-            try:
-                await store.check()
-            except StoreNotWritable as error:
-                return str(error)
-            await asyncio.sleep(0.01)
+    return await wait_until(lambda: present_problem(store))
 
 
 async def follow(path: Path, source: Any) -> ReplicatedStore:

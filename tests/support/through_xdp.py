@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import socket
-import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache
@@ -12,6 +11,7 @@ import pytest
 import veth
 from veth import SERVER, Pair, veth_pair
 
+from tests.support.waiting import eventually
 from trunkline.engine import Engine
 from trunkline.serve.options import XdpMode
 from trunkline.serve.xdp import XdpInterfaces
@@ -61,7 +61,5 @@ def start(
 
 
 def wait_until_served(engine: Engine) -> None:
-    deadline = time.monotonic() + TIMEOUT
-    while engine.xdp_states()[0].queues < len(engine.xdp_sockets()[0].queues):
-        assert time.monotonic() < deadline, "the queues are not read"
-        time.sleep(0.001)
+    """Returns when the engine reads all queues of its interface."""
+    eventually(lambda: engine.xdp_states()[0].queues >= len(engine.xdp_sockets()[0].queues))

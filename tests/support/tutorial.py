@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from tests.support.processes import CLIENTS, MOBILE, SERVERS, TELECOM, UNICOM, Node, Server, eventually
+from tests.support.processes import CLIENTS, MOBILE, SERVERS, TELECOM, UNICOM, Node, Server
+from tests.support.waiting import eventually
 from trunkline.client.line_table import run_job
 from trunkline.documents.reading.read import read_texts
 from trunkline.results.line_table import JobStatus
