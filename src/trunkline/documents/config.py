@@ -167,6 +167,8 @@ class Config:
     location_documents = _of_kind(Location)
     nodes = _of_kind(node_documents.ClusterNode)
     """The nodes that share these documents, by location; empty if there is only one node."""
+    node_schemas = _of_kind(node_documents.NodeSchema)
+    """What the release of each node can read, by location."""
     active_members = _of_kind(node_documents.ActiveMember)
     """The members that answer now, of lists whose policy does not return to an earlier member when it recovers. By the
     owner of the list: `access_domain gtm.example.com/A`, or `pool Global`."""

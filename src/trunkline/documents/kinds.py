@@ -46,6 +46,7 @@ _MODELS: tuple[type[Document], ...] = (
     node_documents.KeptSerial,
     node_documents.SerialSkip,
     node_documents.ClusterNode,
+    node_documents.NodeSchema,
     node_documents.Promotion,
 )
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Annotated, ClassVar, Literal
+from collections.abc import Mapping
+from typing import Annotated, Any, ClassVar, Literal
 
 from pydantic import Field, StringConstraints
 
@@ -78,6 +79,19 @@ class ClusterNode(Document):
 
     url: str = Field("", description="where the other nodes reach its API; empty for one that follows another")
     joined: float = Field(description="when, in seconds since the epoch")
+
+
+class NodeSchema(Document):
+    """What the release of a node can read. It has the name of the node.
+
+    Every later release must be able to read this object, so it gets no new fields.
+    """
+
+    kind: ClassVar[str] = "node_schema"
+
+    digest: str = Field(description="identifies the rules and features; the status of the node has it too")
+    rules: Mapping[str, tuple[Mapping[str, Any], ...]] = Field(description="the values that each field accepts")
+    features: tuple[str, ...] = Field((), description="what the node understands in messages between nodes")
 
 
 class Promotion(Document):

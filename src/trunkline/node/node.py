@@ -26,9 +26,10 @@ from pathlib import Path
 from trunkline.alerts.attempt import Send, send
 from trunkline.alerts.compose import Situation
 from trunkline.alerts.delivery import Delivery
+from trunkline.documents.document import Document
 from trunkline.documents.staged import applies_later
 from trunkline.engine import Engine
-from trunkline.errors import NotFound, StoreUnreadable
+from trunkline.errors import NotFound, Problem, StoreUnreadable
 from trunkline.health.availability import tasks_of
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.observation import Report
@@ -111,6 +112,8 @@ class Node(NodeStatus):
         self.dns: tuple[tuple[str, int], ...] = ()
         self.known_addresses: Sequence[str] = ()
         self.writing = WriteLock(self.problems)
+        self.unreadable_by_others: Callable[[Iterable[Document]], Sequence[Problem]] = lambda documents: ()
+        """Finds what nodes of older releases could not read of these objects. Replication sets it."""
         self._answering = answering
         self._saved_last = False
         self._opened: Store | None = None

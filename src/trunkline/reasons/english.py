@@ -291,6 +291,13 @@ TEMPLATES: Mapping[str, str] = {
     "nodes_differ": "node {nodes:, } gives different answers from the same revision; see its log",
     "serials_differ": "node {nodes:, } runs an older release that answers with other zone serials than this node, so "
     "secondary servers may ignore its changes: upgrade it",
+    "needs_upgrade": "{cause} | upgrade all nodes first; if {name} is gone for good, run "
+    "`trunkline nodes remove {name}`",
+    "field_too_new": "this field is unknown to node {nodes:, }, which would stop following all changes",
+    "value_too_new": "the value[ {value}] is not accepted by node {nodes:, }, which would stop following all changes",
+    "kind_too_new": "the section {section} is unknown to node {nodes:, }, which would ignore this object",
+    "node_with_version": "{name} (older release {version})",
+    "node_not_heard": "{name} (no contact, so it may run an older release)",
     "nodes_lag": "node {nodes:, } does not use the newest revision; see its log",
     "revision_waits": "revision {revision} waits for the nodes that apply it first: {causes:, }",
     "first_node_behind": "{node} does not answer correctly from it[ ({cause})]",

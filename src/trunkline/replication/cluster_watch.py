@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Collection, Iterable, Sequence
+from contextlib import suppress
 
 from trunkline.errors import TrunklineError
 from trunkline.node.node import Node
@@ -57,9 +58,22 @@ class ClusterWatch:
         self._since: dict[tuple[str, str], float] = {}
         self._digests = RecentDigests(MAX_STATUS_AGE)
         node.share_alerts(members.is_alerting)
+        node.unreadable_by_others = members.schemas.unreadable_by_others
 
     async def run(self) -> None:
-        """Until cancelled."""
+        """Runs until cancelled."""
+        async with asyncio.TaskGroup() as group:
+            group.create_task(self._check_nodes())
+            group.create_task(self._announce_schema())
+
+    async def _announce_schema(self) -> None:
+        """A loop of its own, because a write may have to wait for a long time."""
+        while True:
+            with suppress(TrunklineError):  # the store reports that it takes no writes
+                await self._members.announce_schema()
+            await asyncio.sleep(INTERVAL)
+
+    async def _check_nodes(self) -> None:
         while True:
             if len(self._node.config.nodes) > 1:
                 await self._members.update_digest()

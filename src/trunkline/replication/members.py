@@ -11,14 +11,16 @@ from dataclasses import replace
 
 from trunkline import __version__
 from trunkline.control.tokens import local_name
-from trunkline.documents.node_documents import ClusterNode
+from trunkline.documents.node_documents import ClusterNode, NodeSchema
 from trunkline.documents.token import Token
 from trunkline.documents.zones.serial import has_raised_serials
 from trunkline.errors import Conflict, NotFound
 from trunkline.node.node import Node
 from trunkline.replication.digest import AnswersDigest
+from trunkline.replication.node_schemas import NodeSchemas
 from trunkline.replication.report_queue import ReportQueue
 from trunkline.replication.same_name import RunningProcesses, can_connect, refuses_connections
+from trunkline.replication.schema import own_schema
 from trunkline.results.nodes import Member, NodeRole, RolloutState
 from trunkline.snapshot.snapshot import Snapshot
 from trunkline.store.contract import Edit
@@ -84,6 +86,7 @@ class Members:
         self._processes = RunningProcesses()
         self._primaries = RunningProcesses()
         """Here a process is the name of a node."""
+        self.schemas = NodeSchemas(node)
 
     def note(self, sender: Member, others: Iterable[Member] = ()) -> None:
         """Stores the status of the sender and, if it is newer than what this node has, of the others it knows.
@@ -95,6 +98,7 @@ class Members:
             if one.name != self._node.place and contact >= self._last_contact.get(one.name, contact):
                 self._known[one.name] = one
                 self._last_contact[one.name] = contact
+                self.schemas.note(one, sender)
         for listener in self.listeners:
             listener()
 
@@ -151,6 +155,7 @@ class Members:
             is_held = staged.is_newest_late
             rollout = RolloutState.HELD if is_held else RolloutState.WAITING
             because = str(staged.reason_with_remedy if is_held else staged.reason)
+        is_alone = self.role is NodeRole.PRIMARY and len(node.config.nodes) < 2
         return Member(
             node.place,
             self.role,
@@ -173,6 +178,7 @@ class Members:
             asks_to_take_over=True,
             process=self.process,
             notified=self.notified,
+            schema_digest="" if is_alone else own_schema().digest,
         )
 
     def names_used_twice(self) -> tuple[str, ...]:
@@ -318,8 +324,21 @@ class Members:
         """Adds or updates nodes in the shared documents, so that their health reports count."""
         node = self._node
         async with node.writing:
-            if edits := [edit_of(one) for one in nodes if node.config.nodes.get(one.name) != one]:
+            changed = [entry for entry in nodes if node.config.nodes.get(entry.name) != entry]
+            announcements = [self.schemas.announcement(entry.name) for entry in changed]
+            edits = [edit_of(document) for document in (*changed, *announcements) if document]
+            if edits:
                 await node.write(edits, "a node joined", node.place)
+
+    async def announce_schema(self) -> None:
+        """Stores the schema of this node, if another release has stored a different one or none."""
+        node = self._node
+        if node.place not in node.config.nodes or node.place in self.names_used_twice():
+            return  # two nodes with one name would overwrite each other's schema forever
+        announcement = self.schemas.announcement(node.place)
+        if announcement:
+            async with node.writing:
+                await node.write([edit_of(announcement)], "a node was upgraded", node.place)
 
     async def remove(self, name: str, by: str) -> int:
         """Removes a node that has stopped, so that its location is not waited for; returns the revision.
@@ -332,6 +351,8 @@ class Members:
         await self._wait_until_stopped(name)
         async with node.writing:
             edits = [Edit(ClusterNode.kind, name, None)]
+            if name in node.config.node_schemas:
+                edits.append(Edit(NodeSchema.kind, name, None))
             if local_name(name) in node.config.tokens:
                 edits.append(Edit(Token.kind, local_name(name), None))
             revision = await node.write(edits, "the node is gone", by)
@@ -361,6 +382,7 @@ class Members:
         """Adds this node and one of its replicas to the documents, unless they are there. Of two replicas with the same
         name, the one that started last has its URL there: otherwise each message would be a write."""
         present = self._node.config.nodes
+        self.schemas.note(replica, replica)
         urls = {self._node.place: self.url, replica.name: replica.url}
         self._processes.note(replica.name, replica.process, time.monotonic())
         if replica.name in present and not self._processes.is_newest(replica.name, replica.process):

@@ -47,6 +47,7 @@ class Member:
     `asks_to_take_over`  whether it becomes the primary only when the former one confirms it
     `process`        a random text that differs between processes
     `notified`       secondary zones for which it got a NOTIFY, each with the time of the last one
+    `schema_digest`  equal for nodes that can read the same fields and values; empty if the node announces nothing
     """
 
     name: str
@@ -70,6 +71,7 @@ class Member:
     asks_to_take_over: bool = False
     process: str = ""
     notified: Mapping[str, float] = field(default_factory=dict)
+    schema_digest: str = ""
 
     @property
     def followed(self) -> int:

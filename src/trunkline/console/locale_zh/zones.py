@@ -56,6 +56,7 @@ WORDS = {
     # Secondary zones
     "Deletion in a zone": "区域内的删除",
     "Serial of a zone": "区域的序列号",
+    "Schema of a node": "节点支持的字段",
     "Skipped serials": "跳过的序列号",
     "Primary servers": "主服务器",
     "IP addresses, separated by commas. The records are then transferred from these servers.": "IP 地址，以逗号分隔。填写后，记录从这些服务器传送。",

@@ -13,6 +13,7 @@ MAX_LISTED = 4
 
 OTHER_KINDS: Mapping[str, str] = {
     "node": "Node",
+    "node_schema": "Schema of a node",
     "incumbent": "Active member",
     "ranking": "Fastest members",
     "found_lines": "Lines of a location",

@@ -1,0 +1,126 @@
+"""Which schema each node has, so that no write leaves a node of an older release unable to follow.
+
+A node announces its schema twice: as a NodeSchema object in the store, which is also known while the node cannot be
+reached, and as a digest in its status. A node whose status has no digest runs a release that announces nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from trunkline.documents.document import Document
+from trunkline.documents.kinds import SECTION_OF
+from trunkline.documents.node_documents import NodeSchema
+from trunkline.errors import Problem
+from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason
+from trunkline.replication.schema import (
+    LAST_UNANNOUNCED_VERSION,
+    OLDEST_VERSION,
+    Schema,
+    SchemaGap,
+    Unreadable,
+    own_schema,
+    released_schema,
+)
+from trunkline.results.nodes import Member
+from trunkline.store.document_codec import body_of
+
+
+class NodeSchemas:
+    """The schemas of the nodes that share their configuration with `node`."""
+
+    def __init__(self, node: Node) -> None:
+        self._node = node
+        self._versions: dict[str, str] = {}
+        self._digests: dict[str, str] = {}
+        """The digest in the last status of each node; empty for a release that announces nothing."""
+
+    def note(self, member: Member, sender: Member) -> None:
+        """Notes the status of a node. A sender that announces nothing drops the digests of the nodes it relays."""
+        self._versions[member.name] = member.version
+        if member is sender or sender.schema_digest:
+            self._digests[member.name] = member.schema_digest
+
+    def announcement(self, name: str) -> NodeSchema | None:
+        """The object to store for this node, or for a node with the same schema; None if there is nothing to store."""
+        schema = own_schema()
+        if name != self._node.place and self._digests.get(name) != schema.digest:
+            return None
+        stored = self._node.config.node_schemas.get(name)
+        if stored and stored.digest == schema.digest:
+            return None
+        return NodeSchema.model_validate(
+            {"name": name, "digest": schema.digest, "rules": schema.rules, "features": schema.features}
+        )
+
+    def all_support(self, feature: str) -> bool:
+        """Whether all other nodes have a feature, including the nodes that cannot be reached."""
+        return all(feature in schema.features for schema in self._differing_schemas().values())
+
+    def unreadable_by_others(self, documents: Iterable[Document]) -> Sequence[Problem]:
+        """What other nodes could not read if these objects were written. It may be called in a thread."""
+        gaps = {name: SchemaGap(own_schema(), schema) for name, schema in self._differing_schemas().items()}
+        if not gaps:
+            return ()
+        problems = []
+        for document in documents:
+            nodes_by_part: dict[Unreadable, list[str]] = {}
+            for name, gap in gaps.items():
+                for part in self._newly_unreadable(document, gap):
+                    nodes_by_part.setdefault(part, []).append(name)
+            for part, names in nodes_by_part.items():
+                reason = self._reason(document.kind, part, names)
+                problems.append(Problem(f"{document.kind} {document.key}", part.field, reason))
+        return problems
+
+    def _differing_schemas(self) -> Mapping[str, Schema]:
+        """The schemas that differ from that of this node, by the name of their node."""
+        config = self._node.config
+        schemas = {}
+        for name in sorted(config.nodes.keys() - {self._node.place}):
+            stored = config.node_schemas.get(name)
+            digest = self._digests.get(name, stored.digest if stored else "")
+            if digest == own_schema().digest:
+                continue
+            if digest and stored:
+                schemas[name] = Schema(stored.rules, stored.features)
+            else:
+                schemas[name] = self._unannounced_schema(name)
+        return schemas
+
+    def _unannounced_schema(self, name: str) -> Schema:
+        """A node whose version is not known may run the oldest release."""
+        is_oldest = self._versions.get(name, OLDEST_VERSION) == OLDEST_VERSION
+        return released_schema(OLDEST_VERSION if is_oldest else LAST_UNANNOUNCED_VERSION)
+
+    def _newly_unreadable(self, document: Document, gap: SchemaGap) -> Iterator[Unreadable]:
+        """Leaves out what the stored version has too: refusing that again would help no node."""
+        if not gap.concerns(document.kind):
+            return
+        stored = self._node.config.documents.get((document.kind, document.key))
+        for part in _unreadable_parts(document, gap):
+            if stored is None or part not in _unreadable_parts(stored, gap):
+                yield part
+
+    def _reason(self, kind: str, part: Unreadable, names: Sequence[str]) -> Reason:
+        nodes = tuple(map(self._described, names))
+        if part.value is not None:
+            cause = Reason("value_too_new", nodes=nodes, value=part.value or None)
+        elif part.field:
+            cause = Reason("field_too_new", nodes=nodes)
+        else:
+            cause = Reason("kind_too_new", nodes=nodes, section=SECTION_OF[kind])
+        return Reason("needs_upgrade", cause=cause, name=names[0])
+
+    def _described(self, name: str) -> Reason:
+        if name in self._versions:
+            return Reason("node_with_version", name=name, version=self._versions[name])
+        return Reason("node_not_heard", name=name)
+
+
+def _unreadable_parts(document: Document, gap: SchemaGap) -> list[Unreadable]:
+    """An older node skips objects of unknown kinds. That is a problem only for the kinds that operators write."""
+    parts = gap.unreadable_parts(document.kind, body_of(document))
+    is_internal = document.kind not in SECTION_OF
+    return [part for part in parts if not (is_internal and part == Unreadable(""))]
