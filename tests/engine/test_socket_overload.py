@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 import socket
 
@@ -10,8 +11,8 @@ import dns.message
 from tests.support.hosting import answer, change, client_table, group, steered, zone
 from tests.support.waiting import eventually
 from trunkline.engine import Counters, Engine
-from trunkline.node.overload import LostQueryWatch
-from trunkline.node.problems import Problems
+from trunkline.node.loops.loop import Now
+from trunkline.node.loops.overload import LostQueryWatch, lost_queries
 
 ZONE = zone("example.com", "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300")
 WWW = steered("www.example.com", answer(group("192.0.2.1")), plan=(0,))
@@ -50,11 +51,9 @@ def test_after_an_overflow_existing_names_are_answered_and_invented_ones_are_not
 
 
 def test_losses_that_continue_are_a_problem_until_they_have_ended(engine: Engine) -> None:
-    problems = Problems()
-    watch = LostQueryWatch(problems, engine)
-    assert watch.lost_queries() == 0
+    assert lost_queries(engine) == 0
     counters = answer_backlog(engine, rounds=1000)
-    assert watch.lost_queries() > counters.socket_overflowed > 0
+    assert lost_queries(engine) > counters.socket_overflowed > 0
     looks = [
         (0, 5, False),
         (2, 9, False),
@@ -64,6 +63,8 @@ def test_losses_that_continue_are_a_problem_until_they_have_ended(engine: Engine
         (37, 11, True),
         (38, 11, False),
     ]
-    for now, lost, is_problem in looks:
-        watch.update(lost, now)
-        assert bool(problems.present) == is_problem, now
+    counts = iter(lost for _, lost, _ in looks)
+    watch = LostQueryWatch(lambda: next(counts))
+    for now, _, is_problem in looks:
+        outcome = asyncio.run(watch.step(Now(now, now)))
+        assert bool(outcome.findings) == is_problem, now

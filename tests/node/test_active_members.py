@@ -8,7 +8,8 @@ from tests.support import given
 from tests.support.in_process_node import DOWN, UP, NodeHarness, web
 from tests.support.waiting import wait_until
 from trunkline.documents.document import Document
-from trunkline.node import own_changes, store_session
+from trunkline.node import store_session
+from trunkline.node.loops import writer
 from trunkline.runtime import supervise
 
 pytestmark = pytest.mark.anyio
@@ -72,7 +73,7 @@ async def test_active_member_chosen_during_a_store_failure_is_stored_afterwards(
     monkeypatch.setattr(store_session, "RETRY_DELAY", 0.05)
     monkeypatch.setattr(store_session, "CHECK_INTERVAL", 0.02)
     monkeypatch.setattr(store_session, "SILENCE_TIMEOUT", 0.05)
-    monkeypatch.setattr(own_changes, "WRITE_TIMEOUT", 0.05)
+    monkeypatch.setattr(writer, "URGENT_WRITE_TIMEOUT", 0.05)
     monkeypatch.setattr(supervise, "WRITE_RETRY_DELAY", 0.05)
     harness = NodeHarness(tmp_path)
     await wait_until_all_up(harness)

@@ -16,7 +16,8 @@ from trunkline.documents.settings import Settings
 from trunkline.errors import CannotProbe
 from trunkline.health.health_state import HealthState
 from trunkline.health.observation import Report, Task
-from trunkline.node.blind_spot_watch import BlindSpotWatch
+from trunkline.node.loops.blind_spots import BlindSpotWatch
+from trunkline.node.loops.loop import Now
 from trunkline.node.problems import Problems
 from trunkline.probes.assignment import expected_of
 from trunkline.reasons.reason import Reason, text
@@ -47,7 +48,7 @@ class Watched:
         self.changes = []
         self.health.expect(expected_of(self.config, "here"), 0.0)
         self.problems = Problems(lambda problem, exists: self.changes.append((problem.code, exists)))
-        self.watch = BlindSpotWatch(self.problems, self.health, lambda: self.config, "here", lambda: has_local_fault)
+        self.watch = BlindSpotWatch(self.health, lambda: self.config, "here", lambda: has_local_fault)
 
     async def run(self, seconds, **results):
         """Each second, each location sends its results for left and right. Returns the problems after that."""
@@ -57,7 +58,8 @@ class Watched:
                 for address, sign in zip(("left", "right"), signs, strict=False):
                     result = replace(RESULTS[sign], task=Task(address, "web", 80), place=place, expires=self.now + 4)
                     self.health.add_reports([result], self.now)
-            await self.watch.update(self.now, self.now)
+            outcome = await self.watch.step(Now(self.now, self.now))
+            self.problems.replace(self.watch.name, outcome.findings)
         return {problem.code: problem.message for problem in self.problems.present}
 
 

@@ -3,7 +3,8 @@
 import pytest
 
 from trunkline.health.observation import Task
-from trunkline.node.check_problems import BEGINS, ENDS, CheckProblems, affected
+from trunkline.node.loops.check_problems import CLEAR_DELAY, REPORT_DELAY, CheckProblems, affected
+from trunkline.node.loops.loop import Now
 from trunkline.node.problems import NodeProblem, Problems
 from trunkline.probes.local_cause import LocalCause
 from trunkline.probes.scheduler import CheckScheduler
@@ -43,7 +44,8 @@ class Checks(CheckScheduler):
     endpoints = property(lambda self: ENDPOINTS)  # type: ignore[assignment]
 
 
-def test_repeated_shortage_is_one_problem() -> None:
+@pytest.mark.anyio
+async def test_repeated_shortage_is_one_problem() -> None:
     changes: list[tuple[str, bool]] = []
 
     def note(problem: NodeProblem, exists: bool) -> None:
@@ -51,21 +53,24 @@ def test_repeated_shortage_is_one_problem() -> None:
 
     checks = Checks()
     problems = Problems(note)
-    watched = CheckProblems(problems, checks, tuple)
+    watched = CheckProblems(checks, tuple)
     for second in range(60):
-        checks.now = {ONE: "file_descriptors"} if second == 3 or (10 <= second < 40 and second % int(ENDS)) else {}
-        watched.update(second)
-        assert bool(problems.present) == (11 + BEGINS <= second < 39 + ENDS)
+        checks.now = (
+            {ONE: "file_descriptors"} if second == 3 or (10 <= second < 40 and second % int(CLEAR_DELAY)) else {}
+        )
+        problems.replace(watched.name, (await watched.step(Now(0.0, second))).findings)
+        assert bool(problems.present) == (11 + REPORT_DELAY <= second < 39 + CLEAR_DELAY)
     assert changes == [("file_descriptors", True), ("file_descriptors", False)]
 
 
-def test_problem_text_names_cause_remedy_and_what_still_works() -> None:
+@pytest.mark.anyio
+async def test_problem_text_names_cause_remedy_and_what_still_works() -> None:
     checks = Checks()
     problems = Problems()
-    watched = CheckProblems(problems, checks, tuple)
+    watched = CheckProblems(checks, tuple)
     checks.now = {ONE: "file_descriptors", TWO: "file_descriptors"}
-    watched.update(0)
-    watched.update(BEGINS)
+    problems.replace(watched.name, (await watched.step(Now(0.0, 0))).findings)
+    problems.replace(watched.name, (await watched.step(Now(0.0, REPORT_DELAY))).findings)
     (problem,) = problems.present
     assert problem.message == (
         "health checks cannot run: this process has no free file descriptor: raise its limit (ulimit -n); "

@@ -19,7 +19,7 @@ from trunkline.control.logs import history
 from trunkline.documents.node_documents import CookieSecret
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotFound
-from trunkline.node.upkeep import COOKIES_LAST, SECRET_LASTS
+from trunkline.node.loops.cookie_secret import COOKIE_LIFETIME, SECRET_LIFETIME
 from trunkline.results.documents import RecordedChange
 
 pytestmark = pytest.mark.anyio
@@ -90,7 +90,7 @@ async def test_rotation_without_a_secret_is_refused(tmp_path: Path) -> None:
 
 async def test_old_secret_is_rotated_automatically(tmp_path: Path) -> None:
     harness = NodeHarness(tmp_path)
-    old = CookieSecret(present="ab" * 16, made=time.time() - SECRET_LASTS)
+    old = CookieSecret(present="ab" * 16, made=time.time() - SECRET_LIFETIME)
     await harness.put(old)
     async with healthy(harness):
         await wait_until(
@@ -100,7 +100,7 @@ async def test_old_secret_is_rotated_automatically(tmp_path: Path) -> None:
 
 async def test_previous_secret_is_deleted_when_its_cookies_have_expired(tmp_path: Path) -> None:
     harness = NodeHarness(tmp_path)
-    made = time.time() - COOKIES_LAST
+    made = time.time() - COOKIE_LIFETIME
     rolled = CookieSecret(present="ab" * 16, former="cd" * 16, made=made)
     await harness.put(rolled)
     async with healthy(harness):

@@ -21,7 +21,8 @@ from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import BrakeRelease, FoundLines
 from trunkline.documents.settings import AlertSettings, Brake, Settings
 from trunkline.errors import DocumentError
-from trunkline.node import by_line
+from trunkline.node.loops.location_lines import LocationLines
+from trunkline.node.loops.loop import Now
 from trunkline.results.checks import TaskState
 from trunkline.scenarios.presets import read_scenario
 from trunkline.steering.ranking import LASTING
@@ -151,7 +152,7 @@ async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has
 
 
 async def test_found_lines_follow_the_line_table_at_once_and_nodes_do_not_overwrite_each_other(tmp_path, monkeypatch):
-    monkeypatch.setattr(by_line, "INTERVAL", 0.01)
+    monkeypatch.setattr(LocationLines, "interval", 0.01)
     harness = await started(tmp_path, Location(name="m"), Location(name="t"))
     node = harness.node
 
@@ -182,7 +183,7 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
         unranked = "not ordered by time yet, first available: Left (10 ms from telecom) → left"
         assert explain(harness.node, ONE, TELECOM).because == unranked
         await wait_until(lambda: harness.node.published.availability.addresses["right"].because == "seen")
-        await harness.node.rankings.update(0)
+        await harness.node.loops.step(harness.node.rankings, Now(time.time(), 0))
         await wait_until(lambda: harness.node.compiled_config.rankings)
         found = explain(harness.node, ONE, MOBILE)
         assert found.because.startswith("fastest from mobile: Right (50 ms from mobile)")
@@ -194,7 +195,7 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
 
 
 async def ranked(harness, now):
-    await harness.node.rankings.update(now)
+    await harness.node.loops.step(harness.node.rankings, Now(time.time(), now))
     assert await harness.node.wait_until_published(60)
 
 
@@ -273,12 +274,12 @@ async def test_fastest_does_not_leave_a_server_that_the_brake_holds(tmp_path):
         await harness.first_checks()
         for address, latency in (("left", 0.01), ("right", 0.05)):
             report(harness, address, PLACES, latency=latency)
-        await node.rankings.update(0)
+        await node.loops.step(node.rankings, Now(time.time(), 0))
         await wait_until(lambda: node.compiled_config.rankings)
         report(harness, "left", PLACES, TaskState.ALERT)
         await wait_until(lambda: node.publisher.held)
         for now in (0, LASTING):
-            await node.rankings.update(now)
+            await node.loops.step(node.rankings, Now(time.time(), now))
         assert {order.active for one in node.config.rankings.values() for order in one.orders} == {"Left"}
 
 

@@ -14,7 +14,7 @@ from trunkline.control.documents.apply import apply
 from trunkline.documents.document import Document
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotReady, SnapshotUnreadable
-from trunkline.node import own_changes as upkeep
+from trunkline.node.loops import active_members
 from trunkline.node.problems import NOT_COMPILED
 from trunkline.runtime import supervise
 from trunkline.snapshot import compile
@@ -59,7 +59,7 @@ async def test_internal_error_in_an_alert_loses_only_that_one(tmp_path: Path, mo
 
 
 async def test_internal_error_in_the_memory_changes_no_answer(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(upkeep, "documents_to_store", failing_once(upkeep.documents_to_store))
+    monkeypatch.setattr(active_members, "documents_to_store", failing_once(active_members.documents_to_store))
     async with healthy(NodeHarness(tmp_path)) as harness:
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: harness.query("one.example.com") == {"192.0.2.2"})

@@ -25,6 +25,7 @@ from trunkline.control.traffic import present_loads
 from trunkline.documents.document import Document
 from trunkline.errors import NotFound
 from trunkline.node import query_rates
+from trunkline.node.loops.loop import Now
 from trunkline.results.traffic import Load, Loads
 from trunkline.store.contract import ALERT
 
@@ -178,7 +179,7 @@ async def test_an_overloaded_survivor_is_a_problem_and_is_named_in_the_alert_of_
 
         async def problems(rates: Mapping[str, int]) -> list[str]:
             clients.minute(rates)
-            await clients.node.overload.update()
+            await clients.node.loops.step(clients.node.overload, Now(0.0, 0.0))
             return [problem.reason.parts[0] for problem in clients.node.problems.present if problem.code == "overload"]
 
         assert await problems({TELECOM: 4, ABROAD: 1}) == []

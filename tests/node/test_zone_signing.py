@@ -19,7 +19,7 @@ from trunkline.control.logs import history
 from trunkline.documents.zones.keys import ZoneKeys, ds_text
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError
-from trunkline.node.upkeep import new_key
+from trunkline.node.loops.signing_keys import new_key
 from trunkline.results.documents import RecordedChange
 from trunkline.results.security import Retired
 

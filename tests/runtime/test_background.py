@@ -22,8 +22,8 @@ async def test_background_work_runs_after_all_operations_and_one_after_the_other
 
 
 async def test_it_does_not_wait_for_ever(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(background, "LONGEST_WAIT", 0.0)
-    monkeypatch.setattr(background, "LONGEST_TURN", 0.0)
+    monkeypatch.setattr(background, "MAX_WAIT_FOR_OPERATIONS", 0.0)
+    monkeypatch.setattr(background, "MAX_WAIT_FOR_TURN", 0.0)
     hanging = asyncio.Event()
 
     async def hang() -> None:

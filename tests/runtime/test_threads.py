@@ -8,7 +8,7 @@ import threading
 
 import pytest
 
-from trunkline.runtime.threads import LOWEST, in_daemon_thread, yield_to_other_threads
+from trunkline.runtime.threads import LOWEST_PRIORITY, in_daemon_thread, yield_to_other_threads
 
 pytestmark = pytest.mark.anyio
 
@@ -72,7 +72,7 @@ async def test_call_that_ends_after_its_loop_is_ignored(monkeypatch: pytest.Monk
 def test_process_ends_while_a_call_hangs() -> None:
     script = """
 import asyncio, threading
-from trunkline.runtime.threads import LOWEST, in_daemon_thread, yield_to_other_threads
+from trunkline.runtime.threads import LOWEST_PRIORITY, in_daemon_thread, yield_to_other_threads
 async def main():
     in_daemon_thread(threading.Event().wait, 600)
 asyncio.run(main())
@@ -86,5 +86,5 @@ async def test_only_the_thread_that_yields_gets_the_lowest_priority() -> None:
         return os.getpriority(os.PRIO_PROCESS, threading.get_native_id())
 
     before = own()
-    assert await in_daemon_thread(lambda: (yield_to_other_threads(), own())) == (None, LOWEST)
+    assert await in_daemon_thread(lambda: (yield_to_other_threads(), own())) == (None, LOWEST_PRIORITY)
     assert own() == before

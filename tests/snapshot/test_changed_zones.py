@@ -17,7 +17,7 @@ from trunkline.documents.zones.records import read_dynamic_set
 from trunkline.documents.zones.secondary_zone import with_dynamic_sets, with_records, with_stored_records
 from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.engine import Engine
-from trunkline.node.upkeep import new_key
+from trunkline.node.loops.signing_keys import new_key
 from trunkline.snapshot import zone as compiling
 from trunkline.snapshot.format import encode, whole
 from trunkline.snapshot.snapshot import Snapshot, difference

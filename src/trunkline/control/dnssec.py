@@ -15,8 +15,8 @@ from trunkline.documents.zones.keys import ZoneKeys, ds_text
 from trunkline.documents.zones.signing_schedule import ds_from, longest_ttl
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError, Problem
+from trunkline.node.loops.signing_keys import new_key
 from trunkline.node.node import Node
-from trunkline.node.upkeep import new_key
 from trunkline.reasons.reason import Reason
 from trunkline.results.security import KeyStatus, Retired, ZoneSigningStatus
 from trunkline.runtime.threads import off_loop

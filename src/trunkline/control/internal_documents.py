@@ -11,8 +11,8 @@ from trunkline.documents.config import Config
 from trunkline.documents.node_documents import BrakeRelease, CookieSecret
 from trunkline.documents.token import Token
 from trunkline.errors import NotFound
+from trunkline.node.loops.cookie_secret import new_cookie_secret
 from trunkline.node.node import Node
-from trunkline.node.upkeep import new_cookie_secret
 from trunkline.results.security import CookieStatus
 from trunkline.store.contract import Edit, IdempotencyKey, Store
 from trunkline.store.document_codec import edit_of

@@ -48,7 +48,7 @@ class HealthChecks:
         self.scheduler = CheckScheduler(prober, place, self._take_own, at_once=at_once)
         self.listeners: list[Callable[[Collection[Report]], None]] = []
         self._reported = reported
-        self._place = place
+        self.location = place
         self._clock = time.time() - time.monotonic()
         self._earlier: tuple[Report, ...] = ()
         self._assigned: Config | None = None
@@ -68,14 +68,14 @@ class HealthChecks:
     def assign(self, config: Config) -> None:
         """Updates the checks to these documents, and removes the reports on tasks that no longer exist."""
         if config is not self._assigned:
-            self._use(config, _compare(self._assigned, config, self._place))
+            self._use(config, _compare(self._assigned, config, self.location))
 
     async def follow(self, config: Config) -> None:
         """As `assign`, but compares many documents in a thread. Not for several callers at once."""
         if (before := self._assigned) is None:
             self.assign(config)
         elif config is not before:
-            compared = await off_loop(lambda: _compare(before, config, self._place), count_changes(before, config))
+            compared = await off_loop(lambda: _compare(before, config, self.location), count_changes(before, config))
             self._use(config, compared)
 
     def _use(self, config: Config, tasks: _ChangedTasks) -> None:
@@ -114,7 +114,7 @@ class HealthChecks:
         endpoints = {task: address.endpoint for address in known for task in tasks_of(address, config)}
         found = {about: self.scheduler.tally_of(*about) for about in endpoints.items()}
         return {about: one for about, one in found.items() if one}, self.health.reports_of_others(
-            self._place, endpoints
+            self.location, endpoints
         )
 
     async def _take_own(self, report: Report) -> None:

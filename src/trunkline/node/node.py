@@ -1,8 +1,9 @@
 """A running node: documents and health reports in, snapshots out to the engine.
 
     store ──► StoreSession ──► config ───┐
-                                         ├──► PublishLoop ──► engine, and the snapshot on disk
-    checks, agents ──► reports ──► verdicts
+      ▲                                  ├──► PublishLoop ──► engine, and the snapshot on disk
+      │    checks, agents ──► verdicts ──┘         │
+      └───────────── loops that derive state ◄─────┘
 
 A report has the result of health checks at one location. A verdict combines the reports of all locations.
 
@@ -18,47 +19,55 @@ from __future__ import annotations
 import asyncio
 import platform
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence, Set
 from contextlib import asynccontextmanager
-from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from trunkline.alerts.attempt import Send, send
 from trunkline.alerts.compose import Situation
 from trunkline.alerts.delivery import Delivery
+from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.staged import applies_later
 from trunkline.engine import Engine
-from trunkline.errors import NotFound, Problem, StoreUnreadable
+from trunkline.errors import NotFound, NotReady, Problem, StoreUnreadable
 from trunkline.health.availability import tasks_of
 from trunkline.health.by_line import lines_of_location
 from trunkline.health.observation import Report
 from trunkline.line_tables.tables import LineTables
 from trunkline.lines.table import LineTable
-from trunkline.node.blind_spot_watch import BlindSpotWatch
-from trunkline.node.by_line import LocationLines, Rankings
 from trunkline.node.change_feed import ChangeFeed
-from trunkline.node.check_problems import CheckProblems
 from trunkline.node.documents_file import DOCUMENTS, DocumentsFile
 from trunkline.node.event_log import EventLog
 from trunkline.node.health_checks import HealthChecks
-from trunkline.node.node_status import NodeStatus
-from trunkline.node.overload import LostQueryWatch, OverloadWatch
-from trunkline.node.own_changes import OwnChanges
-from trunkline.node.problems import NodeProblem, Problems
-from trunkline.node.publish_loop import PublishLoop
-from trunkline.node.publisher import EngineUpdate, Publisher
+from trunkline.node.loops.active_members import ActiveMembers
+from trunkline.node.loops.blind_spots import BlindSpotWatch
+from trunkline.node.loops.check_problems import CheckProblems
+from trunkline.node.loops.cookie_secret import CookieRotation
+from trunkline.node.loops.location_lines import LocationLines
+from trunkline.node.loops.loop import Loop, Trigger
+from trunkline.node.loops.overload import LostQueryWatch, OverloadWatch, lost_queries
+from trunkline.node.loops.overrides import MaintenanceStarts, OverrideEnds
+from trunkline.node.loops.rankings import Rankings
+from trunkline.node.loops.retention import Retention
+from trunkline.node.loops.runner import LoopRunner
+from trunkline.node.loops.serials import SerialCorrections
+from trunkline.node.loops.signing_keys import SigningKeys
+from trunkline.node.loops.writer import DerivedWriter
+from trunkline.node.problems import NOT_PUBLISHED, ROLLOUT, NodeProblem, Problems
+from trunkline.node.publish_loop import Phase, PublishLoop
+from trunkline.node.publisher import EngineState, EngineUpdate, Publisher
 from trunkline.node.query_log import write_query_log
-from trunkline.node.saved_state import SavedState, TokenUses
+from trunkline.node.restart_state import RestartState
 from trunkline.node.series_recorder import SERIES, SeriesRecorder
 from trunkline.node.staged_documents import StagedDocuments
-from trunkline.node.state_file import HealthChange, StateFile
-from trunkline.node.store_session import StoreSession, config_reusing
-from trunkline.node.upkeep import Upkeep
+from trunkline.node.state_file import HealthChange
+from trunkline.node.store_session import SYSTEM_USER, StoreSession, config_reusing
 from trunkline.node.write_lock import WriteLock
 from trunkline.probes.prober import Prober
 from trunkline.probes.scheduler import AT_ONCE
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, several
 from trunkline.results.answers import Incident
 from trunkline.results.checks import TaskState
 from trunkline.results.logs import DeliveryResult
@@ -66,25 +75,16 @@ from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 from trunkline.snapshot.incidents import find_incidents
 from trunkline.snapshot.server_options import NO_IDENTITY, ServerIdentity
-from trunkline.snapshot.snapshot import Snapshot
-from trunkline.steering.brake import Frozen
-from trunkline.store.contract import Store
+from trunkline.store.contract import Edit, Store
 
 
-class Node(NodeStatus):
-    """Runs the loops of a node. Use it only in the event loop's thread.
-
-    `config` holds the newest documents, `publisher.compiled.config` those that the engine answers with. `because`
-    describes the state of the node; `status_changed` is set each time that this or `problems` changes. Hold the lock
-    `writing` to write documents.
-
-    known_addresses are those from which other name servers accept NOTIFY and zone transfers; empty: any.
+class Node:
+    """Connects the parts of a node and runs them. Use it only in the event loop's thread.
 
     saved        the file of the last snapshot; the node keeps its other files next to it
-    place        the name of this location
     takes_over   this process takes over from one that still answers, so it must not start without the store
     answering    the engine already answers with the last snapshot, which is current
-    is_restored  its store is from a backup
+    is_restored  the store comes from a backup
     """
 
     def __init__(
@@ -103,92 +103,143 @@ class Node(NodeStatus):
         is_restored: bool = False,
         send_alert: Send = send,
     ) -> None:
-        self.engine = engine
-        self.line_tables = line_tables
         self.place = place
-        self.send_alert = send_alert
-        self.problems = Problems(self._problem_changed)
-        self.publisher = Publisher(engine, line_tables.current.table, self._engine_updated, identity, self._record)
+        """The name of this node, which is also the name of its location."""
         self.dns: tuple[tuple[str, int], ...] = ()
+        """The addresses and ports at which the engine listens."""
         self.known_addresses: Sequence[str] = ()
-        self.writing = WriteLock(self.problems)
-        self.unreadable_by_others: Callable[[Iterable[Document]], Sequence[Problem]] = lambda documents: ()
-        """Finds what nodes of older releases could not read of these objects. Replication sets it."""
-        self._answering = answering
-        self._saved_last = False
-        self._opened: Store | None = None
-        self._newest = self.publisher.compiled.snapshot, SavedState(0, {})
+        """The addresses from which other name servers accept NOTIFY and transfer requests; empty: any."""
+        self.problems = Problems(self._problem_changed)
+        """What does not work now."""
+        self._changes = ChangeFeed()
+        """Wakes the tasks that wait for new documents, answers or problems."""
+
         self.documents = StoreSession(
             open_store, DocumentsFile(saved.with_name(DOCUMENTS), self.problems), self, self.problems
         )
-        self._state_file = StateFile(saved, self._state, lambda: not self.documents.is_used_elsewhere, self.problems)
-        self._checks = HealthChecks(prober, place, lambda: self._loop.report_came(), checks_at_once)
-        self.health = self._checks.health
-        self.scheduler = self._checks.scheduler
-        self.report_listeners = self._checks.listeners
-        self.recorder = SeriesRecorder(
-            engine,
-            lambda: self.publisher.published,
-            self.health.recent,
-            saved.with_name(SERIES),
-            lambda: not self.documents.is_used_elsewhere,
-        )
-        self.token_uses = TokenUses()
-        self._check_problems = CheckProblems(self.problems, self.scheduler)
-        self.blind_spots = BlindSpotWatch(
-            self.problems,
-            self.health,
-            lambda: self.publisher.compiled.config,
-            place,
-            self._check_problems.has_fault,
-            self._checks.now,
-        )
-        self.overload = OverloadWatch(self.problems, self.recorder.meter, lambda: self.publisher.published)
-        self._changes = ChangeFeed()
+        """The store and its newest documents."""
+        self.writing = WriteLock(self.problems)
+        """Hold this lock to write documents."""
+        self.unreadable_by_others: Callable[[Iterable[Document]], Sequence[Problem]] = lambda documents: ()
+        """Finds what nodes of older releases could not read of these objects. Replication sets it."""
         self.staged = StagedDocuments(place)
-        self._loop = PublishLoop(
+        """The documents that this node may answer with during a staged rollout."""
+        self._opened_store: Store | None = None
+        """The store from the moment it is open, before `documents` offers it."""
+
+        self._checks = HealthChecks(prober, place, self._report_received, checks_at_once)
+        self.health = self._checks.health
+        """The reports of all locations, and the verdicts that follow from them."""
+        self.scheduler = self._checks.scheduler
+        """Runs the health checks of this location."""
+        self.report_listeners = self._checks.listeners
+        """Functions that are called with new reports."""
+
+        self.engine = engine
+        """Answers the queries."""
+        self.line_tables = line_tables
+        """The line tables on disk."""
+        self.publisher = Publisher(engine, line_tables.current.table, self._engine_updated, identity, self._record)
+        """Compiles the answers and sends them to the engine."""
+        self._restart_state = RestartState(
+            saved, self.publisher, self._checks, line_tables, self.problems, self._owns_state_folder
+        )
+        """What the next process needs to continue."""
+        self.token_uses = self._restart_state.token_uses
+        """When each token was last used at this node."""
+        self._answers_from_start = answering
+        self._saved_at_close = False
+        """The state was saved when the store closed, and need not be saved again at the end."""
+        self._publishing = PublishLoop(
             self.publisher,
             self.staged,
             self._checks,
-            self._state_file,
+            self._restart_state.file,
             self.problems,
             self._changes,
             takes_over=takes_over,
         )
-        self.status_changed = self._loop.status_changed
+        """Decides when to publish."""
+        self.status_changed = self._publishing.status_changed
+        """Set each time that `reason` or `problems` changes."""
+        self.recorder = SeriesRecorder(
+            engine, self._engine_state, self.health.recent, saved.with_name(SERIES), self._owns_state_folder
+        )
+        """Samples the counters for charts and query rates."""
+
+        self.overload = OverloadWatch(self.recorder.meter, self._engine_state)
+        """Finds the addresses that get more queries than their capacity."""
+        self.location_lines = LocationLines(self.documents, self.publisher, place, lambda: self.dns)
+        """Finds the lines of locations from their addresses."""
+        self.rankings = Rankings(self.publisher, self.health)
+        """Orders the members of lists with the policy `fastest`."""
+        self._active_members = ActiveMembers(self.publisher)
+        self._serials = SerialCorrections(self.documents, lacks_writes=is_restored)
+        writer = DerivedWriter(self.documents, self.staged, self.writing, self.write)
+        self.loops = LoopRunner(writer.write, self.problems, self._checks.now)
+        """Runs the loops that derive state."""
+        self.loops.add(*self._all_loops())
+
+        self.send_alert = send_alert
+        """Sends one alert to one contact."""
         self._delivery = Delivery(self._note_delivered, send=send_alert)
+        """Sends alerts, and repeats failed attempts."""
         name = platform.node() if place == "here" else place
         situation = Situation(incidents=self._incidents, overloads=self.overload.overloads, is_reached=self._is_reached)
         self._event_log = EventLog(self._delivery, lambda: self.config, self.problems, node=name, situation=situation)
-        self._upkeep = Upkeep(self, lacks_writes=is_restored)
-        self._own_changes = OwnChanges(self)
-        self.location_lines = LocationLines(self, self._own_changes.store)
-        self.rankings = Rankings(self, self.health, self._own_changes.store)
-        self.documents.loops = self._event_log.keep, *self._upkeep.loops
+        """Turns changes of health, answers and problems into alerts and log entries."""
+        self.documents.tasks = self._event_log.keep, self._run_loops_with_store
+
+    def _all_loops(self) -> Sequence[Loop]:
+        """The loops that derive state. A new loop is added to this list."""
+        check_problems = CheckProblems(self.scheduler)
+        return (
+            self._active_members,
+            OverrideEnds(self.documents),
+            MaintenanceStarts(self.documents),
+            self.location_lines,
+            self.rankings,
+            SigningKeys(self.documents),
+            self._serials,
+            CookieRotation(self.documents),
+            Retention(self.documents),
+            check_problems,
+            BlindSpotWatch(self.health, lambda: self.publisher.compiled.config, self.place, check_problems.has_fault),
+            self.overload,
+            LostQueryWatch(partial(lost_queries, self.engine)),
+        )
 
     async def run(self) -> None:
         """Runs until cancelled. Raises StoreUnreadable if there is neither a store nor a saved state to start with."""
-        self._load_state()
+        self._restart_state.load(is_answering=self._answers_from_start)
+        if self._answers_from_start:
+            self._publishing.answer_from_disk()
+        services: dict[str, Callable[[], Awaitable[None]]] = {
+            "the loops that derive state": self.loops.run,
+            "the delivery of alerts": self._delivery.run,
+            "the query log": partial(write_query_log, self.engine),
+            "the saving of the state": self._restart_state.file.save_loop,
+            "the sampling for charts": self.recorder.run,
+            "the sampling of query rates": self.recorder.run_meter,
+        }
         async with self.scheduler.running():
-            background = [
-                asyncio.create_task(restart_on_error(loop, loop.__qualname__)) for loop in self._background_loops()
-            ]
-            publishing = asyncio.create_task(self._loop.run())
+            background = [asyncio.create_task(restart_on_error(run, name)) for name, run in services.items()]
+            publishing = asyncio.create_task(self._publishing.run())
             following = asyncio.create_task(self.documents.run())
             try:
                 await asyncio.wait({publishing, following}, return_when=asyncio.FIRST_COMPLETED)
             finally:
-                await _end(following)  # `publishing` still has to publish the last writes
-                await _end(publishing, *background)
-                if not (self._saved_last or self.documents.is_used_elsewhere):
-                    await self._state_file.flush()
+                await _cancel(following)  # `publishing` still has to publish the last writes
+                await _cancel(publishing, *background)
+                if self._owns_state_folder() and not self._saved_at_close:
+                    await self._restart_state.file.flush()
         for task in (publishing, following):
             if not task.cancelled():
                 task.result()
 
     @asynccontextmanager
     async def handing_over(self) -> AsyncIterator[None]:
-        """Saves the snapshot and closes the store for the time of the context, so that another process can use them.
+        """Saves the snapshot and closes the store until the context ends, so that another process can use them.
 
         The node continues to answer. Hold `writing` so that writes wait and are not refused.
         """
@@ -197,13 +248,13 @@ class Node(NodeStatus):
 
     async def use_table(self, table: LineTable) -> None:
         """Publishes another line table, and returns when it is in use. Raises NotReady before the first publication."""
-        await self._loop.use_table(table)
+        await self._publishing.use_table(table)
 
     def review_documents(self) -> None:
         """Publishes the newest documents if the nodes that have to apply them first have done so."""
         if self.staged.review():
             self._changes.notify_soon()
-            self._loop.wake()
+            self._publishing.wake()
 
     def take_reports(self, reports: Iterable[Report], *, pass_on: bool = True) -> None:
         """Adds reports of health checks at other locations. With `pass_on`, `report_listeners` receive them too."""
@@ -212,6 +263,145 @@ class Node(NodeStatus):
     def link_alerts_to(self, console_url: str) -> None:
         """Sets the URL of this node's console, for alerts while the settings have none."""
         self._event_log.alerts.console_url = console_url
+
+    # The state of the node
+
+    @property
+    def config(self) -> Config:
+        """The newest documents."""
+        return self.documents.config
+
+    @property
+    def applied(self) -> Config:
+        """The documents that this node may answer with: `config`, unless other nodes have to apply it first."""
+        return self.staged.config if self.staged.has_documents else self.config
+
+    @property
+    def must_wait(self) -> bool:
+        """Whether other nodes apply changes before this one."""
+        return self.staged.first_nodes is not None and applies_later(self.config, self.place)
+
+    @property
+    def store(self) -> Store:
+        """The open store; raises StoreUnreadable if there is none, or its documents have not been read yet."""
+        return self.documents.store
+
+    @property
+    def ready(self) -> bool:
+        """Whether the engine answers queries."""
+        return self._publishing.ready
+
+    @property
+    def stale(self) -> bool:
+        """Whether answers may use outdated documents or health."""
+        return self.ready and (self._publishing.phase is not Phase.CURRENT or self.documents.has_failed)
+
+    @property
+    def because(self) -> str:
+        """The state of the node as an English sentence."""
+        return str(self.reason)
+
+    @property
+    def reason(self) -> Reason:
+        """The state of the node: first how it answers, then its problems."""
+        problems = self.problems.present
+        reasons = [self._publishing.reason, self.documents.handover]
+        if not any(problem.code == ROLLOUT for problem in problems):
+            reasons.append(self.staged.reason)
+        reasons.extend(problem.reason for problem in problems)
+        return several([reason for reason in reasons if reason])
+
+    @property
+    def failure(self) -> Reason | None:
+        """The internal error that prevents this node from publishing its documents, line table or health."""
+        reasons = (problem.reason for problem in self.problems.present if problem.code == NOT_PUBLISHED)
+        return self._publishing.failure or next(reasons, None)
+
+    @property
+    def published(self) -> EngineState:
+        """What the engine answers with; raises NotReady before the first publication."""
+        if not self._publishing.published:
+            raise NotReady(self.because)
+        return self.publisher.published
+
+    @property
+    def table(self) -> LineTable:
+        """The line table in use, without custom lines."""
+        return self.publisher.table
+
+    @property
+    def compiled_config(self) -> Config:
+        """The documents that the engine answers with; raises NotReady before the first publication."""
+        return self.published.compiled.config
+
+    @property
+    def changes(self) -> int:
+        """How often documents or answers have changed."""
+        return self._changes.count
+
+    def changed_since(self, changes: int) -> Set[Key] | None:
+        """The addresses, pools and access domains whose status may have changed since then; None if all may have."""
+        return self._changes.since(changes)
+
+    @property
+    def asked_at(self) -> tuple[str, int]:
+        """The address and port at which this machine can query this node."""
+        host, port = self.dns[0]
+        return {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host, host), port
+
+    # Writing, and waiting for changes
+
+    async def write(self, edits: Sequence[Edit], reason: str, by: str = SYSTEM_USER) -> int:
+        """Writes documents that need no checks, and returns the revision when `config` has it. Hold `writing`."""
+        revision = await self.documents.write_unchecked(edits, reason, by)
+        await self.wait_for_revision(revision, published=False)
+        return revision
+
+    async def wait_for_revision(self, revision: int, *, published: bool = True, within: float = 30.0) -> bool:
+        """Waits until this node has that revision and, if `published`, answers with it.
+
+        Returns False after `within` seconds, or at once if other nodes have to apply the revision first.
+        """
+        if not published:
+            return await self._changes.until(lambda: self.config.revision >= revision, within)
+        await self._changes.until(lambda: self.answers_by(revision) or self.staged.keeps_waiting(revision), within)
+        return self.answers_by(revision)
+
+    async def wait_until_answered(self, revision: int, within: float) -> bool:
+        """Waits until this node answers with that revision, also while other nodes have to apply it first. Returns
+        False after `within` seconds."""
+        return await self._changes.until(lambda: self.answers_by(revision), within)
+
+    def answers_by(self, revision: int) -> bool:
+        """Whether this node answers with that revision. If it only changes overrides, publishing these is enough."""
+        if self.staged.is_urgent(revision):
+            return self.followed >= revision
+        return self.publisher.compiled.config.revision >= revision
+
+    @property
+    def followed(self) -> int:
+        """The newest revision whose overrides are published. Its other documents may not be published yet."""
+        return self._publishing.followed
+
+    async def wait_for_documents(self, since: Config, within: float) -> bool:
+        """Waits until `applied` is no longer `since`. Returns False after `within` seconds."""
+        return await self._changes.until(lambda: self.applied is not since, within)
+
+    async def wait_until_published(self, within: float) -> bool:
+        """Waits until the documents that are now in `applied` are published. Returns False after `within` seconds."""
+        wanted = self.applied
+        return await self._changes.until(lambda: self.publisher.compiled.config is wanted, within)
+
+    async def wait_for_change(self, since: int, within: float) -> bool:
+        """Waits until `changes` is no longer `since`. Returns False after `within` seconds."""
+        return await self._changes.until(lambda: self.changes != since, within)
+
+    async def notify_change(self, touched: Set[Key] | None = None) -> None:
+        """Notifies waiting clients of a change that was not a publication.
+
+        `touched` are the documents whose status may have changed; None if all may have.
+        """
+        await self._changes.notify(touched)
 
     # Called by replication
 
@@ -225,8 +415,8 @@ class Node(NodeStatus):
         self._event_log.alerts.is_sender = is_sender
 
     def share_clock(self, earliest: Callable[[], float | None]) -> None:
-        """See OverrideEnds."""
-        self._own_changes.override_ends.earliest = earliest
+        """Sets the function that returns the time at the node whose clock is furthest behind; see `Now.earliest`."""
+        self.loops.cluster.earliest_clock = earliest
 
     def release_alerts(self, after: float) -> None:
         """Sends the alerts that were left to another node, for events after its last alert."""
@@ -238,77 +428,59 @@ class Node(NodeStatus):
 
     def publish_all(self) -> None:
         """Replaces the whole content of the engine."""
-        self._loop.publish_all()
+        self._publishing.publish_all()
 
     # Called by StoreSession; see Follower
 
     @property
     def needs_store(self) -> bool:
-        """See PublishLoop.needs_store."""
-        return self._loop.needs_store
+        """Whether this process must not start without the store, because an old process still answers."""
+        return self._publishing.needs_store
 
     def can_answer_without_documents(self) -> bool:
         """Answers with the last snapshot, if there is one. Nothing is checked then."""
-        return self._loop.answer_from_disk()
+        return self._publishing.answer_from_disk()
 
     async def store_opened(self, store: Store) -> None:
-        """Answers with the last snapshot until the documents are read, unless the store has newer documents.
-
-        An older snapshot would undo writes that were acknowledged. It is still used if no state of the health checks
-        is saved, because nothing else can answer then.
-        """
-        state = self._state_file.state
-        self._saved_last = False
-        self._opened = store
-        current = await store.revision(), self._table_number()
-        self._upkeep.lacks_writes |= state is not None and state.revision > current[0]
-        if state is None or (self._state_file.is_current and (state.revision, state.table) == current):
-            self._loop.answer_from_disk()
+        """Answers with the last snapshot until the documents are read, unless the store has newer documents."""
+        self._saved_at_close = False
+        self._opened_store = store
+        revision = await store.revision()
+        saved = self._restart_state.file.state
+        if saved and saved.revision > revision:
+            self._serials.lacks_writes = True
+        if self._restart_state.is_snapshot_usable(revision):
+            self._publishing.answer_from_disk()
         if not self.ready:
-            self._loop.reason = Reason("store_being_read")
+            self._publishing.reason = Reason("store_being_read")
 
     async def documents_changed(self) -> None:
-        """See Follower."""
+        """Passes the newest documents on to the staged rollout, the loops and the publisher."""
         if not self.staged.has_documents and applies_later(self.config, self.place):
             await self._restore_answered_documents()
         await self.staged.announce(self.config)
         self.staged.take(self.config, self.documents.written)
         if not self.staged.has_documents:
-            self._loop.answer_from_disk()
+            self._publishing.answer_from_disk()
         await self._changes.notify()
-        self._own_changes.documents_changed()
-        self._upkeep.documents_changed()
-        self._loop.wake()
+        self._serials.note_documents(self.config)
+        self.loops.wake(Trigger.DOCUMENTS)
+        self._publishing.wake()
 
     async def before_close(self) -> None:
         """Publishes and saves all acknowledged writes, so that the next start can answer with them at once."""
-        await self._loop.finish()
-        if self._loop.published:
-            self._state_file.due.set()  # with the current state of the checks
-        await self._state_file.flush(always=True)
+        await self._publishing.finish()
+        if self._publishing.published:
+            self._restart_state.file.due.set()  # with the current state of the checks
+        await self._restart_state.file.flush(always=True)
         await self.recorder.save(always=True)
-        self._saved_last = True
+        self._saved_at_close = True
         self.status_changed.set()
-
-    # The state on disk
-
-    def _load_state(self) -> None:
-        """Reads the last snapshot and the state of the health checks. The engine begins to answer with it later, unless
-        it already does. What the brake held (the limit on how many answers may change at once) stays held."""
-        self._state_file.load(self.engine, is_loaded=self._answering)
-        if state := self._state_file.state:
-            self._checks.load(state.tallies, state.reports)
-            self.token_uses.load(state.token_uses)
-            self.publisher.hold(held := state.held)
-            if held:
-                log.warning(f"the brake holds as before: {held.reason}; `trunkline brake release` applies the changes")
-        if self._answering:
-            self._loop.answer_from_disk()
 
     async def _restore_answered_documents(self) -> None:
         """Reads the documents that the last process answered with: newer ones may have to wait for other nodes."""
-        state = self._state_file.state
-        store = self._opened
+        state = self._restart_state.file.state
+        store = self._opened_store
         if not (state and store and 0 < state.revision <= self.config.revision):
             return
         try:
@@ -318,38 +490,29 @@ class Node(NodeStatus):
             return
         self.staged.begin(await asyncio.to_thread(config_reusing, contents, self.config))
 
+    async def _run_loops_with_store(self, store: Store) -> None:
+        await self.loops.run(with_store=True)
+
+    # Called by the other parts
+
+    def _owns_state_folder(self) -> bool:
+        return not self.documents.is_used_elsewhere
+
+    def _engine_state(self) -> EngineState:
+        return self.publisher.published
+
+    def _report_received(self) -> None:
+        self._publishing.report_received()
+
     async def _record(self, change: HealthChange) -> None:
-        self._note_newest(change.after, change.held)  # a save before the publication must already contain it
-        await self._state_file.record(change, *self._checks.state_of(change.names))
-
-    def _note_newest(self, snapshot: Snapshot, held: Frozen | None) -> None:
-        """Sets the state to save from now on. It is a single value because a thread may read it at any time."""
-        self._newest = snapshot, SavedState(self.publisher.compiled.config.revision, {}, held=held)
-
-    def _state(self) -> tuple[Snapshot, SavedState]:
-        """The state to save; called in a thread."""
-        snapshot, state = self._newest
-        return snapshot, replace(
-            state,
-            tallies=self.scheduler.tallies,
-            reports=self.health.reports_of_others(self.place),
-            table=self._table_number(),
-            token_uses=self.token_uses.saved,
-        )
-
-    def _table_number(self) -> int | None:
-        """The number of the line table in use; None while `line_tables` does not have it as the current one yet."""
-        current = self.line_tables.current
-        return current.number if current.table is self.table else None
-
-    # Callbacks
+        await self._restart_state.record(change)
 
     def _engine_updated(self, update: EngineUpdate) -> None:
-        self._note_newest(self.publisher.compiled.snapshot, self.publisher.held)
-        self._state_file.due.set()
-        self._loop.touch(update)
+        self._restart_state.note_published()
+        self._publishing.touch(update)
         self._event_log.take(update)
-        self._own_changes.domains_recompiled(update.keys)
+        self._active_members.note_recompiled(update.keys)
+        self.loops.wake(Trigger.PUBLICATION)
 
     def _incidents(self) -> Sequence[Incident]:
         published = self.publisher.published
@@ -358,45 +521,25 @@ class Node(NodeStatus):
     def _is_reached(self, name: str, line: str) -> bool:
         """Whether a location on the line has a current, successful result for the address."""
         config = self.publisher.compiled.config
-        tasks = tasks_of(config.addresses[name], config) if name in config.addresses else ()
-        reports = (report for task in tasks for report, counts in self.health.reports_on(task, time.time()) if counts)
-        return any(
-            report.state is TaskState.OK and line in lines_of_location(report.place, config) for report in reports
-        )
+        if name not in config.addresses:
+            return False
+        for task in tasks_of(config.addresses[name], config):
+            for report, is_current in self.health.reports_on(task, time.time()):
+                if is_current and report.state is TaskState.OK and line in lines_of_location(report.place, config):
+                    return True
+        return False
 
-    async def _note_delivered(self, what: DeliveryResult) -> None:
-        self._event_log.delivered(what, time.time())
+    async def _note_delivered(self, result: DeliveryResult) -> None:
+        self._event_log.delivered(result, time.time())
 
     def _problem_changed(self, problem: NodeProblem, exists: bool) -> None:
         self._event_log.node_problem(problem, exists)
         self.status_changed.set()
         self._changes.notify_soon(frozenset())
 
-    def _background_loops(self) -> Sequence[Callable[[], Awaitable[None]]]:
-        """The loops that run next to publishing and the store."""
-        own = self._own_changes
-        return (
-            self._delivery.run,
-            self._check_problems.watch,
-            self.blind_spots.run,
-            self.overload.run,
-            LostQueryWatch(self.problems, self.engine).run,
-            self._log_queries,
-            self._state_file.save_loop,
-            self.recorder.run,
-            self.recorder.run_meter,
-            own.store_active_members,
-            own.end_overrides,
-            self.location_lines.run,
-            self.rankings.run,
-            own.start_maintenance,
-        )
 
-    async def _log_queries(self) -> None:
-        await write_query_log(self.engine)
-
-
-async def _end(*tasks: asyncio.Task[None]) -> None:
+async def _cancel(*tasks: asyncio.Task[None]) -> None:
+    """Cancels the tasks and waits until they have ended."""
     for task in tasks:
         task.cancel()
     await asyncio.wait(tasks)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 
 from trunkline.reasons.reason import Reason
@@ -15,14 +15,29 @@ NOT_PUBLISHED = "publishing"
 NOT_COMPILED = "compiling"
 """The code for zones and access domains that keep their former answers because of an internal error."""
 
-ROLLOUT, CLOCKS = "rollout", "clocks_differ"
-"""The codes for a staged rollout that is held, and for clocks that differ."""
+LOOP_FAILING = "loop_failing"
+"""The code for loops that derive state and fail again and again."""
 
-CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF = "cannot_check", "locations_silent", "locations_cut_off"
-"""The codes for checks that no location can run, locations without reports, and locations that reach no server."""
+ROLLOUT = "rollout"
+"""The code for a staged rollout that is held."""
 
-OVERLOAD, DNS_OVERLOAD = "overload", "dns_overload"
-"""The codes for addresses that get more queries than their capacity, and for more than this node can answer."""
+CLOCKS = "clocks_differ"
+"""The code for nodes whose clocks differ."""
+
+CANNOT_CHECK = "cannot_check"
+"""The code for checks that no location can run."""
+
+LOCATIONS_SILENT = "locations_silent"
+"""The code for locations without reports."""
+
+LOCATIONS_CUT_OFF = "locations_cut_off"
+"""The code for locations that reach no server."""
+
+OVERLOAD = "overload"
+"""The code for addresses that get more queries than their capacity."""
+
+DNS_OVERLOAD = "dns_overload"
+"""The code for more queries than this node can answer."""
 
 SHARED = frozenset({ROLLOUT, CLOCKS, CANNOT_CHECK, LOCATIONS_SILENT, LOCATIONS_CUT_OFF})
 """Several nodes have these problems at the same time, and one of them sends the alert."""
@@ -31,7 +46,7 @@ ALERT_DELAYS = {LOCATIONS_SILENT: 55.0}
 """Seconds for which these problems must last before an alert is sent. The restart of an agent takes less."""
 
 PRIMARY_GONE = frozenset({"node_silent", "node_unreachable"})
-"""Codes in the reason of a replica that cannot reach the primary. One node sends an alert that this is gone."""
+"""Codes in the reason of a replica that cannot reach the primary. One node sends the alert that the primary is gone."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,6 +66,15 @@ class NodeProblem:
         return str(self.reason)
 
 
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """A problem as a loop finds it. For `subjects`, see `Problems.note_about`."""
+
+    code: str
+    reason: Reason
+    subjects: Collection[str] = ()
+
+
 class Problems:
     """The current problems, one for each code. Use it only in the event loop's thread.
 
@@ -61,6 +85,7 @@ class Problems:
         self._changed = changed
         self._known: dict[str, NodeProblem] = {}
         self._subjects: dict[str, set[str]] = {}
+        self._codes_by_source: dict[str, set[str]] = {}
 
     @property
     def present(self) -> tuple[NodeProblem, ...]:
@@ -89,7 +114,7 @@ class Problems:
     def note_about(self, code: str, subjects: Collection[str], reason: Reason) -> None:
         """Reports a problem of some addresses or locations, or its end if there are none.
 
-        Each further subject is logged and causes an alert: a problem that operators put up with must not hide new ones.
+        Each further subject is logged and causes an alert: a problem that operators tolerate must not hide new ones.
         """
         if not subjects:
             self.clear(code)
@@ -100,6 +125,19 @@ class Problems:
         self.report(code, reason, log_update=has_spread)
         if has_spread:
             self._changed(self._known[code], True)
+
+    def replace(self, source: str, findings: Iterable[Finding]) -> None:
+        """Reports all current problems that a source knows, and ends the other problems that it had reported."""
+        codes = set()
+        for finding in findings:
+            codes.add(finding.code)
+            if finding.subjects:
+                self.note_about(finding.code, finding.subjects, finding.reason)
+            else:
+                self.report(finding.code, finding.reason)
+        for code in self._codes_by_source.get(source, set()) - codes:
+            self.clear(code)
+        self._codes_by_source[source] = codes
 
     def clear(self, code: str) -> None:
         """Removes a problem, if it exists."""

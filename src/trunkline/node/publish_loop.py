@@ -1,13 +1,11 @@
 """The loop that publishes the newest documents, line table and verdicts to the engine.
 
-    waiting for documents ──► first round of checks ──► publishing everything ──► answering ◄─────┐
-                                                              │       ▲               │           │
-                                                              ▼       │               ▼           │
-                                                       rejected: an internal error   publishing a change
+    WAITING ──► SAVED_SNAPSHOT ──► SAVED_HEALTH ──► CURRENT
+       └────────────────────────────────▲
 
-It waits neither for the store nor for the disk. Until it answers, the last snapshot does, if there is one. The first
-round ends when every monitored address has been checked once. With the saved state of an earlier process the loop does
-not wait for it, and uses the verdicts in that state until then.
+The loop waits neither for the store nor for the disk. The first round of checks ends when every monitored address has
+been checked once. With the saved state of an earlier process, the loop publishes before that, from the verdicts in that
+state. Otherwise it waits for the first round.
 
 Documents are already in the store when they are published. If an internal error ended the process, it would end again
 at each start. So the node rejects such documents, and keeps its earlier answers until they are corrected.
@@ -16,7 +14,9 @@ at each start. So the node rejects such documents, and keeps its earlier answers
 from __future__ import annotations
 
 import asyncio
+from enum import Enum, auto
 from itertools import islice
+from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
@@ -35,27 +35,54 @@ from trunkline.runtime.logs import log
 from trunkline.runtime.memory import ignore_present_objects
 from trunkline.runtime.supervise import uninterrupted
 
-LAST_PUBLICATION = 60.0
+FINAL_PUBLICATION_TIMEOUT = 60.0
 """Seconds that a stopping node waits until the last write is published."""
 
 MAX_TOUCHED = 1000
 """After a publication that concerns more documents, the status of every document counts as changed."""
 
-MAX_NAMED = 5
-"""Names of documents in a problem."""
+MAX_NAMED_DOCUMENTS = 5
+"""Documents that a problem names."""
 
 RETRY_DELAY = 1.0
 """Seconds until verdicts are published again after an internal error."""
 
 
+class Phase(Enum):
+    """What the engine answers from. A node never returns to an earlier phase."""
+
+    WAITING = auto()
+    """The engine does not answer yet."""
+    SAVED_SNAPSHOT = auto()
+    """The snapshot of an earlier process answers, until documents are published."""
+    SAVED_HEALTH = auto()
+    """Documents are published, with an earlier process's verdicts for the addresses that were not checked yet."""
+    CURRENT = auto()
+    """Documents are published, and the first round of checks is over."""
+
+
+class _Rejection(NamedTuple):
+    """Documents that an internal error prevents from being published."""
+
+    config: Config
+    error: str
+
+    @property
+    def reason(self) -> Reason:
+        return Reason("revision_unusable", revision=self.config.revision, error=self.error)
+
+
+class _TableRequest(NamedTuple):
+    """A line table to publish, and the future that its submitter waits for."""
+
+    table: LineTable
+    done: asyncio.Future[None]
+
+
 class PublishLoop:
     """Publishes documents, line tables and verdicts when there are new ones. Call `wake` for this.
 
-    ready               the engine answers queries
-    published           it answers from documents, and no longer only from the last snapshot
-    awaits_first_round  answers still use verdicts of an earlier process, because some addresses were not checked yet
-    reason              describes the state of the loop
-    takes_over          this process takes over from one that still answers, so it must not start without the store
+    With `takes_over`, this process replaces one that still answers, so it must not start without the store.
     """
 
     def __init__(
@@ -69,9 +96,7 @@ class PublishLoop:
         *,
         takes_over: bool,
     ) -> None:
-        self.ready = False
-        self.published = False
-        self.awaits_first_round = False
+        self.phase = Phase.WAITING
         self.status_changed = asyncio.Event()
         self.reason = Reason("store_not_open")
         self._publisher = publisher
@@ -81,16 +106,25 @@ class PublishLoop:
         self._problems = problems
         self._changes = changes
         self._takes_over = takes_over
-        self._ended = False
+        self._is_running = False
         self._work = asyncio.Event()
         self._touched: set[Key] | None = set()
-        self._rejected: Config | None = None
-        self._error = ""
+        self._rejection: _Rejection | None = None
         self._replace_all = True
         """The next update replaces the whole content of the engine, because that is unknown."""
         self._with_overrides = Config(), 0
         """Documents that were published with the overrides of a rejected revision, and that revision."""
-        self._table: tuple[LineTable, asyncio.Future[None]] | None = None
+        self._table_request: _TableRequest | None = None
+
+    @property
+    def ready(self) -> bool:
+        """Whether the engine answers queries."""
+        return self.phase is not Phase.WAITING
+
+    @property
+    def published(self) -> bool:
+        """Whether the engine answers from documents, and no longer only from the saved snapshot."""
+        return self.phase in (Phase.SAVED_HEALTH, Phase.CURRENT)
 
     @property
     def reason(self) -> Reason:
@@ -104,16 +138,16 @@ class PublishLoop:
 
     @property
     def failure(self) -> Reason | None:
-        """The internal error because of which the newest documents are not published."""
-        rejected = self._rejected
-        return Reason("revision_unusable", revision=rejected.revision, error=self._error) if rejected else None
+        """The internal error that prevents the newest documents from being published."""
+        return self._rejection.reason if self._rejection else None
 
     @property
     def followed(self) -> int:
         """The newest revision whose overrides are published. Its other documents may be delayed or rejected."""
         published = self._publisher.compiled.config
-        (with_overrides, revision) = self._with_overrides
-        return max(self._documents.followed_by(published), revision if published is with_overrides else 0)
+        followed = self._documents.followed_by(published)
+        with_overrides, rejected_revision = self._with_overrides
+        return max(followed, rejected_revision) if published is with_overrides else followed
 
     @property
     def needs_store(self) -> bool:
@@ -124,9 +158,9 @@ class PublishLoop:
         """Called when there are new documents or verdicts."""
         self._work.set()
 
-    def report_came(self) -> None:
+    def report_received(self) -> None:
         """Called after each report of a health check. Wakes the loop if the report may change anything."""
-        if self._checks.changed or not self.ready or self.awaits_first_round:
+        if self._checks.changed or self.phase in (Phase.WAITING, Phase.SAVED_HEALTH):
             self._work.set()
 
     def touch(self, update: EngineUpdate) -> None:
@@ -147,44 +181,49 @@ class PublishLoop:
         if not self.published:
             raise NotReady(str(self.reason))
         done = asyncio.get_running_loop().create_future()
-        self._table = table, done
+        self._table_request = _TableRequest(table, done)
         self._work.set()
         await done
 
     async def finish(self) -> None:
         """Returns when the last write is published or rejected."""
-        if self.published and not self._ended:
+        if self.published and self._is_running:
             self._work.set()
-            await self._changes.until(lambda: not self._awaits(self._documents.config), LAST_PUBLICATION)
+            await self._changes.until(lambda: not self._is_pending(self._documents.config), FINAL_PUBLICATION_TIMEOUT)
 
     def answer_from_disk(self) -> bool:
         """Answers with the last snapshot until documents are published. Returns False if there is none."""
-        if not self.ready and self._state_file.saved_at is not None:
+        if self.phase is Phase.WAITING and self._state_file.saved_at is not None:
             self._publisher.engine.start()
-            self.ready = True
+            self.phase = Phase.SAVED_SNAPSHOT
             self.reason = Reason("answering_snapshot", at=self._state_file.saved_at)
             log.info(str(self.reason))
         return self.ready
 
     async def run(self) -> None:
         """Publishes until cancelled. After an internal error it tries again, and the engine keeps its answers."""
-        while True:
-            try:
-                await self._publish()
-            except asyncio.CancelledError:
-                self._ended = True
-                raise
-            except Exception as error:
-                if self.needs_store:
-                    self._ended = True
-                    raise
-                self._replace_all = True
-                log.exception("internal error while publishing; what was published before still answers")
-                self._problems.report(NOT_PUBLISHED, Reason("not_published", error=repr(error)))
-            await asyncio.sleep(RETRY_DELAY)
+        self._is_running = True
+        try:
+            while True:
+                await self._publish_until_error()
+                await asyncio.sleep(RETRY_DELAY)
+        finally:
+            self._is_running = False
 
-    async def _publish(self) -> None:
-        """Publishes all documents, and then each change."""
+    async def _publish_until_error(self) -> None:
+        try:
+            await self._publish_everything()
+            while True:
+                await self._publish_next_change()
+        except Exception as error:
+            if self.needs_store:
+                raise
+            self._replace_all = True
+            log.exception("internal error while publishing; what was published before still answers")
+            self._problems.report(NOT_PUBLISHED, Reason("not_published", error=repr(error)))
+
+    async def _publish_everything(self) -> None:
+        """Waits for documents that can be published, publishes them, and starts the engine."""
         while not self._documents.has_documents:
             await self._next_work()
         if not self.published:
@@ -193,34 +232,38 @@ class PublishLoop:
                 await self._wait_for_first_round()
             self._checks.changed.clear()  # there were no answers yet, so nothing can change
         while not await self._publish_documents(self._documents.config):
-            while self._documents.config is self._rejected:
+            while self._is_rejected(self._documents.config):
                 await self._next_work()
             self._checks.assign(self._documents.config)
-        self._begin()
-        while True:
-            self._problems.clear(NOT_PUBLISHED)
-            self._check_first_round()
-            await self._notify_published()
-            if self._table is None:
-                await self._next_work()
-            await self._publish_table()
-            config = self._documents.config
-            if self._awaits(config):
-                await self._checks.follow(config)
-                with self._checks.scheduler.without_new_tasks():
-                    if not await self._publish_documents(config):
-                        await self._publish_overrides(config)
-                    await self._notify_published()  # writers wait for it, and the verdicts below may take as long again
-            if self._checks.changed or self._publisher.held:
-                await uninterrupted(
-                    self._publisher.publish_health(self._checks.health.verdicts, self._checks.take_changed())
-                )
-                self._state_file.urgent.set()
+        self._start_engine()
 
-    def _awaits(self, config: Config) -> bool:
+    async def _publish_next_change(self) -> None:
+        """Announces the last publication, waits for work, and publishes what is new."""
+        self._problems.clear(NOT_PUBLISHED)
+        self._check_first_round()
+        await self._notify_published()
+        if self._table_request is None:
+            await self._next_work()
+        await self._publish_table()
+        config = self._documents.config
+        if self._is_pending(config):
+            await self._checks.follow(config)
+            with self._checks.scheduler.without_new_tasks():
+                if not await self._publish_documents(config):
+                    await self._publish_overrides(config)
+                await self._notify_published()  # writers wait for it, and the verdicts below may take as long again
+        if self._checks.changed or self._publisher.held:
+            changed = self._checks.take_changed()
+            await uninterrupted(self._publisher.publish_health(self._checks.health.verdicts, changed))
+            self._state_file.urgent.set()
+
+    def _is_pending(self, config: Config) -> bool:
         """Whether these documents still have to be published."""
         is_published = config is self._publisher.compiled.config and not self._replace_all
-        return not is_published and config is not self._rejected
+        return not is_published and not self._is_rejected(config)
+
+    def _is_rejected(self, config: Config) -> bool:
+        return self._rejection is not None and self._rejection.config is config
 
     async def _publish_documents(self, config: Config) -> bool:
         """Publishes documents. After an internal error it returns False, and they are rejected until they change or
@@ -229,16 +272,15 @@ class PublishLoop:
             await self._send(config)
         except Exception as error:
             self._replace_all = True
-            self._rejected = config
-            self._error = str(error)
+            self._rejection = _Rejection(config, str(error))
             asyncio.get_running_loop().call_later(supervise.RESTART_DELAY, self._try_again)
             if self.needs_store:
                 raise
             self.answer_from_disk()
-            self.reason = Reason("revision_unusable", revision=config.revision, error=self._error)
+            self.reason = self._rejection.reason
             log.error(f"{self.reason}; change what was written last, or roll it back", exc_info=error)
             return False
-        self._rejected = None
+        self._rejection = None
         return True
 
     async def _publish_overrides(self, rejected: Config) -> None:
@@ -256,30 +298,30 @@ class PublishLoop:
         self._replace_all = False
 
     def _try_again(self) -> None:
-        self._rejected = None
+        self._rejection = None
         self._work.set()
 
     async def _publish_table(self) -> None:
         """Publishes the submitted line table, if there is one."""
-        if self._table is None:
+        if self._table_request is None:
             return
-        table, done = self._table
-        error: Exception | None = None
+        table, done = self._table_request
         try:
             await uninterrupted(self._publisher.publish_table(table))
-        except Exception as raised:
-            error = raised
+        except Exception as error:
             log.exception(
                 "the new line table cannot be used because of an internal error; the previous one stays in use"
             )
-        self._table = None
+            if not done.done():
+                done.set_exception(error)
+        self._table_request = None
         if not done.done():
-            done.set_exception(error) if error else done.set_result(None)
+            done.set_result(None)
 
     async def _wait_for_first_round(self) -> None:
         """Waits until every monitored address has been checked once, including those of new documents."""
         while pending := self._checks.health.pending:
-            if not self.ready:
+            if self.phase is Phase.WAITING:
                 self.reason = Reason("first_round", count=len(pending), task=str(next(iter(pending))))
             await self._next_work()
             self._checks.assign(self._documents.config)
@@ -289,12 +331,10 @@ class PublishLoop:
         self._work.clear()
 
     async def _notify_published(self) -> None:
-        pending = len(self._checks.health.pending) if self.awaits_first_round else 0
+        unchecked = len(self._checks.health.pending) if self.phase is Phase.SAVED_HEALTH else 0
         revision = self._publisher.compiled.config.revision
-        rejected = self._rejected
-        self.reason = Reason(
-            "answering", revision=revision, count=pending or None, rejected=rejected.revision if rejected else None
-        )
+        rejected = self._rejection.config.revision if self._rejection else None
+        self.reason = Reason("answering", revision=revision, count=unchecked or None, rejected=rejected)
         self._report_failures()
         self._state_file.due.set()
         touched = self._touched
@@ -307,7 +347,7 @@ class PublishLoop:
         failures = self._publisher.compiled.failures
         causes = [
             Reason("problem_of_record", place=Reason("document", kind=kind, name=name), problem=reason)
-            for (kind, name), reason in islice(failures.items(), MAX_NAMED)
+            for (kind, name), reason in islice(failures.items(), MAX_NAMED_DOCUMENTS)
         ]
         if causes:
             more = len(failures) - len(causes) or None
@@ -315,20 +355,19 @@ class PublishLoop:
         else:
             self._problems.clear(NOT_COMPILED)
 
-    def _begin(self) -> None:
+    def _start_engine(self) -> None:
         self._publisher.engine.start()
-        self.awaits_first_round = not self.published
-        self.ready = True
-        self.published = True
+        if not self.published:
+            self.phase = Phase.SAVED_HEALTH
         if self._checks.health.pending:
-            log.info(f"answering: {self._counted()}, by the health of before until the first round is over")
+            log.info(f"answering: {self._summary()}, using saved health results until the first round is over")
 
     def _check_first_round(self) -> None:
-        if self.awaits_first_round and not (self._checks.health.pending or self._checks.changed):
-            self.awaits_first_round = False
-            log.info(f"answering: {self._counted()}, every monitored address has had its first round")
+        if self.phase is Phase.SAVED_HEALTH and not (self._checks.health.pending or self._checks.changed):
+            self.phase = Phase.CURRENT
+            log.info(f"answering: {self._summary()}, every monitored address has had its first round")
 
-    def _counted(self) -> str:
+    def _summary(self) -> str:
         config = self._documents.config
         return (
             f"{len(config.zones)} zones, {len(config.access_domains)} access domains, {len(config.pools)} pools, "

@@ -46,8 +46,8 @@ CONFLICT_DELAY = 0.1
 SYSTEM_USER = "trunkline"
 """The author of changes that the node itself writes, as shown in the history."""
 
-MAX_FORMER = 10
-"""Earlier changes of the same document that are remembered while the store takes none."""
+MAX_SUPERSEDED_CHANGES = 10
+"""Earlier changes of the same document that are remembered while the store cannot be written."""
 
 PROBLEM = "store"
 
@@ -63,11 +63,11 @@ class Follower(Protocol):
 
     @property
     def needs_store(self) -> bool:
-        """Whether it must not start without a store."""
+        """Whether the node must not start without a store."""
         ...
 
     def can_answer_without_documents(self) -> bool:
-        """Whether it can answer queries although no documents are known."""
+        """Whether the node can answer queries although no documents are known."""
         ...
 
     async def store_opened(self, store: Store) -> None:
@@ -87,40 +87,41 @@ class Follower(Protocol):
 class _UnwrittenChange:
     """A change that is in effect on this node but not yet in the store.
 
-    `document` is None for a deletion. `replaces` is the revision at which the replaced document was written. `former`
-    are the changes that it takes the place of: the store may get these late, such as from a request without response.
+    `document` is None for a deletion. `replaces` is the revision at which the replaced document was written.
+    `superseded` are earlier changes of the document: they may reach the store late, as after a request that timed out.
     """
 
     document: Document | None
     replaces: Revision
-    former: tuple[Document | None, ...] = ()
+    superseded: tuple[Document | None, ...] = ()
 
     def edit(self, key: Key) -> Edit:
         """The edit for the store, which refuses it if the document has been written since."""
         return edit_of(self.document, self.replaces) if self.document else Edit(*key, None, self.replaces)
 
     def may_have_written(self, stored: StoredDocument | None) -> bool:
-        """Whether this or a former change has the result that is stored."""
-        body = stored.body if stored else None
-        return any((edit_of(one).body if one else None) == body for one in (self.document, *self.former))
+        """Whether this change or a superseded one has the result that is stored."""
+        stored_body = stored.body if stored else None
+        bodies = [edit_of(document).body if document else None for document in (self.document, *self.superseded)]
+        return stored_body in bodies
 
 
 class StoreSession:
-    """Keeps `config` up to date with the documents in the store.
-
-    `written` is the time of the last write, in seconds since the epoch; 0 if it is not known. `has_documents` is False
-    until documents have been read for the first time. `loops` are run while the store is open.
-    `is_used_elsewhere` is True while another process uses the state folder.
-    """
+    """Keeps `config` up to date with the documents in the store."""
 
     def __init__(
         self, open_store: Callable[[], Awaitable[Store]], saved: DocumentsFile, follower: Follower, problems: Problems
     ) -> None:
         self.config = Config()
-        self.written = 0.0
-        self.loops: Sequence[Callable[[Store], Awaitable[None]]] = ()
-        self.is_used_elsewhere = False
+        """The newest documents, with the changes that were made without the store."""
         self.has_documents = False
+        """Whether documents have been read, from the store or from their saved copy."""
+        self.written = 0.0
+        """The time of the last write, in seconds since the epoch; 0 if it is not known."""
+        self.tasks: Sequence[Callable[[Store], Awaitable[None]]] = ()
+        """What runs while the store is open. StoreUnreadable from one of them causes the store to be reopened."""
+        self.is_used_elsewhere = False
+        """Whether another process uses the state folder."""
         self._open_store = open_store
         self._saved = saved
         self._follower = follower
@@ -157,7 +158,7 @@ class StoreSession:
         return self._store is None and not isinstance(self._failure, HandoverRequested)
 
     def cause_of_delay(self) -> Reason:
-        """See Store.cause_of_delay."""
+        """What a write that takes long is waiting for."""
         return self._store.cause_of_delay() if self._store else reason_of(self._failure)
 
     async def run(self) -> None:
@@ -196,6 +197,10 @@ class StoreSession:
                 self._candidate = None
         return revision
 
+    async def write_unchecked(self, edits: Sequence[Edit], reason: str, by: str = SYSTEM_USER) -> Revision:
+        """Writes documents that the node has made itself, and that need no validation against the others."""
+        return await self.store.write(edits, by=by, why=reason, at=time.time())
+
     async def change_without_store(self, put: Iterable[Document], deleted: Iterable[Key]) -> None:
         """Changes documents while the store cannot be written.
 
@@ -203,19 +208,21 @@ class StoreSession:
         """
         put = tuple(put)
         deleted = tuple(deleted)
-        changes = {(document.kind, document.key): document for document in put} | dict.fromkeys(deleted)
+        changes: dict[Key, Document | None] = {(document.kind, document.key): document for document in put}
+        changes.update(dict.fromkeys(deleted))
         for key, document in changes.items():
-            earlier = self._unwritten.get(key)
-            replaces = earlier.replaces if earlier else self.config.revisions.get(key, 0)
-            former = (earlier.document, *earlier.former)[:MAX_FORMER] if earlier else ()
-            self._unwritten[key] = _UnwrittenChange(document, replaces, former)
+            if earlier := self._unwritten.get(key):
+                superseded = (earlier.document, *earlier.superseded)[:MAX_SUPERSEDED_CHANGES]
+                self._unwritten[key] = _UnwrittenChange(document, earlier.replaces, superseded)
+            else:
+                self._unwritten[key] = _UnwrittenChange(document, self.config.revisions.get(key, 0))
         self.config = self.config.changed(put, deleted, self.config.revision)
         self._has_new_changes.set()
         await self._follower.documents_changed()
 
     @asynccontextmanager
     async def released(self) -> AsyncIterator[None]:
-        """Closes the store for the time of the context, so that another process can open it."""
+        """Closes the store until the context ends, so that another process can open it."""
         self._handover.set()
         try:
             async with self._store_lock:
@@ -257,7 +264,7 @@ class StoreSession:
                 await store.close()
 
     async def _follow(self, store: Store) -> None:
-        """Reads the documents and runs all loops until one of them ends this with an exception."""
+        """Reads the documents, and runs all tasks until one of them raises an exception."""
         self.is_used_elsewhere = False
         await self._follower.store_opened(store)
         await self._adopt(await store.read())
@@ -266,8 +273,8 @@ class StoreSession:
             group.create_task(self._follow_documents(store))
             group.create_task(self._wait_for_handover())
             group.create_task(self._watch_store(store))
-            for loop in (self._write_changes, self._saved.follow, *self.loops):
-                group.create_task(restart_on_error(partial(loop, store), loop.__qualname__))
+            for task in (self._write_backlog, self._saved.follow, *self.tasks):
+                group.create_task(restart_on_error(partial(task, store), task.__qualname__))
 
     async def _follow_documents(self, store: Store) -> None:
         while True:
@@ -283,47 +290,49 @@ class StoreSession:
             await self._adopt(await store.read())
 
     async def _config_after(self, write: Write) -> Config:
-        """The documents after a write. In a thread if many changed or some must be parsed, which would delay running
+        """The documents after a write. Uses a thread if many changed or some must be parsed, which would delay running
         health checks."""
-        config = self.config
-        parsed = self._parsed
-        candidate = self._candidate
-        is_parsed = len(write.changes) <= MAX_OBJECTS_IN_LOOP and all(
-            (one.kind, one.key) in parsed for one in write.changes
-        )
-        return await off_loop(
-            lambda: config_after(config, write, parsed, candidate), 0 if is_parsed else MAX_OBJECTS_IN_LOOP + 1
-        )
+        compute = partial(config_after, self.config, write, self._parsed, self._candidate)
+        is_small = len(write.changes) <= MAX_OBJECTS_IN_LOOP
+        if is_small and all((change.kind, change.key) in self._parsed for change in write.changes):
+            return compute()
+        return await asyncio.to_thread(compute)
 
-    async def _write_changes(self, store: Store) -> None:
+    async def _write_backlog(self, store: Store) -> None:
         """Writes the changes that were made without the store."""
         while True:
             self._has_new_changes.clear()
-            if kinds := {kind for kind, _ in self._unwritten}:
+            kinds = {kind for kind, _ in self._unwritten}
+            if kinds:
                 contents = await store.read(*kinds)
                 if contents.revision >= self.config.revision:  # else the disk is full and lacks the newest
                     self._drop_outdated(contents)
             if changes := dict(self._unwritten):
                 edits = [change.edit(key) for key, change in changes.items()]
                 try:
-                    await store.write(edits, by=SYSTEM_USER, why="kept while the store took no writes", at=time.time())
+                    await self.write_unchecked(edits, "made while the store could not be written")
                 except Conflict:  # compare again, when the write of another node may have arrived
                     await asyncio.sleep(CONFLICT_DELAY)
                 else:
-                    stored = {(one.kind, one.key): one.revision for one in (await store.read(*kinds)).documents}
-                    self._unwritten = {  # what has been changed again meanwhile replaces what was written now
-                        key: replace(change, replaces=stored.get(key, 0)) if key in changes else change
-                        for key, change in self._unwritten.items()
-                        if changes.get(key) is not change
-                    }
+                    self._drop_written(changes, await store.read(*kinds))
             if not self._unwritten:
                 await self._has_new_changes.wait()
+
+    def _drop_written(self, written: Mapping[Key, _UnwrittenChange], contents: Contents) -> None:
+        """Drops changes that are stored now. A change that was made during the write replaces what was written."""
+        revisions = {(document.kind, document.key): document.revision for document in contents.documents}
+        for key in written.keys() & self._unwritten.keys():
+            change = self._unwritten[key]
+            if change is written[key]:
+                del self._unwritten[key]
+            else:
+                self._unwritten[key] = replace(change, replaces=revisions.get(key, 0))
 
     def _drop_outdated(self, contents: Contents) -> None:
         """Drops changes to documents that others have written since: what is in the store takes precedence."""
         if not self._unwritten:
             return
-        stored = {(one.kind, one.key): one for one in contents.documents}
+        stored = {(document.kind, document.key): document for document in contents.documents}
         current: dict[Key, _UnwrittenChange] = {}
         for key, change in self._unwritten.items():
             present = stored.get(key)
@@ -331,9 +340,8 @@ class StoreSession:
             if revision == change.replaces or change.may_have_written(present):
                 current[key] = replace(change, replaces=revision)
             else:
-                log.warning(
-                    f"dropped a change of {key[0]} {key[1]} made without the store: others have changed it since"
-                )
+                kind, name = key
+                log.warning(f"dropped a change of {kind} {name} made without the store: others have changed it since")
         self._unwritten = current
 
     async def _wait_for_handover(self) -> None:
@@ -382,7 +390,8 @@ class StoreSession:
             self._drop_outdated(contents)
             put = [change.document for change in self._unwritten.values() if change.document]
             deleted = [key for key, change in self._unwritten.items() if change.document is None]
-            config = config.changed(put, deleted, config.revision) if put or deleted else config
+            if put or deleted:
+                config = config.changed(put, deleted, config.revision)
         self.config = config
         self.has_documents = True
         self.written = 0.0
@@ -390,8 +399,10 @@ class StoreSession:
 
 
 def _parsed(edits: Iterable[Edit], documents: Mapping[Key, Document]) -> Parsed:
-    written = [(edit.kind, edit.key, edit.body) for edit in edits if edit.body is not None]
-    return {(kind, key): (body, documents[kind, key]) for kind, key, body in written}
+    """The bodies that these edits write, each with its parsed document."""
+    return {
+        (edit.kind, edit.key): (edit.body, documents[edit.kind, edit.key]) for edit in edits if edit.body is not None
+    }
 
 
 def config_reusing(contents: Contents, known: Config) -> Config:
@@ -401,8 +412,11 @@ def config_reusing(contents: Contents, known: Config) -> Config:
         return known
     if not known.documents:
         return config.indexed()
-    same = {key: known.documents[key] for key, one in config.documents.items() if known.documents.get(key) == one}
-    return Config(config.revision, {**config.documents, **same}, config.revisions).indexed()
+    documents = dict(config.documents)
+    for key, document in config.documents.items():
+        if known.documents.get(key) == document:
+            documents[key] = known.documents[key]
+    return Config(config.revision, documents, config.revisions).indexed()
 
 
 def _first(failures: BaseExceptionGroup[T]) -> T:

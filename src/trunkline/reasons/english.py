@@ -262,6 +262,8 @@ TEMPLATES: Mapping[str, str] = {
     "documents_not_compiled": "{causes:; }[; and {more:,} more]. They keep their former answers, and all others follow "
     "each change | change them, or roll the last change back",
     "not_published": "changes cannot be published because of an internal error: {error}",
+    "loop_failing": "the background task {name} keeps failing, and is retried: {cause} | see the node's log",
+    "loop_timeout": "it did not finish within {seconds} s",
     "no_checks": "health checks cannot run: {cause}; addresses affected: {count}; answers continue with the last "
     "verdicts",
     "certificate_not_read": "{error}; HTTPS continues with the previous certificate",

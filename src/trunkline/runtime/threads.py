@@ -9,8 +9,7 @@ import asyncio
 import os
 import sys
 import threading
-import time
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
 from typing import ParamSpec, TypeVar
@@ -21,23 +20,17 @@ SWITCH_INTERVAL = 0.0001
 health checks began a second late while documents were compiled in a thread (500 checks per second): each check waits
 several times."""
 
-LOWEST = 19
+LOWEST_PRIORITY = 19
 """See nice(1). On Linux each thread has a priority of its own."""
 
 MAX_OBJECTS_IN_LOOP = 64
 """Up to this many access domains or other documents are processed in the event loop."""
 
-LONGEST_WAIT = 20.0
+MAX_WAIT_FOR_OPERATIONS = 20.0
 """Seconds that background work waits for operations."""
 
-LONGEST_TURN = 5.0
-"""Seconds that it waits for other background work, which may be writing to a disk that hangs."""
-
-MAX_WATCH_SHARE = 0.02
-"""The share of the time that one of the loops of `repeat` may take."""
-
-MAX_PAUSE = 30.0
-"""Seconds that it waits at most because of that."""
+MAX_WAIT_FOR_TURN = 5.0
+"""Seconds that background work waits for other background work, which may be writing to a disk that hangs."""
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -46,16 +39,6 @@ T = TypeVar("T")
 async def off_loop(work: Callable[[], T], count: int) -> T:
     """Runs `work` in a thread if it processes many documents, so that it does not delay health checks."""
     return await asyncio.to_thread(work) if count > MAX_OBJECTS_IN_LOOP else work()
-
-
-async def repeat(look: Callable[[], Awaitable[None]], interval: float) -> None:
-    """Runs `look` every `interval` seconds until cancelled, or less often if it takes much processor time."""
-    while True:
-        began = time.monotonic()
-        used_before = time.process_time()
-        await look()
-        took = min(time.monotonic() - began, time.process_time() - used_before)
-        await asyncio.sleep(max(interval, min(took / MAX_WATCH_SHARE, MAX_PAUSE)))
 
 
 def in_daemon_thread(call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> asyncio.Future[T]:
@@ -87,9 +70,9 @@ def in_daemon_thread(call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) ->
 
 
 def yield_to_other_threads() -> None:
-    """Gives the present thread the lowest priority, for work that nobody waits for and that Python does not compute."""
+    """Gives the current thread the lowest priority, for work that is not awaited and that Python does not compute."""
     with suppress(OSError):
-        os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), LOWEST)
+        os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), LOWEST_PRIORITY)
 
 
 def favor_event_loop() -> None:
@@ -111,7 +94,7 @@ async def is_set_within(event: asyncio.Event, seconds: float | None) -> bool:
 
 
 class _Turns:
-    """The turns of one event loop."""
+    """What background work in one event loop waits for: operations, and other background work."""
 
     def __init__(self) -> None:
         self.operations = 0
@@ -120,11 +103,11 @@ class _Turns:
         self.idle.set()
 
 
-_of_loops = WeakKeyDictionary[asyncio.AbstractEventLoop, _Turns]()
+_turns_by_event_loop: WeakKeyDictionary[asyncio.AbstractEventLoop, _Turns] = WeakKeyDictionary()
 
 
 def _turns() -> _Turns:
-    return _of_loops.setdefault(asyncio.get_running_loop(), _Turns())
+    return _turns_by_event_loop.setdefault(asyncio.get_running_loop(), _Turns())
 
 
 @contextmanager
@@ -142,13 +125,13 @@ def operation() -> Iterator[None]:
 
 
 async def in_background(work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
-    """As asyncio.to_thread, but after operations and other background work have ended, or after a limited time. For
-    work that nobody waits for, such as saving files."""
+    """Runs work in a thread after operations and other background work have ended, or after a limited time. Use it
+    for work that no client waits for, such as saving files."""
     turns = _turns()
-    await is_set_within(turns.idle, LONGEST_WAIT)
+    await is_set_within(turns.idle, MAX_WAIT_FOR_OPERATIONS)
     has_turn = False
     with suppress(TimeoutError):
-        async with asyncio.timeout(LONGEST_TURN):
+        async with asyncio.timeout(MAX_WAIT_FOR_TURN):
             has_turn = await turns.turn.acquire()
     try:
         return await asyncio.to_thread(work, *args, **kwargs)

@@ -32,6 +32,8 @@ REASONS_OF_NODES = {
     "secret of cookies": "Cookie 密钥",
     "token of the state folder, secret of cookies": "状态目录的令牌、Cookie 密钥",
     "new active members or last available addresses": "当前成员或最后可用地址有变化",
+    "scheduled rotation of the cookie secret": "定期更换 Cookie 密钥",
+    "previous cookie secret expired": "删除已失效的旧 Cookie 密钥",
     "the secret of cookies: it served for long": "定期更换 Cookie 密钥",
     "the secret of cookies: no cookie of the one before is good any more": "删除已失效的旧 Cookie 密钥",
     "the lines of locations": "探测点所在的线路有变化",
@@ -40,6 +42,7 @@ REASONS_OF_NODES = {
     "a node joined": "有节点加入",
     "the node is gone": "节点已移除",
     "kept while the store took no writes": "存储无法写入期间保留的变更",
+    "made while the store could not be written": "存储无法写入期间保留的变更",
 }
 """The reasons of changes that trunkline itself makes."""
 
@@ -275,6 +278,8 @@ REASONS = {
     "documents_not_saved": "配置无法保存到 {path}：{error}；仅在没有存储时启动才需要该副本",
     "state_not_saved": "状态无法保存到 {path}：{error}；应答和健康检查照常，但重启后将从旧状态开始",
     "documents_not_compiled": "{causes:；}[；另有 {more:,} 项]。这些对象保持原来的应答，其他配置的变更照常生效 | 请修改这些对象，或回滚最近一次变更",
+    "loop_failing": "后台任务 {name} 持续失败，正在重试：{cause} | 请查看节点日志",
+    "loop_timeout": "未能在 {seconds} 秒内完成",
     "not_published": "因内部错误，变更无法生效：{error}",
     "no_checks": "无法执行健康检查：{cause}；受影响的地址：{count} 个；应答按最近的判定继续",
     "certificate_not_read": "{error}；HTTPS 继续使用之前的证书",

@@ -1,0 +1,175 @@
+"""Reports as problems where failover has stopped working; see `health.blind_spots`."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Hashable, Sequence
+
+from trunkline.documents.config import Config
+from trunkline.documents.failover_time import detection_time
+from trunkline.health.blind_spots import BlindSpots, Unchecked, find_blind_spots
+from trunkline.health.health_state import HealthState
+from trunkline.health.observation import Task
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.node.loops.check_problems import CLEAR_DELAY
+from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
+from trunkline.node.problems import CANNOT_CHECK, LOCATIONS_CUT_OFF, LOCATIONS_SILENT, Finding
+from trunkline.reasons.reason import Reason
+from trunkline.runtime.threads import off_loop
+
+UNABLE_DELAY = 0.9
+"""Seconds for which a location must say that it cannot check: in two steps."""
+
+SILENT_DELAY = 5.0
+"""Seconds for which reports must have expired, or a location must reach nothing. Checks are not simultaneous."""
+
+FIRST_REPORT_TIMEOUT = 60.0
+"""Seconds that a location has for its first report on a task, and that the checks of this node may be late."""
+
+MAX_NAMED_ADDRESSES = 5
+"""Addresses that a problem names."""
+
+
+class _Durations:
+    """Measures for how long conditions have been seen in every step."""
+
+    def __init__(self) -> None:
+        self._now = 0.0
+        self._previous_starts: dict[Hashable, float] = {}
+        self._starts: dict[Hashable, float] = {}
+
+    def begin_step(self, monotonic: float) -> None:
+        """Forgets the conditions that the last step did not see."""
+        self._now = monotonic
+        self._previous_starts = self._starts
+        self._starts = {}
+
+    def has_lasted(self, condition: Hashable, seconds: float) -> bool:
+        """Notes that this step sees the condition, and returns whether it has lasted so long."""
+        start = self._previous_starts.get(condition, self._now)
+        self._starts[condition] = start
+        return self._now - start >= seconds
+
+
+class BlindSpotWatch(Loop):
+    """`location` is the name of this node. `has_local_fault` says whether another problem explains why it cannot
+    check."""
+
+    name = "blind_spots"
+    interval = 1.0
+    max_cpu_share = WATCH_CPU_SHARE
+
+    def __init__(
+        self, health: HealthState, config: Callable[[], Config], location: str, has_local_fault: Callable[[], bool]
+    ) -> None:
+        super().__init__()
+        self._health = health
+        self._config = config
+        self._location = location
+        self._has_local_fault = has_local_fault
+        self._durations = _Durations()
+        self._last_unable: Finding | None = None
+        self._last_unable_at = -math.inf
+
+    async def step(self, now: Now) -> Outcome:
+        """Reports the blind spots that have lasted."""
+        expected = self._health.expected
+        reports = self._health.reports
+        config = self._config()
+        spots = await off_loop(lambda: find_blind_spots(expected, reports, config, now.wall), len(expected))
+        self._durations.begin_step(now.monotonic)
+
+        unable = []
+        without_reports = []
+        for spot in self._unexplained(spots):
+            delay = self._delay_of(spot, now.wall)
+            if not self._durations.has_lasted((spot.task, spot.place, delay), delay):
+                continue
+            if spot.place == self._location or _reports_unable(spot, now.wall):
+                unable.append(spot)
+            else:
+                without_reports.append(spot)
+
+        findings = (
+            self._cannot_check(unable, now),
+            self._silent(spots, without_reports, config),
+            self._cut_off(spots, config),
+        )
+        return Outcome(findings=[finding for finding in findings if finding])
+
+    def _unexplained(self, spots: BlindSpots) -> Sequence[Unchecked]:
+        """The unchecked tasks, except local ones that wait for a result or that another problem covers."""
+        if spots.unchecked and self._has_local_fault():
+            return [spot for spot in spots.unchecked if spot.place != self._location]
+        return [spot for spot in spots.unchecked if spot.place != self._location or not self._awaits_result(spot)]
+
+    def _awaits_result(self, spot: Unchecked) -> bool:
+        """Whether the first check is still to come, or failing checks do not yet disprove the state from before a
+        restart. The reports of such checks have expired from the start."""
+        is_unconfirmed = spot.report is not None and spot.report.expires < spot.report.checked
+        return is_unconfirmed or spot.task in self._health.pending
+
+    def _delay_of(self, spot: Unchecked, now: float) -> float:
+        """Seconds for which the spot must last until it is a problem."""
+        if spot.report is None:
+            return FIRST_REPORT_TIMEOUT
+        if _reports_unable(spot, now):
+            is_temporary = "process_paused" in spot.report.reason.codes
+            return FIRST_REPORT_TIMEOUT if is_temporary else UNABLE_DELAY
+        return FIRST_REPORT_TIMEOUT if spot.place == self._location else SILENT_DELAY
+
+    def _cannot_check(self, spots: Sequence[Unchecked], now: Now) -> Finding | None:
+        """The problem of tasks that their locations cannot run. It outlasts them, until new checks have decided."""
+        if spots:
+            first = min(spots, key=lambda spot: (spot.task.address, spot.task.monitor, spot.place))
+            cause = first.report.reason if first.report and _reports_unable(first, now.wall) else Reason("checks_late")
+            reason = Reason("checks_impossible", effect=_no_failover(spots), location=first.place, cause=cause)
+            self._last_unable = Finding(CANNOT_CHECK, reason, {spot.task.address for spot in spots})
+            self._last_unable_at = now.monotonic
+        return self._last_unable if now.monotonic - self._last_unable_at < CLEAR_DELAY else None
+
+    def _silent(self, spots: BlindSpots, without_reports: Sequence[Unchecked], config: Config) -> Finding | None:
+        """The problem of locations that send no reports."""
+        agents = config.location_documents.keys() - config.nodes.keys() - {self._location}
+        silent = {spot.place for spot in without_reports}
+        for agent in spots.silent & agents:
+            if self._durations.has_lasted((LOCATIONS_SILENT, agent), SILENT_DELAY):
+                silent.add(agent)
+        if not silent:
+            return None
+        effect = _no_failover(without_reports) if without_reports else None
+        return Finding(LOCATIONS_SILENT, Reason(LOCATIONS_SILENT, places=tuple(sorted(silent)), effect=effect), silent)
+
+    def _cut_off(self, spots: BlindSpots, config: Config) -> Finding | None:
+        """The problem of locations that reach no server."""
+        cut_off = set()
+        for location, tasks in spots.cut_off.items():
+            delay = SILENT_DELAY + _one_round(tasks, config)
+            if self._durations.has_lasted((LOCATIONS_CUT_OFF, location), delay):
+                cut_off.add(location)
+        if not cut_off:
+            return None
+        return Finding(LOCATIONS_CUT_OFF, Reason(LOCATIONS_CUT_OFF, places=tuple(sorted(cut_off))), cut_off)
+
+
+def _one_round(tasks: Collection[Task], config: Config) -> float:
+    """Seconds by which other locations may notice later that the servers of these tasks have failed or recovered."""
+    names = {task.monitor for task in tasks}
+    monitors = [config.monitors[name] for name in names if name in config.monitors]
+    return max((detection_time(monitor.interval, monitor.timeout, 1) for monitor in monitors), default=0.0)
+
+
+def _reports_unable(spot: Unchecked, now: float) -> bool:
+    """Whether the location still sends reports, which say that it cannot check."""
+    return spot.report is not None and spot.report.unable and spot.report.expires > now
+
+
+def _no_failover(spots: Sequence[Unchecked]) -> Reason:
+    addresses = sorted({spot.task.address for spot in spots})
+    lines = sorted({spot.line for spot in spots})
+    return Reason(
+        "failures_unnoticed",
+        addresses=tuple(addresses[:MAX_NAMED_ADDRESSES]),
+        more=len(addresses[MAX_NAMED_ADDRESSES:]) or None,
+        lines=None if DEFAULT in lines else tuple(lines),
+    )

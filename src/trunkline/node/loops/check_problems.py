@@ -1,0 +1,101 @@
+"""Reports problems of this machine that prevent health checks, such as a network that is down."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Mapping
+
+from trunkline.health.observation import Task
+from trunkline.node.loops.loop import Loop, Now, Outcome
+from trunkline.node.problems import Finding
+from trunkline.probes.local_cause import LocalCause
+from trunkline.probes.resolver import resolver
+from trunkline.probes.scheduler import CheckScheduler
+from trunkline.reasons.reason import Reason
+
+REPORT_DELAY = 2.0
+"""Seconds for which a cause must exist before it is reported as a problem."""
+
+CLEAR_DELAY = 10.0
+"""Seconds for which a cause must be absent before the problem ends, so that an intermittent one is a single problem."""
+
+CAUSES = {
+    LocalCause.NETWORK: Reason("network_down"),
+    LocalCause.PORTS: Reason("no_free_port"),
+    LocalCause.DESCRIPTORS: Reason("no_descriptors"),
+    LocalCause.MEMORY: Reason("no_memory"),
+}
+"""The causes that prevent all checks."""
+
+_RESOURCE_SHORTAGES = {LocalCause.PORTS, LocalCause.DESCRIPTORS, LocalCause.MEMORY}
+"""These resources are also needed to resolve names. Without them the state of the resolver is unknown."""
+
+
+class CheckProblems(Loop):
+    """Reports why checks of `scheduler` are not possible. `unanswered` returns the names that were not resolved."""
+
+    name = "check_problems"
+    interval = 1.0
+
+    def __init__(
+        self,
+        scheduler: CheckScheduler,
+        unanswered: Callable[[], Collection[str]] = lambda: resolver().unanswered.names,
+    ) -> None:
+        super().__init__()
+        self._scheduler = scheduler
+        self._unanswered = unanswered
+        self._first_seen: dict[LocalCause, float] = {}
+        self._last_seen: dict[LocalCause, float] = {}
+        self._findings: dict[LocalCause, Finding] = {}
+
+    async def step(self, now: Now) -> Outcome:
+        """Reports the causes that have lasted, until they have been absent for a while."""
+        counts = self._affected()
+        for cause, count in counts.items():
+            self._last_seen[cause] = now.monotonic
+            first_seen = self._first_seen.setdefault(cause, now.monotonic)
+            if now.monotonic - first_seen >= REPORT_DELAY:
+                self._findings[cause] = Finding(cause, _reason(cause, count), subjects={cause})
+        for cause in self._first_seen.keys() - counts.keys():
+            absent_for = now.monotonic - self._last_seen[cause]
+            if cause not in self._findings or absent_for >= CLEAR_DELAY:
+                del self._first_seen[cause]
+                self._findings.pop(cause, None)
+        return Outcome(findings=list(self._findings.values()))
+
+    def has_fault(self) -> bool:
+        """Whether a cause exists that this loop reports, or is about to report."""
+        return bool(self._first_seen or self._affected())
+
+    def _affected(self) -> Mapping[LocalCause, int]:
+        unable = self._scheduler.unable
+        unanswered = self._unanswered()
+        return affected(unable, self._scheduler.endpoints, unanswered) if unable or unanswered else {}
+
+
+def _reason(cause: LocalCause, count: int) -> Reason:
+    """What is broken, what to do about it, and what still works."""
+    if cause is LocalCause.RESOLVER:
+        return Reason("resolver_down", count=count)
+    return Reason("no_checks", cause=CAUSES[cause], count=count)
+
+
+def affected(
+    unable: Mapping[Task, str], endpoints: Mapping[Task, str], unanswered: Collection[str]
+) -> dict[LocalCause, int]:
+    """How many addresses each cause affects.
+
+    `unable` has the cause for each task whose last check could not be made, `endpoints` what all tasks check, and
+    `unanswered` the names for which the resolver gave no answer.
+    """
+    addresses: defaultdict[str, set[str]] = defaultdict(set)
+    for task, cause in unable.items():
+        addresses[cause].add(task.address)
+    without_network = [task for task, cause in unable.items() if cause in (LocalCause.NETWORK, LocalCause.NO_ROUTE)]
+    if addresses[LocalCause.NETWORK] or len(without_network) == len(endpoints):
+        addresses[LocalCause.NETWORK] = {task.address for task in without_network}
+    if unanswered and not any(addresses[cause] for cause in _RESOURCE_SHORTAGES):
+        unresolved = (task for task, endpoint in endpoints.items() if endpoint in unanswered)
+        addresses[LocalCause.RESOLVER] = {task.address for task in unresolved}
+    return {cause: len(addresses[cause]) for cause in (LocalCause.RESOLVER, *CAUSES) if addresses[cause]}

@@ -1,0 +1,112 @@
+"""Finds the lines of locations from their addresses. All nodes need the same lines, so these are stored."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from math import inf
+
+from trunkline.documents.config import Config
+from trunkline.documents.node_documents import FoundLines
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.lines.table import LineTable
+from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
+from trunkline.node.publisher import Publisher
+from trunkline.node.store_session import StoreSession
+from trunkline.runtime.addresses import machine_addresses
+
+MIN_MOVE_INTERVAL = 600.0
+"""Seconds until the address of a location may change again. An agent with several addresses may use them in turn."""
+
+LinesByLocation = Mapping[str, tuple[str, ...]]
+
+
+class LocationLines(Loop):
+    """Nodes may see an agent at different addresses, so each replaces stored lines only when its own result changes.
+
+    `location` is the name of this node, and `listening` returns the addresses and ports at which it answers queries.
+    """
+
+    name = "location_lines"
+    interval = 2.0
+
+    def __init__(
+        self,
+        documents: StoreSession,
+        publisher: Publisher,
+        location: str,
+        listening: Callable[[], Sequence[tuple[str, int]]],
+    ) -> None:
+        super().__init__()
+        self._documents = documents
+        self._publisher = publisher
+        self._location = location
+        self._listening = listening
+        self._addresses: dict[str, str] = {}
+        self._moved_at: dict[str, float] = {}
+        self._last_result: LinesByLocation = {}
+
+    def note(self, location: str, address: str) -> None:
+        """Called when a location has sent reports from an address."""
+        previous = self._addresses.get(location)
+        now = time.monotonic()
+        may_move = now >= self._moved_at.get(location, -inf) + MIN_MOVE_INTERVAL
+        if address and address != previous and may_move:
+            self._moved_at[location] = now if previous else -inf
+            self._addresses[location] = address
+            self.due.set()
+
+    async def step(self, now: Now) -> Outcome:
+        """Looks up all locations, because the line table may have changed too."""
+        if not self._publisher.compiled.config.revision:
+            return Outcome()
+        config = self._documents.config
+        has_other_locations = bool(config.locations - {self._location})
+        locations = config.locations | {self._location} if has_other_locations else frozenset()
+        result = self._look_up(locations, config)
+
+        put = []
+        obsolete = [location for location in config.found_lines if location not in locations]
+        for location, lines in result.items():
+            stored = config.found_lines.get(location)
+            if stored and lines in (stored.lines, self._last_result.get(location)):
+                continue
+            if lines:
+                put.append(FoundLines(name=location, lines=lines))
+            elif stored:
+                obsolete.append(location)
+
+        def remember() -> None:
+            self._last_result = result
+
+        deleted = [(FoundLines.kind, location) for location in obsolete]
+        change = DerivedChange(config, "the lines of locations", put, deleted, is_urgent=True, waits_for_rollout=True)
+        return Outcome(change, on_written=remember)
+
+    def _look_up(self, locations: frozenset[str], config: Config) -> LinesByLocation:
+        """The lines of this node and of the agents that have sent reports. Other nodes find their own lines."""
+        table = self._publisher.compiler.table
+        result = {}
+        for location in locations:
+            if location == self._location:
+                result[location] = shared_lines(self._own_addresses(), table)
+            elif location in self._addresses and location not in config.nodes:
+                result[location] = shared_lines([self._addresses[location]], table)
+        return result
+
+    def _own_addresses(self) -> list[str]:
+        """The addresses at which this node answers."""
+        hosts = [host for host, _ in self._listening()]
+        if "0.0.0.0" in hosts or "::" in hosts:
+            return [str(address) for address in machine_addresses()]
+        return hosts
+
+
+def shared_lines(addresses: Iterable[str], table: LineTable) -> tuple[str, ...]:
+    """The lines that all these addresses are on, without `default`. Addresses on no other line do not count."""
+    chains = [table.find(address).lines for address in addresses]
+    chains = [chain for chain in chains if chain != (DEFAULT,)]
+    if not chains:
+        return ()
+    shared = set(chains[0]).intersection(*chains) - {DEFAULT}
+    return tuple(line for line in chains[0] if line in shared)

@@ -1,0 +1,104 @@
+"""The interface of the loops that derive state.
+
+    a trigger, or a timer ──► Loop.step(now) ──► Outcome ─┬─► change    ──► the store
+                 ▲                                        ├─► findings  ──► the problems of the node
+                 └────────────────────────────────────────┴── due_in
+
+A loop never sleeps or retries, and does not handle errors of the store: `runner.py` does all that.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import ClassVar, NamedTuple
+
+from trunkline.documents.config import Config, Key
+from trunkline.documents.document import Document
+from trunkline.node.problems import Finding
+
+STEP_TIMEOUT = 300.0
+"""Seconds that a step and its write may take, unless the loop has its own `timeout`."""
+
+WATCH_CPU_SHARE = 0.02
+"""The share of a core that a loop may use to look for problems."""
+
+
+class Trigger(Enum):
+    """An event after which loops take a step at once."""
+
+    DOCUMENTS = auto()
+    """The node has newer documents."""
+    PUBLICATION = auto()
+    """The engine has new answers, after a change of documents, health or the line table."""
+
+
+class Now(NamedTuple):
+    """The time at which a step begins."""
+
+    wall: float
+    """Seconds since the epoch."""
+    monotonic: float
+    """Seconds on a clock that is never adjusted."""
+    earliest: float | None = None
+    """Seconds since the epoch at the node whose clock is furthest behind; None while other clocks are unknown."""
+
+
+@dataclass(frozen=True, slots=True)
+class DerivedChange:
+    """Documents that a loop wants to write and to delete."""
+
+    base: Config
+    """The documents that the change was derived from. It is not written if others have changed the same ones since."""
+    reason: str
+    """Shown in the history."""
+    put: Sequence[Document] = ()
+    deleted: Sequence[Key] = ()
+    is_urgent: bool = False
+    """Answers depend on the change, so it takes effect on this node even if the store cannot be written."""
+    waits_for_rollout: bool = False
+    """Documents are left out while a staged rollout has not given this node what they are derived from."""
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    """What a step has found."""
+
+    change: DerivedChange | None = None
+    on_written: Callable[[], None] | None = None
+    """Called when `change` is in effect, even if it is empty. A loop notes here which work is done."""
+    findings: Sequence[Finding] = ()
+    """All current problems that the loop knows. Those of its last step end unless they are repeated."""
+    due_in: float | None = None
+    """Seconds until something is due, such as the end of an override. The next step may come earlier."""
+
+
+class Loop(ABC):
+    """Takes a step when the node starts, after its triggers, at its interval, and when its last outcome is due."""
+
+    name: ClassVar[str]
+    """Identifies the loop in the log and in problems."""
+    triggers: ClassVar[frozenset[Trigger]] = frozenset()
+    interval: float | None = None
+    """Maximum seconds between two steps."""
+    max_cpu_share: ClassVar[float | None] = None
+    """The interval grows if the steps would use more than this share of a core."""
+    timeout: float = STEP_TIMEOUT
+    needs_store: ClassVar[bool] = False
+    """The loop runs only while the store is open, and takes a step each time that it is opened."""
+    on_one_node: ClassVar[bool] = False
+    """Only one of several nodes takes steps. Otherwise all do, and the first one that writes a change wins."""
+
+    def __init__(self) -> None:
+        self.due = asyncio.Event()
+        """Set this for a step at once."""
+
+    @abstractmethod
+    async def step(self, now: Now) -> Outcome:
+        """Finds what should be stored and reported now. After an error or a conflict, the step is repeated."""
+
+    def stand_by(self) -> None:  # noqa: B027 - most loops have nothing to forget
+        """Called in place of `step` while another node runs the loop."""

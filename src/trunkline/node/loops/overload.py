@@ -1,0 +1,117 @@
+"""Reports overload: of an address above its `capacity`, as the survivor of a failover may be, and of this node."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Callable, Mapping
+
+from trunkline.documents.pool import Address
+from trunkline.engine import Engine
+from trunkline.node.loops.loop import WATCH_CPU_SHARE, Loop, Now, Outcome
+from trunkline.node.problems import DNS_OVERLOAD, OVERLOAD, Finding
+from trunkline.node.publisher import EngineState
+from trunkline.node.query_rates import QueryMeter
+from trunkline.reasons.reason import Reason
+from trunkline.results.traffic import Load
+from trunkline.snapshot.traffic import divide
+
+MIN_COUNTED_SECONDS = 10.0
+"""Seconds for which queries must have been counted: a few at the start say little."""
+
+RECOVERY_SHARE = 0.9
+"""The share of its capacity below which an overload ends, so that a load near the capacity is a single problem."""
+
+MAX_NAMED_ADDRESSES = 5
+"""Addresses that the problem names."""
+
+LOSS_CLEAR_DELAY = 30.0
+"""Seconds without a lost query after which that problem ends, so that the waves of a flood are a single problem."""
+
+
+class OverloadWatch(Loop):
+    """The loads are the queries of the last minute at this node, divided as the current answers would divide them."""
+
+    name = "overload"
+    interval = 2.0
+    max_cpu_share = WATCH_CPU_SHARE
+
+    def __init__(self, meter: QueryMeter, published: Callable[[], EngineState]) -> None:
+        super().__init__()
+        self._meter = meter
+        self._published = published
+        self._overloaded: frozenset[str] = frozenset()
+        self._capacity_cache: tuple[Mapping[str, Address], dict[str, int]] = ({}, {})
+
+    async def step(self, now: Now) -> Outcome:
+        """Reports the addresses that are above their capacity."""
+        loads = await asyncio.to_thread(self.overloads)
+        self._overloaded = frozenset(load.name for load in loads)
+        if not loads:
+            return Outcome()
+        warnings = tuple(load.warning for load in loads[:MAX_NAMED_ADDRESSES] if load.warning)
+        unnamed = loads[MAX_NAMED_ADDRESSES:]
+        reason = Reason(OVERLOAD, causes=warnings, more=len(unnamed) or None)
+        return Outcome(findings=[Finding(OVERLOAD, reason, self._overloaded)])
+
+    def overloads(self) -> list[Load]:
+        """The addresses above their capacity now, the worst first. Blocks, so call it in a thread."""
+        published = self._published()
+        capacities = self._capacities_of(published.compiled.config.addresses)
+        if not capacities:
+            return []
+        counted = self._meter.read()
+        if counted.seconds < MIN_COUNTED_SECONDS:
+            return []
+        queries = divide(counted.counts, published.compiled, published.compiler.table).addresses
+        overloads = []
+        for name, capacity in capacities.items():
+            load = Load(name, counted.rate(queries.get(name, 0)), None, capacity)
+            threshold = RECOVERY_SHARE if name in self._overloaded else 1
+            if load.used > threshold:
+                overloads.append(load)
+        return sorted(overloads, key=lambda load: (-load.used, load.name))
+
+    def _capacities_of(self, addresses: Mapping[str, Address]) -> dict[str, int]:
+        """The capacities by address. They are cached, because most nodes have many addresses and no capacity."""
+        cached_addresses, capacities = self._capacity_cache
+        if cached_addresses is not addresses:
+            capacities = {name: address.capacity for name, address in addresses.items() if address.capacity}
+            self._capacity_cache = addresses, capacities
+        return capacities
+
+
+class LostQueryWatch(Loop):
+    """Reports that queries are lost because they arrive too fast, if two steps in a row find new losses."""
+
+    name = "lost_queries"
+    interval = 2.0
+
+    def __init__(self, count_lost: Callable[[], int]) -> None:
+        super().__init__()
+        self._count_lost = count_lost
+        self._lost: int | None = None
+        self._was_losing = False
+        self._last_loss_at = -math.inf
+        self._findings: list[Finding] = []
+
+    async def step(self, now: Now) -> Outcome:
+        """Compares the number of lost queries with the number at the last step."""
+        lost = self._count_lost()
+        is_losing = self._lost is not None and lost > self._lost
+        if is_losing:
+            self._last_loss_at = now.monotonic
+        if is_losing and self._was_losing:
+            self._findings = [Finding(DNS_OVERLOAD, Reason(DNS_OVERLOAD))]
+        elif now.monotonic - self._last_loss_at >= LOSS_CLEAR_DELAY:
+            self._findings = []
+        self._lost = lost
+        self._was_losing = is_losing
+        return Outcome(findings=self._findings)
+
+
+def lost_queries(engine: Engine) -> int:
+    """The queries that were lost at the sockets and through AF_XDP since the process started."""
+    counters = engine.counters()
+    at_interfaces = sum(state.overflowed for state in engine.xdp_states())
+    return counters.socket_overflowed + counters.socket_shed + counters.shed + at_interfaces

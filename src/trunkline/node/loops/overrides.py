@@ -1,0 +1,103 @@
+"""Ends overrides when they expire, and starts planned maintenance."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from trunkline.documents.config import Config
+from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.pool import Override
+from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
+from trunkline.node.store_session import StoreSession
+
+
+class _Arrival(NamedTuple):
+    """When this process got an override (monotonic clock), and whether the override had just been written then."""
+
+    at: float
+    is_new: bool
+
+
+class OverrideEnds(Loop):
+    """Deletes each override when it expires.
+
+    The times in an override come from another node's clock, which may be wrong, and so may this node's clock. Their
+    difference is the duration, which the node measures from when it gets the override. It identifies an override by its
+    start, which stays the same when the address is renamed, or when an end is added later.
+    """
+
+    name = "override_ends"
+    triggers = frozenset({Trigger.DOCUMENTS})
+
+    def __init__(self, documents: StoreSession) -> None:
+        super().__init__()
+        self._documents = documents
+        self._arrivals: dict[float, _Arrival] = {}
+        self._has_seen_documents = False
+
+    async def step(self, now: Now) -> Outcome:
+        """Finds the overrides that have expired, and when the next one will."""
+        config = self._documents.config
+        remaining = self.remaining(config, now)
+        expired = [(Override.kind, name) for name, seconds in remaining.items() if seconds <= 0]
+        change = DerivedChange(config, "the override expired", deleted=expired, is_urgent=True)
+        return Outcome(change, due_in=_until_next(remaining))
+
+    def remaining(self, config: Config, now: Now) -> Mapping[str, float]:
+        """Seconds until each override with an expiry time ends. Call it after every change of documents."""
+        overrides = config.overrides.values()
+        arrival = _Arrival(now.monotonic, is_new=self._has_seen_documents)
+        self._arrivals = {override.since: self._arrivals.get(override.since, arrival) for override in overrides}
+        if config.revision:
+            self._has_seen_documents = True
+        return {
+            override.name: self._seconds_left(override.since, override.expires, now)
+            for override in overrides
+            if override.expires is not None
+        }
+
+    def _seconds_left(self, since: float, expires: float, now: Now) -> float:
+        arrival = self._arrivals[since]
+        by_duration = math.inf
+        if since:
+            elapsed = now.monotonic - arrival.at
+            by_duration = expires - since - elapsed
+            if arrival.is_new:
+                return by_duration
+        if now.earliest is None:
+            return by_duration
+        return min(by_duration, expires - now.earliest)  # only the clocks tell how long it existed before it arrived
+
+
+class MaintenanceStarts(Loop):
+    """Replaces each planned maintenance with its drain when it starts on the clock that is furthest behind."""
+
+    name = "maintenance"
+    triggers = frozenset({Trigger.DOCUMENTS})
+
+    def __init__(self, documents: StoreSession) -> None:
+        super().__init__()
+        self._documents = documents
+
+    async def step(self, now: Now) -> Outcome:
+        """Finds the maintenance that starts now, and when the next one will."""
+        config = self._documents.config
+        clock = now.earliest or now.wall
+        remaining = {name: planned.starts.timestamp() - clock for name, planned in config.maintenance.items()}
+        starting = [name for name, seconds in remaining.items() if seconds <= 0]
+        drains = []
+        for name in starting:
+            if name not in config.addresses:
+                continue
+            if drain := config.maintenance[name].drain(config.overrides.get(name), clock):
+                drains.append(drain)
+        deleted = [(Maintenance.kind, name) for name in starting]
+        change = DerivedChange(config, "planned maintenance starts", drains, deleted, is_urgent=True)
+        return Outcome(change, due_in=_until_next(remaining))
+
+
+def _until_next(remaining: Mapping[str, float]) -> float | None:
+    """Seconds until the first of these times that is still ahead."""
+    return min((seconds for seconds in remaining.values() if seconds > 0), default=None)

@@ -1,0 +1,102 @@
+"""Keeps the rankings of the policy `fastest` up to date."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping, Sequence
+from functools import cache, partial
+from typing import NamedTuple
+
+from trunkline.documents.config import Config
+from trunkline.health.availability import Status, address_status, tasks_of
+from trunkline.health.by_line import ByLine, locations_by_line
+from trunkline.health.health_state import HealthState, ReportsByTask
+from trunkline.lines.catalogue import chain
+from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome
+from trunkline.node.publisher import Publisher
+from trunkline.probes.assignment import line_rules
+from trunkline.runtime.threads import in_background
+from trunkline.steering.choose import Owner
+from trunkline.steering.ranking import Gain, Ranker, ranked_lists
+
+
+class _RankedLists(NamedTuple):
+    """The owners of the lists with the policy `fastest`, among these pools and access domains."""
+
+    pools: object = None
+    access_domains: object = None
+    owners: Sequence[Owner] = ()
+
+
+class Rankings(Loop):
+    """Stores the order of the members for each line, from the response times of health checks."""
+
+    name = "rankings"
+    interval = 2.0
+    max_cpu_share = 0.05
+
+    def __init__(self, publisher: Publisher, health: HealthState) -> None:
+        super().__init__()
+        self._publisher = publisher
+        self._health = health
+        self._gains: Mapping[Gain, float] = {}
+        self._lists = _RankedLists()
+
+    async def step(self, now: Now) -> Outcome:
+        """Finds the rankings that have changed."""
+        config = self._publisher.published.compiled.config
+        if not config.revision:
+            return Outcome()
+        owners = await self._owners(config)
+        if not (owners or config.rankings):
+            return Outcome()
+        ranker = self.ranker(now.monotonic)
+        put, deleted = await in_background(ranker.documents_to_store, owners)
+        self._gains = ranker.gains
+        change = DerivedChange(config, "the fastest members", put, deleted, is_urgent=True, waits_for_rollout=True)
+        return Outcome(change)
+
+    def ranker(self, now: float, assumed: ReportsByTask | None = None) -> Ranker:
+        """A ranker with the current response times and health. `now` is a monotonic time. The `assumed` reports replace
+        the real ones in deciding what a line reaches.
+
+        While the brake holds changes, the order must not change either: the servers that it holds have no response
+        time.
+        """
+        published = self._publisher.published
+        config = published.compiled.config
+        times = cache(partial(self._response_times, config))
+        if published.held:
+            return Ranker(config, published.availability, times, now)
+        lines = locations_by_line({*config.locations, *config.found_lines}, config)
+        status_of = cache(partial(self._status_by_line, config, lines, assumed or {}))
+
+        def reaches(address: str, line: str) -> bool:
+            """The availability already covers health by line, and failures for all lines."""
+            if config.settings.by_line or not status_of(address).is_split:
+                return True
+            return status_of(address).on(chain(line)).available
+
+        return Ranker(config, published.availability, times, now, self._gains, reaches)
+
+    async def _owners(self, config: Config) -> Sequence[Owner]:
+        """The pools and access domains with the policy `fastest`, cached until one of either kind changes."""
+        if self._lists.pools is not config.pools or self._lists.access_domains is not config.access_domains:
+            owners = await in_background(ranked_lists, config)
+            self._lists = _RankedLists(config.pools, config.access_domains, owners)
+        return self._lists.owners
+
+    def _status_by_line(
+        self, config: Config, lines: ByLine[frozenset[str]], assumed: ReportsByTask, name: str
+    ) -> Status:
+        address = config.addresses[name]
+        verdicts = {}
+        for task in tasks_of(address, config):
+            rules = line_rules(config.monitors[task.monitor], lines, config)
+            verdicts[task] = self._health.verdict_by_line(task, rules, time.time(), assumed)
+        return address_status(address, config, verdicts)
+
+    def _response_times(self, config: Config, name: str) -> Mapping[str, float]:
+        """The response times of the first monitor of an address, because different checks cannot be compared."""
+        tasks = tasks_of(config.addresses[name], config)
+        return self._health.times(tasks[0], time.time()) if tasks else {}

@@ -1,0 +1,50 @@
+"""Corrects the serials of zones where writes did not keep them from decreasing.
+
+Such writes were made by a node of an older release, or are lost: another node was promoted without them, or the store
+was restored from a backup.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from trunkline.documents.config import Config
+from trunkline.documents.zones.serial import corrections
+from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
+from trunkline.node.store_session import StoreSession
+from trunkline.runtime.threads import off_loop
+
+
+class SerialCorrections(Loop):
+    """Compares the newest documents with the last documents whose serials were right."""
+
+    name = "serials"
+    triggers = frozenset({Trigger.DOCUMENTS})
+    needs_store = True
+
+    def __init__(self, documents: StoreSession, *, lacks_writes: bool = False) -> None:
+        super().__init__()
+        self.lacks_writes = lacks_writes
+        """The store was restored, so that its last writes are missing."""
+        self._documents = documents
+        self._last_correct: Config | None = None
+
+    def note_documents(self, config: Config) -> None:
+        """Remembers the first documents of this process. They may be saved ones, from before the store is open."""
+        if self._last_correct is not None:
+            return
+        has_serials = bool(config.zones or config.kept_serials)
+        if self.lacks_writes and has_serials:
+            config = replace(config, revision=config.revision + 1)  # stands for the lost writes
+        self._last_correct = config
+
+    async def step(self, now: Now) -> Outcome:
+        """Finds the next correction. Its write triggers another step, until none is left."""
+        before = self._last_correct or Config()
+        after = self._documents.config
+        zone_count = 0 if after.zones is before.zones else len(after.zones)
+        put, deleted = await off_loop(partial(corrections, before, after), zone_count)
+        if not (put or deleted):
+            self._last_correct = after
+        return Outcome(DerivedChange(after, "serials of zones", put, deleted))

@@ -1,0 +1,88 @@
+"""Creates the keys of signed zones, announces new keys to the parent, and deletes keys that are no longer needed."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Collection, Mapping
+from typing import NamedTuple
+
+from trunkline.documents.config import Config
+from trunkline.documents.zones.keys import SigningKey, ZoneKeys
+from trunkline.documents.zones.signing_schedule import schedule
+from trunkline.documents.zones.zone import Zone
+from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger
+from trunkline.node.store_session import StoreSession
+from trunkline.runtime.logs import log
+from trunkline.runtime.threads import off_loop
+
+MIN_DELAY = 1.0
+"""Minimum seconds until a step that only the schedule causes."""
+
+
+class _Settled(NamedTuple):
+    """Zones and keys for which nothing is due before `until` (seconds since the epoch; None: never)."""
+
+    zones: Mapping[str, Zone]
+    keys: Mapping[str, ZoneKeys]
+    until: float | None
+
+    def holds(self, config: Config, now: float) -> bool:
+        """Whether there is still nothing to do."""
+        is_due = self.until is not None and self.until <= now
+        return not is_due and self.zones is config.zones and self.keys is config.zone_keys
+
+    def due_in(self, now: float) -> float | None:
+        """Seconds until something is due."""
+        return None if self.until is None else max(self.until - now, MIN_DELAY)
+
+
+class SigningKeys(Loop):
+    """Computes the schedule only after a change of zones or keys, and when something is due."""
+
+    name = "signing_keys"
+    triggers = frozenset({Trigger.DOCUMENTS})
+    needs_store = True
+
+    def __init__(self, documents: StoreSession) -> None:
+        super().__init__()
+        self._documents = documents
+        self._settled: _Settled | None = None
+
+    async def step(self, now: Now) -> Outcome:
+        """Finds the keys to create, change and delete."""
+        config = self._documents.config
+        if self._settled and self._settled.holds(config, now.wall):
+            return Outcome(due_in=self._settled.due_in(now.wall))
+
+        object_count = len(config.zones)
+        if config.zone_keys:
+            object_count += len(config.access_domains)
+        due = await off_loop(lambda: schedule(config, now.wall), object_count)
+        for name, reason in due.failures.items():
+            log.error(f"the keys of zone {name} stay as they are: {reason}")
+        first_keys = await asyncio.to_thread(_first_keys, due.without_keys, now.wall) if due.without_keys else []
+        deleted = [(ZoneKeys.kind, name) for name in due.deleted]
+        change = DerivedChange(config, "keys of signed zones", [*first_keys, *due.put], deleted)
+        settled = _Settled(config.zones, config.zone_keys, due.next)
+
+        def settle() -> None:
+            self._settled = settled
+
+        return Outcome(change, on_written=settle, due_in=settled.due_in(now.wall))
+
+
+def new_key(now: float, others: Collection[SigningKey] = ()) -> SigningKey:
+    """A random key whose tag differs from the tags of the other keys."""
+    from cryptography.hazmat.primitives.asymmetric import ec  # large, and only needed here
+
+    used_tags = {key.tag for key in others}
+    while True:
+        numbers = ec.generate_private_key(ec.SECP256R1()).private_numbers()
+        public = f"{numbers.public_numbers.x:064x}{numbers.public_numbers.y:064x}"
+        key = SigningKey(private=f"{numbers.private_value:064x}", public=public, made=now)
+        if key.tag not in used_tags:
+            return key
+
+
+def _first_keys(zones: Collection[str], now: float) -> list[ZoneKeys]:
+    return [ZoneKeys(name=name, keys=(new_key(now),), since=now) for name in zones]

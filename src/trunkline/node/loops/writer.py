@@ -1,0 +1,66 @@
+"""Writes the changes that loops derive."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass, replace
+
+from trunkline.errors import Conflict, StoreUnreadable
+from trunkline.node.loops.loop import DerivedChange
+from trunkline.node.staged_documents import StagedDocuments
+from trunkline.node.store_session import StoreSession
+from trunkline.runtime.logs import log
+from trunkline.store.contract import Edit
+from trunkline.store.document_codec import edit_of
+
+URGENT_WRITE_TIMEOUT = 5.0
+"""Seconds that an urgent change waits for the store and other writers. Then it takes effect without being stored."""
+
+
+@dataclass(frozen=True, slots=True)
+class DerivedWriter:
+    """The only way in which loops write. Their documents are the node's own, so they need no validation or role."""
+
+    documents: StoreSession
+    staged: StagedDocuments
+    lock: asyncio.Lock
+    write_edits: Callable[[Sequence[Edit], str], Awaitable[int]]
+    """Writes edits with a reason, and returns when the node has them."""
+
+    async def write(self, change: DerivedChange) -> bool:
+        """Returns False, and changes nothing, if others have written one of the documents since `change.base`."""
+        if change.waits_for_rollout:
+            change = self._without_delayed(change)
+        if not (change.put or change.deleted):
+            return True
+        timeout = URGENT_WRITE_TIMEOUT if change.is_urgent else None
+        try:
+            async with asyncio.timeout(timeout), self.lock:
+                await self.write_edits(_conditional_edits(change), change.reason)
+        except Conflict as conflict:
+            log.info(f"not written ({change.reason}): {conflict}")
+            return False
+        except (StoreUnreadable, TimeoutError):
+            if not change.is_urgent:
+                raise
+            await self.documents.change_without_store(change.put, change.deleted)
+        return True
+
+    def _without_delayed(self, change: DerivedChange) -> DerivedChange:
+        """The part of a change that does not have to wait for a staged rollout."""
+        put = {(document.kind, document.key): document for document in change.put}
+        delayed = self.staged.delayed([*put, *change.deleted])
+        return replace(
+            change,
+            put=[document for key, document in put.items() if key not in delayed],
+            deleted=[key for key in change.deleted if key not in delayed],
+        )
+
+
+def _conditional_edits(change: DerivedChange) -> list[Edit]:
+    """Edits that the store refuses if their documents have been written since the change was derived."""
+    revisions = change.base.revisions
+    writes = [edit_of(document, revisions.get((document.kind, document.key), 0)) for document in change.put]
+    deletions = [Edit(*key, None, revisions.get(key)) for key in change.deleted]
+    return writes + deletions

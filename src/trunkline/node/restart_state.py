@@ -1,0 +1,97 @@
+"""Collects from the parts of a node what the next process needs to continue, and gives it back to them at a start."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+
+from trunkline.line_tables.tables import LineTables
+from trunkline.node.health_checks import HealthChecks
+from trunkline.node.problems import Problems
+from trunkline.node.publisher import Publisher
+from trunkline.node.saved_state import SavedState, TokenUses
+from trunkline.node.state_file import HealthChange, StateFile
+from trunkline.runtime.logs import log
+from trunkline.snapshot.snapshot import Snapshot
+from trunkline.steering.brake import Frozen
+
+
+class RestartState:
+    """The snapshot, the state of the health checks, what the brake holds, and the last uses of tokens.
+
+    `path` is the file of the snapshot. Nothing is written while `may_write` returns False.
+    """
+
+    def __init__(
+        self,
+        path: Path,
+        publisher: Publisher,
+        checks: HealthChecks,
+        line_tables: LineTables,
+        problems: Problems,
+        may_write: Callable[[], bool],
+    ) -> None:
+        self.file = StateFile(path, self._collect, may_write, problems)
+        self.token_uses = TokenUses()
+        self._publisher = publisher
+        self._checks = checks
+        self._line_tables = line_tables
+        self._newest = publisher.compiled.snapshot, SavedState(0, {})
+        """What to save. It is a single value because a thread may read it at any time."""
+
+    def load(self, *, is_answering: bool) -> None:
+        """Reads the state of the last process, and loads its snapshot unless the engine already answers with it."""
+        self.file.load(self._publisher.engine, is_loaded=is_answering)
+        state = self.file.state
+        if state is None:
+            return
+        self._checks.load(state.tallies, state.reports)
+        self.token_uses.load(state.token_uses)
+        self._publisher.hold(state.held)
+        if state.held:
+            log.warning(
+                f"the brake holds as before: {state.held.reason}; `trunkline brake release` applies the changes"
+            )
+
+    def is_snapshot_usable(self, revision: int) -> bool:
+        """Whether the saved snapshot may answer while the documents of that revision are being read.
+
+        An older snapshot would undo writes that were acknowledged. It is still used if no state of the health checks
+        is saved, because nothing else can answer then.
+        """
+        state = self.file.state
+        if state is None:
+            return True
+        return self.file.is_current and state.revision == revision and state.table == self._table_number()
+
+    async def record(self, change: HealthChange) -> None:
+        """Saves a change of health before it is published."""
+        self._set_newest(change.after, change.held)  # a save before the publication must already contain it
+        tallies, reports = self._checks.state_of(change.names)
+        await self.file.record(change, tallies, reports)
+
+    def note_published(self) -> None:
+        """Called after each update of the engine, which is then saved soon."""
+        self._set_newest(self._publisher.compiled.snapshot, self._publisher.held)
+        self.file.due.set()
+
+    def _set_newest(self, snapshot: Snapshot, held: Frozen | None) -> None:
+        self._newest = snapshot, SavedState(self._publisher.compiled.config.revision, {}, held=held)
+
+    def _collect(self) -> tuple[Snapshot, SavedState]:
+        """The snapshot and the state to save. Called in a thread."""
+        snapshot, state = self._newest
+        state = replace(
+            state,
+            tallies=self._checks.scheduler.tallies,
+            reports=self._checks.health.reports_of_others(self._checks.location),
+            table=self._table_number(),
+            token_uses=self.token_uses.saved,
+        )
+        return snapshot, state
+
+    def _table_number(self) -> int | None:
+        """The number of the line table in use; None while `line_tables` does not have it as the current one yet."""
+        current = self._line_tables.current
+        return current.number if current.table is self._publisher.table else None
