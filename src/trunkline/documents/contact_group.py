@@ -62,16 +62,12 @@ class Channel(Part):
         pattern=r"^([A-Za-z_][A-Za-z0-9_]*)?$",
         description="name of an environment variable that holds the URL; at most 500 characters",
     )
-    # Earlier versions refuse unknown fields, so these are left out unless they are used.
     severity: Severity = Field(
         Severity.WARNING,
-        exclude_if=lambda severity: severity == Severity.WARNING,
         description="the least severity that it receives; critical: only if access domains have no working server, or "
         "a node has an urgent problem, and when that is over",
     )
-    events: tuple[Event, ...] = Field(
-        (), exclude_if=lambda events: not events, description="the only events that it receives; default: all"
-    )
+    events: tuple[Event, ...] = Field((), description="the only events that it receives; default: all")
 
     def wants(self, event: Event, severity: Severity) -> bool:
         """Whether it receives such an alert of its group."""

@@ -9,6 +9,7 @@ from typing import Annotated, Any, ClassVar, Self, TypeVar, get_args
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
 
 from trunkline.documents.line_names import code_of_line
+from trunkline.documents.new_fields import omit_new_defaults
 from trunkline.documents.reading.text_length import REMARK
 from trunkline.reasons.reason import Reason
 
@@ -59,6 +60,10 @@ class Part(BaseModel):
         defer_build=True,
         hide_input_in_errors=True,  # tracebacks must not show secrets
     )
+
+    @classmethod
+    def __pydantic_init_subclass__(cls, **kwargs: Any) -> None:
+        omit_new_defaults(cls)
 
     def compact(self) -> Self:
         """The same object with less memory, and so the parts in it: a node with 100,000 names has many more of them.

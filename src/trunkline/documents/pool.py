@@ -41,7 +41,6 @@ class Address(Document):
     )
     capacity: Annotated[int, Field(strict=True, ge=1, le=1_000_000_000)] | None = Field(
         None,
-        exclude_if=lambda capacity: capacity is None,  # nodes of earlier versions refuse unknown fields
         description="the DNS queries per second at one node whose clients it can serve; plans and simulations warn "
         "from 80 %. It does not change answers",
     )
@@ -86,7 +85,6 @@ class Override(Document):
     expires: Seconds | None = Field(None, description="seconds since the epoch, when it ends. Default: never")
     alert: bool = Field(
         False,
-        exclude_if=lambda alert: not alert,  # earlier versions refuse unknown fields
         description="send alerts about the address and its pools during a drain, as at other times; default: only if "
         "access domains have no working server",
     )

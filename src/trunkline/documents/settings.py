@@ -214,7 +214,6 @@ class Settings(Document):
     )
     stale_seconds: Annotated[int, Field(strict=True, ge=0, le=30 * 86_400)] = Field(
         STALE_SECONDS,
-        exclude_if=lambda seconds: seconds == STALE_SECONDS,  # earlier versions refuse unknown fields
         description="how long a server stays down for a line whose locations found it down and then stopped reporting",
     )
     rollout: Rollout = Field(Rollout(), description="nodes that apply a new revision first")
@@ -230,7 +229,6 @@ class Settings(Document):
     )
     alerts: AlertSettings = Field(
         AlertSettings(),
-        exclude_if=lambda alerts: alerts == AlertSettings(),  # earlier versions refuse unknown fields
         description="link and time zone in alerts, and servers that flap",
     )
 

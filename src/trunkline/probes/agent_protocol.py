@@ -65,9 +65,7 @@ class CheckReport(AssignedCheck):
     unable: bool = Field(False, description="the check cannot be run from that location now")
     checked: float | None = Field(None, ge=0, le=LONGEST, allow_inf_nan=False, description="seconds since the check")
     latency: float | None = Field(None, ge=0, le=LONGEST, allow_inf_nan=False, description="seconds, if answered")
-    reason: Annotated[dict[str, Any] | None, AfterValidator(_short)] = Field(
-        None, exclude_if=lambda reason: reason is None, description="what was seen, as data"
-    )
+    reason: Annotated[dict[str, Any] | None, AfterValidator(_short)] = Field(None, description="what was seen, as data")
 
     @classmethod
     def of(cls, report: Report, endpoint: str, now: float, *, with_reason: bool = False) -> CheckReport:

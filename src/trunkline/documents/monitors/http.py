@@ -76,7 +76,6 @@ class WebMonitor(PortMonitor):
     )
     header_env: Mapping[HeaderName, HeaderVariable] = Field(
         {},
-        exclude_if=lambda variables: not variables,  # agents of earlier versions refuse unknown fields
         description="headers whose values are in environment variables of the node and agents, by header name; the "
         f"names of the variables begin with {HEADER_VARIABLES}",
     )

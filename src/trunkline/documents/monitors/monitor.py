@@ -89,6 +89,7 @@ class Monitor(Document):
 
     @classmethod
     def __pydantic_init_subclass__(cls, **kwargs: Any) -> None:
+        super().__pydantic_init_subclass__(**kwargs)
         protocol = cls.model_fields["protocol"].annotation
         if get_origin(protocol) is Literal:
             PROTOCOLS.update(dict.fromkeys(get_args(protocol), cls))

@@ -1,0 +1,33 @@
+"""Leaves a new field out of JSON while it has its default, because older clients, agents and nodes refuse unknown
+fields.
+
+A field is new unless `data/always_serialized.json` lists it under the name of its class. That file has the fields with
+a default that programs can rely on finding in every response. It never gets new entries.
+"""
+
+from __future__ import annotations
+
+import json
+import operator
+from collections.abc import Mapping, Sequence
+from functools import cache, partial
+from importlib.resources import files
+
+from pydantic import BaseModel
+
+
+def omit_new_defaults(model: type[BaseModel]) -> None:
+    """Applies the rule to the fields of a model whose serializer is not built yet."""
+    fields_by_class = _always_serialized()
+    established = {name for base in model.__mro__ for name in fields_by_class.get(base.__name__, ())}
+    for name, field in model.model_fields.items():
+        if name not in established and not field.is_required():
+            default = field.get_default(call_default_factory=True)
+            field.exclude_if = partial(operator.eq, default)
+
+
+@cache
+def _always_serialized() -> Mapping[str, Sequence[str]]:
+    text = files(__package__).joinpath("data", "always_serialized.json").read_text(encoding="utf-8")
+    fields_by_class: Mapping[str, Sequence[str]] = json.loads(text)
+    return fields_by_class
