@@ -9,7 +9,7 @@ import pytest
 from dns.rdatatype import RdataType
 
 from tests.support import given
-from trunkline.control.documents.changes import changed_fields
+from trunkline.control.documents.differences import changed_fields
 from trunkline.documents.differences import field_changes
 from trunkline.documents.reading.read import read_data
 from trunkline.documents.reading.secret_values import HIDDEN

@@ -11,7 +11,7 @@ import pytest
 
 from tests.support import given
 from tests.support.in_process_node import UP, NodeHarness, web
-from trunkline.control.documents import changes
+from trunkline.control.documents import differences
 from trunkline.control.documents.apply import delete, put
 from trunkline.documents import check, warn
 from trunkline.documents.document import Document
@@ -34,7 +34,7 @@ COUNTED: dict[str, tuple[Any, str]] = {
     "pools judged": (availability, "pool_status"),
     "access domains chosen": (compiling, "choose_for_each"),
     "zones compiled": (compiling, "compile_zone"),
-    "documents compared": (changes, "_change"),
+    "documents compared": (differences, "_change"),
     "statuses compared": (status_tracker, "_differs"),
     "documents read from the store": (document_codec, "document_of"),  # none from its own writes
 }

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 
-from trunkline.control.documents.changes import document_changes, written_changes
+from trunkline.control.documents.differences import document_changes, written_changes
 from trunkline.control.documents.new_problems import check_again, with_stored_revisions, work_for
 from trunkline.control.roles import refusal, writers
 from trunkline.documents.config import Config, Key

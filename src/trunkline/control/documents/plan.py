@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from trunkline.control.documents.apply import candidate_of, with_stored_parts
-from trunkline.control.documents.changes import document_changes
 from trunkline.control.documents.commit import warnings, with_notes
+from trunkline.control.documents.differences import document_changes
 from trunkline.control.documents.exclusive import Derive
 from trunkline.control.documents.record_changes import zone_changes
 from trunkline.control.documents.rename import with_renamed
