@@ -14,8 +14,8 @@ import dns.rrset
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply
 from tests.support.in_process_node import NodeHarness
-from trunkline.control.documents.apply import apply
 from trunkline.control.secondary import copy_watch
 from trunkline.control.secondary.copy_watch import LATE_AFTER, PROBLEM, CopyWatch
 from trunkline.documents.monitors.requests import UdpReply

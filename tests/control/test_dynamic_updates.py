@@ -14,14 +14,13 @@ from dns.update import UpdateMessage
 from structlog.testing import capture_logs
 
 from tests.support import given
+from tests.support.changes import apply, rollback
 from tests.support.in_process_node import NodeHarness
 from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.explain import explain
 from trunkline.control.dns_requests import update
 from trunkline.control.dns_requests.dispatch import Dispatch
 from trunkline.control.dns_requests.tsig import key_of
-from trunkline.control.documents.apply import apply
-from trunkline.control.documents.rollback import rollback
 from trunkline.control.logs import history
 from trunkline.documents.document import Document
 from trunkline.documents.token import Role

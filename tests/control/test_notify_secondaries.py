@@ -15,10 +15,10 @@ from dns.opcode import Opcode
 from dns.rcode import Rcode
 
 from tests.support import given
+from tests.support.changes import apply
 from tests.support.in_process_node import NodeHarness
 from tests.support.waiting import wait_until
 from trunkline.control.dns_requests.tsig import key_of
-from trunkline.control.documents.apply import apply
 from trunkline.control.secondary.announce import Announcements
 from trunkline.documents.document import Document
 from trunkline.documents.zones.primaries import TsigKey

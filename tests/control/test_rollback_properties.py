@@ -14,9 +14,10 @@ from hypothesis import settings
 from hypothesis import strategies as st
 
 from tests.support import given
+from tests.support.changes import apply, delete, put, rollback
 from tests.support.memory_store import MemoryStore
-from trunkline.control.documents.apply import apply, delete, is_declared, put
-from trunkline.control.documents.rollback import config_at, revision_at, rollback
+from trunkline.control.documents.apply import belongs_in_file
+from trunkline.control.documents.rollback import config_at, revision_at
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import ActiveMember
@@ -39,6 +40,7 @@ class Follower:
         self.config = Config()
         self.writing = asyncio.Lock()
         self.ready = False
+        self.unreadable_by_others = lambda documents: ()
         self.written: tuple[Any, ...] = ()
         self.documents = SimpleNamespace(write=self._write, cause_of_delay=lambda: Reason("store_busy"))
         self.table = given.carriers()
@@ -110,7 +112,7 @@ async def some_past(story: list[Step]) -> tuple[Node, dict[int, Config]]:
 
 def split(config: Config) -> tuple[dict[Key, Document], dict[Key, Document]]:
     """What is declared, and what is not."""
-    declared = {key: one for key, one in config.documents.items() if is_declared(key)}
+    declared = {key: one for key, one in config.documents.items() if belongs_in_file(key)}
     return declared, {key: one for key, one in config.documents.items() if key not in declared}
 
 

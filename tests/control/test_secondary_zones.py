@@ -12,12 +12,10 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply, plan, rollback
 from tests.support.in_process_node import NodeHarness
 from tests.support.knot_process import KEY, Knot, running_knot
 from tests.support.waiting import wait_until
-from trunkline.control.documents.apply import apply
-from trunkline.control.documents.plan import plan
-from trunkline.control.documents.rollback import rollback
 from trunkline.control.logs import history
 from trunkline.control.secondary import fetch
 from trunkline.control.secondary.exchange import Primary

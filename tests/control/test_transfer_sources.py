@@ -18,9 +18,9 @@ import typer
 from dns.rcode import Rcode
 
 from tests.support import given
+from tests.support.changes import apply
 from tests.support.in_process_node import NodeHarness
 from tests.support.waiting import wait_until
-from trunkline.control.documents.apply import apply
 from trunkline.control.secondary.announce import Announcements
 from trunkline.control.secondary.follow import PROBLEM, SecondaryZones
 from trunkline.control.secondary.sources import Sources, known_addresses

@@ -10,10 +10,9 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply, put, rollback
 from tests.support.in_process_node import NodeHarness
 from tests.support.waiting import TIMEOUT, wait_until
-from trunkline.control.documents.apply import apply, put
-from trunkline.control.documents.rollback import rollback
 from trunkline.control.secondary import announce, fetch
 from trunkline.control.secondary.announce import Announcements
 from trunkline.control.secondary.follow import AT_ONCE, PROBLEM, SecondaryZones

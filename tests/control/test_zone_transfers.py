@@ -16,10 +16,10 @@ from dns.rcode import Rcode
 from dns.rdatatype import RdataType
 
 from tests.support import given
+from tests.support.changes import apply, delete
 from tests.support.in_process_node import NodeHarness
 from trunkline.control.dns_requests.transfer import Copies, respond
 from trunkline.control.dns_requests.tsig import Keys, key_of
-from trunkline.control.documents.apply import apply, delete
 from trunkline.documents.document import Document
 from trunkline.documents.zones.primaries import TsigKey
 from trunkline.documents.zones.zone import Zone

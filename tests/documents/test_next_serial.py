@@ -12,7 +12,8 @@ from hypothesis import settings
 from hypothesis import strategies as st
 
 from tests.support.given import address, domain, pool, records, zone
-from trunkline.control.documents.commit import with_notes
+from trunkline.control.documents.change import Draft
+from trunkline.control.documents.prepare import PreparedChange, with_serials
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.node_documents import Promotion, SerialSkip
@@ -21,7 +22,6 @@ from trunkline.documents.zones.serial import copied_revisions, corrections, is_n
 from trunkline.documents.zones.zone import Zone
 from trunkline.snapshot.zone import compile_zone
 from trunkline.snapshot.zone_copy import copy_zone
-from trunkline.store.contract import Edit
 
 NAME = "example.com"
 COPIED = {"secondaries": ["192.0.2.53"]}
@@ -44,9 +44,9 @@ def changed(
     if is_old:
         put = [*put, *noted_deletions(after, deleted)]
     else:
-        after, edits = with_notes(before, after, [Edit(*key, None) for key in deleted])
-        put = [*put, *(after.documents[one.kind, one.key] for one in edits if one.body is not None)]
-        deleted = [(one.kind, one.key) for one in edits if one.body is None]
+        draft = with_serials(PreparedChange(before, after, Draft(put, deleted), ())).draft
+        put = draft.written
+        deleted = draft.deleted
     return before.changed(put, deleted, before.revision + 1)
 
 

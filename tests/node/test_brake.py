@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
+from tests.support.changes import release_brake
 from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.control.internal_documents import release_brake
 from trunkline.documents.node_documents import BrakeRelease
 from trunkline.documents.settings import Settings
 
@@ -42,7 +42,7 @@ async def test_frozen_changes_are_published_when_an_operator_releases_them(tmp_p
         await harness.put(brake(20))
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until_frozen(harness)
-        await release_brake(harness.node, by="ops", why="it is down indeed")
+        await release_brake(harness.node, why="it is down indeed")
         assert harness.query("one.example.com") == {"192.0.2.2"}
         assert harness.node.publisher.held is None
         changed = [harness.node.changed_since(harness.node.changes - back) or set() for back in range(1, 5)]

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
+from tests.support.changes import plan
 from tests.support.in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, healthy, two_names, web
 from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.explain import explain
-from trunkline.control.documents.plan import plan
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.line import CustomLine
 from trunkline.reasons.reason import text

@@ -9,32 +9,29 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from tests.support.changes import create_token, put, request
 from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.control.documents import plan as planning
-from trunkline.control.documents.apply import put
-from trunkline.control.documents.plan import plan
-from trunkline.control.tokens import create_token
-from trunkline.errors import DocumentError
+from trunkline.control.documents import submit
+from trunkline.control.documents.change import Change, Draft
+from trunkline.errors import Conflict, DocumentError
 from trunkline.results.documents import ChangeKind, DocumentChange
 from trunkline.store.contract import Edit
 
 pytestmark = pytest.mark.anyio
 
 
-async def test_plan_excludes_changes_written_by_others_meanwhile(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    candidate_of = planning.candidate_of
+async def test_plan_excludes_changes_written_by_others_meanwhile(tmp_path: Path) -> None:
+    loop = asyncio.get_running_loop()
 
-    async def slowly(*args: Any, **options: Any) -> Any:
-        candidate = await candidate_of(*args, **options)
-        await harness.put(given.zone("example.net"))
-        return candidate
+    def derive_slowly(_):
+        asyncio.run_coroutine_threadsafe(harness.put(given.zone("example.net")), loop).result()
+        return Draft(put=[given.zone("example.org")])
 
-    monkeypatch.setattr(planning, "candidate_of", slowly)
     async with healthy(NodeHarness(tmp_path)) as harness:
         revision = harness.node.config.revision
-        found = await plan(harness.node, [given.zone("example.org")])
+        found = await planning.plan(harness.node, Change(derive_slowly), given.ANN)
+        assert "example.net" in harness.node.config.zones
     assert found.revision == revision
     assert found.documents == (DocumentChange("zone", "example.org", ChangeKind.CREATED),)
 
@@ -73,7 +70,32 @@ async def test_change_that_another_node_precedes_is_checked_anew_and_made(
 
 async def test_simultaneous_token_and_document_writes_both_succeed(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        tokens = [create_token(harness.node, f"token{number}", expires=None, by="a test") for number in range(10)]
+        tokens = [create_token(harness.node, f"token{number}", expires=None) for number in range(10)]
         zones = [put(harness.node, given.zone(f"example{number}.net"), by=given.ANN, why="") for number in range(10)]
         await asyncio.gather(*(one for pair in zip(tokens, zones, strict=True) for one in pair))
         assert (len(harness.node.config.tokens), len(harness.node.config.zones)) == (10, 11)
+
+
+@pytest.mark.parametrize(("retry_timeout", "is_written"), [(3600, True), (-1, False)])
+async def test_change_is_derived_again_after_each_conflict_until_its_deadline(
+    tmp_path, monkeypatch, retry_timeout, is_written
+):
+    monkeypatch.setattr(submit, "RETRY_TIMEOUT", retry_timeout)
+    loop = asyncio.get_running_loop()
+    competing_hosts = list(range(100, 130))
+
+    def derive(present):
+        if competing_hosts:
+            competing = Edit("address", "left", {"name": "left", "endpoint": f"192.0.2.{competing_hosts.pop()}"})
+            write = harness.store.write([competing], by="another node", why="", at=0.0)
+            asyncio.run_coroutine_threadsafe(write, loop).result()
+        return Draft(put=[present.addresses["left"].model_copy(update={"remark": "ours"})])
+
+    async with healthy(NodeHarness(tmp_path)) as harness:
+        if is_written:
+            await request(harness.node, Change(derive))
+            assert harness.node.config.addresses["left"] == given.address("left", "192.0.2.100", remark="ours")
+        else:
+            with pytest.raises(Conflict):
+                await request(harness.node, Change(derive))
+            assert len(competing_hosts) == 28

@@ -11,10 +11,10 @@ import dns.rcode
 import pytest
 
 from tests.support import given
+from tests.support.changes import rollback, rotate_cookie_secret
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.control.documents.rollback import rollback
-from trunkline.control.internal_documents import cookie_status, create_internal_documents, rotate_cookie_secret
+from trunkline.control.internal_documents import cookie_status, create_internal_documents
 from trunkline.control.logs import history
 from trunkline.documents.node_documents import CookieSecret
 from trunkline.documents.settings import Settings
@@ -55,10 +55,10 @@ async def test_cookies_of_the_previous_secret_are_accepted_once_after_rotation(t
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_until_stored(harness)
         _, first = query_with_cookie(harness, b"CLIENT42")
-        await rotate_cookie_secret(harness.node, by="ops", why="a backup was lost")
+        await rotate_cookie_secret(harness.node, why="a backup was lost")
         rcode, second = query_with_cookie(harness, first)
         assert (rcode, second != first) == (dns.rcode.NOERROR, True)
-        await rotate_cookie_secret(harness.node, by="ops", why="again")
+        await rotate_cookie_secret(harness.node, why="again")
         assert query_with_cookie(harness, first)[0] == dns.rcode.BADCOOKIE
         assert query_with_cookie(harness, second)[0] == dns.rcode.NOERROR
 
@@ -66,10 +66,10 @@ async def test_cookies_of_the_previous_secret_are_accepted_once_after_rotation(t
 async def test_history_records_the_rotation_without_the_secret(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_until_stored(harness)
-        await rotate_cookie_secret(harness.node, by="ops", why="a backup was lost")
+        await rotate_cookie_secret(harness.node, why="a backup was lost")
         (last,) = await history(harness.node, reader=given.ANN.role, limit=1)
         change = RecordedChange("cookie_secret", "cookies", {}, {})
-        assert (last.by, last.why, last.changes) == ("ops", "a backup was lost", (change,))
+        assert (last.by, last.why, last.changes) == ("ann", "a backup was lost", (change,))
 
 
 async def test_rollback_does_not_change_the_secret(tmp_path: Path) -> None:
@@ -85,7 +85,7 @@ async def test_rollback_does_not_change_the_secret(tmp_path: Path) -> None:
 async def test_rotation_without_a_secret_is_refused(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         with pytest.raises(NotFound, match="makes one at its start"):
-            await rotate_cookie_secret(harness.node, by="ops", why="")
+            await rotate_cookie_secret(harness.node, why="")
 
 
 async def test_old_secret_is_rotated_automatically(tmp_path: Path) -> None:

@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from tests.support.changes import delete, put
 from tests.support.in_process_node import UP, NodeHarness, web
 from trunkline.control.documents import differences
-from trunkline.control.documents.apply import delete, put
 from trunkline.documents import check, warn
 from trunkline.documents.document import Document
 from trunkline.documents.line import CustomLine

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply, put
 from tests.support.in_process_node import NodeHarness, healthy
-from trunkline.control.documents.apply import apply, put
 from trunkline.documents.document import Document
 from trunkline.errors import DocumentError
 

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.changes import release_brake
 from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.simulate import Failing, simulate
-from trunkline.control.internal_documents import release_brake
 from trunkline.documents.settings import Settings
 from trunkline.store.contract import STATUS, LogEntry
 
@@ -43,7 +43,7 @@ async def test_explanations_show_the_frozen_answer(tmp_path: Path) -> None:
         now = explain(harness.node, *QUERY)
         then = await explain_at(harness.node, *QUERY, at)
         assert now.answer == then.answer == ("192.0.2.1",)
-        await release_brake(harness.node, by="ops", why="it is down indeed")
+        await release_brake(harness.node, why="it is down indeed")
         await wait_for_log_entry(harness, held=False)
         assert (await explain_at(harness.node, *QUERY, at)).answer == ("192.0.2.1",)
         now = explain(harness.node, *QUERY)

@@ -8,10 +8,11 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
+from tests.support.changes import create_token
 from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy, two_names
 from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.control.status import node_status
-from trunkline.control.tokens import authenticate, create_token
+from trunkline.control.tokens import authenticate
 from trunkline.engine import Engine
 from trunkline.errors import NotReady, StoreUnreadable, Unauthorized
 from trunkline.node import state_file as saved
@@ -61,7 +62,7 @@ async def test_store_failure_at_run_time_stops_writes_but_not_failover(tmp_path:
 
 async def test_existing_tokens_can_read_the_status_during_a_store_failure(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
-        secret = await create_token(harness.node, "alice", expires=None, by="a test")
+        secret = await create_token(harness.node, "alice", expires=None)
         harness.store.broken = "the disk is gone"
         await harness.store.write([edit_of(given.monitor("other"))], by="a test", why="", at=0.0)
         await wait_until(lambda: harness.node.problems.present)

@@ -6,10 +6,9 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
+from tests.support.changes import plan, release_brake
 from tests.support.in_process_node import DOWN, UP, NodeHarness, SpiedEngine, healthy, two_names
 from tests.support.waiting import wait_until
-from trunkline.control.documents.plan import plan
-from trunkline.control.internal_documents import release_brake
 from trunkline.documents.settings import Settings
 from trunkline.node.publisher import Publisher
 
@@ -82,7 +81,7 @@ async def test_frozen_changes_stay_frozen_after_a_restart(tmp_path: Path) -> Non
         await later.first_checks()
         assert later.query("one.example.com") == {"192.0.2.1"}
         assert later.node.publisher.held.reason == because
-        await release_brake(later.node, by="ops", why="it is down indeed")
+        await release_brake(later.node, why="it is down indeed")
         assert later.query("one.example.com") == {"192.0.2.2"}
 
 
@@ -91,7 +90,7 @@ async def test_release_works_after_the_clock_was_set_back(tmp_path: Path, monkey
         await freeze_left(harness)
         now = time.time()
         monkeypatch.setattr("trunkline.control.internal_documents.time.time", lambda: now - 3600)
-        await release_brake(harness.node, by="ops", why="it is down indeed")
+        await release_brake(harness.node, why="it is down indeed")
         assert harness.query("one.example.com") == {"192.0.2.2"}
 
 

@@ -9,13 +9,13 @@ import pytest
 
 from tests.node.carrier_probes import ONE, PLACES, RIGHT, alerts, all_up, cut_mobile, report, started
 from tests.support import given
+from tests.support.changes import plan
 from tests.support.in_process_node import MOBILE, TELECOM
 from tests.support.waiting import wait_until
 from trunkline.control import agents
 from trunkline.control.diagnostics.explain import explain, explain_at
 from trunkline.control.diagnostics.simulate import Failing, simulate
-from trunkline.control.documents.plan import plan
-from trunkline.control.documents.scenario import draft
+from trunkline.control.documents.scenario import remaining_steps
 from trunkline.documents.line import CustomLine
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.node_documents import BrakeRelease, FoundLines
@@ -93,13 +93,13 @@ async def test_plan_and_scenarios_show_what_the_setting_would_do(tmp_path):
     async with harness.running():
         await all_up(harness)
         assert (await simulate(harness.node, Failing(cuts=["left:mobile"]))).ignored_cuts == ("left",)
-        assert any("by_line" in step for step in (await draft(harness.node, scenario)).next_steps)
+        assert any("by_line" in step for step in remaining_steps(harness.node.config, scenario, ()))
         report(harness, "left", "m", TaskState.ALERT)
         (change,) = (await plan(harness.node, [Settings(by_line=True)])).answers
         assert (change.line, {*change.after}, harness.query(ONE, MOBILE)) == ("mobile", RIGHT, LEFT)
         await harness.put(Settings(by_line=True))
         await wait_until(lambda: harness.query(ONE, MOBILE) == RIGHT)
-        assert not any("by_line" in step for step in (await draft(harness.node, scenario)).next_steps)
+        assert not any("by_line" in step for step in remaining_steps(harness.node.config, scenario, ()))
 
 
 async def test_simulated_cuts(tmp_path):

@@ -7,10 +7,10 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply
 from tests.support.in_process_node import DOWN, UP, FragileStore, NodeHarness, SpiedEngine, healthy, two_names
 from tests.support.waiting import TIMEOUT, wait_until
 from trunkline.alerts import compose
-from trunkline.control.documents.apply import apply
 from trunkline.documents.document import Document
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotReady, SnapshotUnreadable
@@ -104,7 +104,7 @@ async def write(harness: NodeHarness, *documents: Any) -> bool:
 async def test_unpublishable_documents_stop_nothing_and_can_be_corrected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("trunkline.control.documents.commit.PUBLISH_WITHIN", 0.05)
+    monkeypatch.setattr("trunkline.control.documents.submit.PUBLISH_TIMEOUT", 0.05)
     async with healthy(picky(tmp_path)) as harness:
         assert not await write(harness, with_text("a"))
         await wait_until(lambda: "revision 2 cannot be used because of an internal error" in harness.node.because)

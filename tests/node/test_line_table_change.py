@@ -7,10 +7,9 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply, plan
 from tests.support.in_process_node import MOBILE, TELECOM, NodeHarness, healthy
 from tests.support.line_table import table
-from trunkline.control.documents.apply import apply
-from trunkline.control.documents.plan import plan
 from trunkline.control.line_table.status import find_client_lines
 from trunkline.documents.dns_name import text_to_wire
 from trunkline.documents.line import CustomLine

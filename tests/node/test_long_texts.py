@@ -7,10 +7,9 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply, put, rollback
 from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.cli.check import check_paths
-from trunkline.control.documents.apply import apply, put
-from trunkline.control.documents.rollback import rollback
 from trunkline.errors import DocumentError
 
 pytestmark = pytest.mark.anyio

@@ -1,18 +1,15 @@
 """Maintenance that is planned ahead becomes a drain, and a node's alerts say what clients get."""
 
 import time
-from functools import partial
 from pathlib import Path
 
 import pytest
 
+from tests.support.changes import put, undo
 from tests.support.given import ANN
 from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from tests.support.local_servers import Webhook
 from tests.support.waiting import wait_until
-from trunkline.control.documents.apply import put
-from trunkline.control.documents.exclusive import change_to
-from trunkline.control.documents.undo import undone
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.pool import Override
@@ -42,7 +39,7 @@ async def test_undo_of_its_start_ends_maintenance(tmp_path: Path) -> None:
         await put(node, planned(time.time() - 1, time.time() + 3600), by=ANN, why="")
         await wait_until(lambda: node.config.overrides)
         started = node.config.revisions["override", "left"]
-        done = await change_to(node, partial(undone, node, started, "ann"), by=ANN, why="")
+        done = await undo(node, started)
         assert [(one.kind, one.what) for one in done.documents] == [("override", "deleted")]
 
 

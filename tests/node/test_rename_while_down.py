@@ -6,11 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.changes import plan_rename, rename
 from tests.support.given import ANN
 from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.control.documents.plan import plan_rename
-from trunkline.control.documents.rename import rename
 
 pytestmark = pytest.mark.anyio
 

@@ -10,9 +10,8 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply, delete, put
 from tests.support.in_process_node import UP, NodeHarness, healthy
-from trunkline.control.documents.apply import apply, delete, put
-from trunkline.control.documents.exclusive import wait_for_recorded_result
 from trunkline.errors import Conflict, NotFound
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult
@@ -63,7 +62,7 @@ async def test_repeated_request_waits_while_another_process_has_the_store(tmp_pa
         first = await put(harness.node, ELSEWHERE, **ACCOUNT)
         async with harness.node.writing:
             async with harness.node.handing_over():
-                again = asyncio.create_task(wait_for_recorded_result(harness.node, ACCOUNT["token"]))
+                again = asyncio.create_task(put(harness.node, ELSEWHERE, **ACCOUNT))
                 await asyncio.wait([again], timeout=0.1)
                 assert not again.done()
                 other = await harness.store.write([edit_of(given.zone("example.net"))], by="another", why="", at=0.0)

@@ -9,13 +9,11 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from tests.support.changes import create_token, plan_rollback, put, rollback
 from tests.support.in_process_node import DOWN, NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.control.documents.apply import put
-from trunkline.control.documents.plan import plan_rollback
-from trunkline.control.documents.rollback import config_at, rollback
+from trunkline.control.documents.rollback import config_at
 from trunkline.control.logs import history
-from trunkline.control.tokens import create_token
 from trunkline.documents.node_documents import ActiveMember
 from trunkline.errors import Conflict, DocumentError, NotFound
 from trunkline.results.documents import ChangeKind, DocumentChange
@@ -82,7 +80,7 @@ async def test_rollback_keeps_overrides_tokens_and_internal_documents(tmp_path: 
         before = harness.node.config.revision
         await wait_until(lambda: memory in harness.node.config.documents.values())
         await harness.put(given.override("left", "up"), given.zone("example.net"))
-        await create_token(harness.node, "ci", expires=None, by="ann")
+        await create_token(harness.node, "ci", expires=None)
         await rollback(harness.node, before, **ACCOUNT)
         config = harness.node.config
     assert ("example.net" in config.zones, "ci" in config.tokens, "left" in config.overrides) == (False, True, True)

@@ -5,10 +5,10 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
+from tests.support.changes import release_brake
 from tests.support.in_process_node import DOWN, UP, NodeHarness, healthy, web
 from tests.support.waiting import wait_until
 from trunkline.control import object_status, status
-from trunkline.control.internal_documents import release_brake
 from trunkline.control.lookup import Referrer, references
 from trunkline.documents.monitors.monitor import Location
 from trunkline.documents.settings import Settings
@@ -42,7 +42,7 @@ async def test_current_check_results_of_a_frozen_address_are_reported(tmp_path: 
         left, right = (object_status.address(harness.node, name) for name in ("left", "right"))
         assert left.because == "connected; held by the brake, checks fail now (refused)"
         assert (left.available, right.because) == (True, "connected")
-        await release_brake(harness.node, by="ops", why="it is down indeed")
+        await release_brake(harness.node, why="it is down indeed")
         assert object_status.address(harness.node, "left").because == "refused"
 
 
@@ -61,10 +61,10 @@ async def test_repeated_release_is_made_once(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_until_frozen(harness)
         once = IdempotencyKey.of("release", b"the same request")
-        first = await release_brake(harness.node, by="ops", why="it is down indeed", token=once)
-        assert await release_brake(harness.node, by="ops", why="it is down indeed", token=once) == first
+        first = await release_brake(harness.node, why="it is down indeed", token=once)
+        assert await release_brake(harness.node, why="it is down indeed", token=once) == first
         with pytest.raises(NotFound):
-            await release_brake(harness.node, by="ops", why="again")
+            await release_brake(harness.node, why="again")
 
 
 async def test_active_members_are_reported_for_pools_and_addresses(tmp_path: Path) -> None:

@@ -15,12 +15,12 @@ import pytest
 
 from tests.node.carrier_probes import ONE, alerts, all_up, cut_mobile, started
 from tests.support import given
+from tests.support.changes import plan, plan_rename
 from tests.support.in_process_node import DOWN, MOBILE, TELECOM, UP, NodeHarness, web
 from tests.support.line_table import table
 from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.explain import client_query
 from trunkline.control.diagnostics.simulate import Failing, simulate
-from trunkline.control.documents.plan import plan, plan_rename
 from trunkline.control.traffic import present_loads
 from trunkline.documents.document import Document
 from trunkline.errors import NotFound

@@ -9,12 +9,12 @@ from typing import Any
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply, delete, put
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.waiting import wait_until
-from trunkline.control.documents import apply as urgent
-from trunkline.control.documents.apply import apply, delete, put
-from trunkline.control.documents.exclusive import prepared
+from trunkline.control.documents import submit
 from trunkline.documents.pool import Override
+from trunkline.errors import StoreUnreadable
 from trunkline.store.document_codec import edit_of
 
 pytestmark = pytest.mark.anyio
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.anyio
 
 @pytest.fixture(autouse=True)
 def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(urgent, "WITHIN", 0.01)
+    monkeypatch.setattr(submit, "URGENT_TIMEOUT", 0.01)
 
 
 @pytest.mark.parametrize("cause", ["a long write", "a disk that hangs"])
@@ -55,7 +55,7 @@ async def test_request_for_an_override_does_not_wait_for_a_store_that_hangs(tmp_
         node = harness.node
         harness.store.hangs = True
         async with node.writing, asyncio.timeout(60):
-            await prepared(node, None, lambda: put(node, given.override("left", "down"), by=given.ANN, why=""))
+            await put(node, given.override("left", "down"))
         harness.store.hangs = False
 
 
@@ -63,7 +63,7 @@ async def test_only_the_write_of_an_override_is_given_up_and_not_its_publication
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Otherwise a stored override would be reported as not stored."""
-    monkeypatch.setattr(urgent, "WITHIN", 60)
+    monkeypatch.setattr(submit, "URGENT_TIMEOUT", 60)
     async with healthy(NodeHarness(tmp_path)) as harness:
         wait = harness.node.wait_for_revision
         waiting: list[object] = []
@@ -92,17 +92,16 @@ async def test_end_of_an_override_counts_though_the_store_gets_the_override_late
         assert not (await harness.store.read(Override.kind)).documents
 
 
-async def test_override_is_reported_as_created_though_its_first_attempt_had_put_it_into_effect(
-    tmp_path: Path,
-) -> None:
+async def test_override_is_reported_as_created_though_the_write_that_timed_out_had_stored_it(tmp_path, monkeypatch):
+    monkeypatch.setattr(submit, "URGENT_TIMEOUT", 60)
     async with healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node
-        override = given.override("left", "down")
+        write = node.documents.write
 
-        async def refused_write_that_waits_for_the_publication() -> Any:
-            await node.documents.change_without_store([override], [])
-            await asyncio.Event().wait()
+        async def write_without_response(*edits, **caller):
+            await node.wait_for_revision(await write(*edits, **caller))
+            raise StoreUnreadable("no response")
 
-        write = refused_write_that_waits_for_the_publication()
-        result = await urgent.at_once(node, write, [override], (), given.ANN)
+        monkeypatch.setattr(node.documents, "write", write_without_response)
+        result = await put(node, given.override("left", "down"))
         assert [(change.key, change.what) for change in result.documents] == [("left", "created")]

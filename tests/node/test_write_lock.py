@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
+from tests.support.changes import put
 from tests.support.in_process_node import NodeHarness, healthy
-from trunkline.control.documents.apply import put
 from trunkline.errors import WriteTimeout
 from trunkline.node.write_lock import WriteLock
 

@@ -8,20 +8,18 @@ from pathlib import Path
 import pytest
 
 from tests.support import given
+from tests.support.changes import apply, retire_old_key, roll_key, rollback
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.loopback_server import name_server
 from tests.support.waiting import wait_until
 from trunkline.control.diagnostics.parent_zone import Lookup
-from trunkline.control.dnssec import retire_old_key, roll_key, signing_status
-from trunkline.control.documents.apply import apply
-from trunkline.control.documents.rollback import rollback
+from trunkline.control.dnssec import signing_status
 from trunkline.control.logs import history
 from trunkline.documents.zones.keys import ZoneKeys, ds_text
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import DocumentError
 from trunkline.node.loops.signing_keys import new_key
 from trunkline.results.documents import RecordedChange
-from trunkline.results.security import Retired
 
 pytestmark = pytest.mark.anyio
 
@@ -60,12 +58,12 @@ async def test_a_zone_gets_a_key_when_it_is_signed_and_keeps_it_after_a_mistake(
 async def test_a_second_key_signs_beside_the_first_until_it_is_retired(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         first = (await sign(harness)).newest
-        await roll_key(harness.node, NAME, by="ops", why="a backup was lost")
+        await roll_key(harness.node, NAME, why="a backup was lost")
         second = harness.node.config.zone_keys[NAME].newest
         assert published_tags(harness) == [first.tag, second.tag]
         assert signing_status(harness.node, NAME).reason.code == "new_ds_too_early"
         with pytest.raises(DocumentError, match="already has an old and a new key"):
-            await roll_key(harness.node, NAME, by="ops", why="again")
+            await roll_key(harness.node, NAME, why="again")
         await harness.put(harness.node.config.zone_keys[NAME].retired(time.time()))
         await wait_until(lambda: published_tags(harness) == [second.tag])
 
@@ -102,13 +100,13 @@ async def test_the_old_key_is_retired_when_the_parent_has_the_ds_record_of_the_n
     async with healthy(NodeHarness(tmp_path)) as harness:
         node = harness.node
         old = (await sign(harness)).newest
-        await roll_key(node, NAME, by="ops", why="")
+        await roll_key(node, NAME, why="")
         new = node.config.zone_keys[NAME].newest
 
-        async def retire(ds: bytes) -> Retired:
+        async def retire(ds: bytes):
             async with name_server({"DS": ds_text(ds)}) as port:
                 servers = Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=port)
-                return await retire_old_key(node, NAME, servers, by="ops", why="")
+                return await retire_old_key(node, NAME, servers, why="")
 
         with pytest.raises(DocumentError, match=f"the parent still has the DS record of key {old.tag}"):
             await retire(old.ds(ORIGIN) or b"")
@@ -127,7 +125,7 @@ async def test_a_key_is_not_retired_without_an_answer_of_the_parent(tmp_path: Pa
         await sign(harness)
         nobody = Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=1)
         with pytest.raises(DocumentError, match="the zone has only one key"):
-            await retire_old_key(harness.node, NAME, nobody, by="ops", why="")
-        await roll_key(harness.node, NAME, by="ops", why="")
+            await retire_old_key(harness.node, NAME, nobody, why="")
+        await roll_key(harness.node, NAME, why="")
         with pytest.raises(DocumentError, match="no server of the parent zone answers"):
-            await retire_old_key(harness.node, NAME, nobody, by="ops", why="")
+            await retire_old_key(harness.node, NAME, nobody, why="")

@@ -13,6 +13,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from tests.replication.in_process_cluster import Cluster, Member
+from tests.support.given import ANN
 from tests.support.ports import free_port
 from tests.support.waiting import wait_until
 from trunkline.documents.node_documents import ClusterNode
@@ -99,7 +100,7 @@ async def test_node_that_runs_is_not_removed(tmp_path: Path, monkeypatch: pytest
         member.members.queue_for(name)
         member.members.role = NodeRole.REPLICA
         with pytest.raises(Conflict, match=f"{name} still runs.*: stop it first"):
-            await member.members.remove(name, by="ann")
+            await member.members.remove(name, ANN)
         assert name in member.node.config.nodes
 
 
@@ -121,7 +122,7 @@ async def test_stopped_node_is_removed_with_its_token(
             urls = {name: f"http://127.0.0.1:{free_port()}" for name in ("ns1", "ns3")}
             await cluster.write(*(ClusterNode(name=name, url=url, joined=1.0) for name, url in urls.items()))
             await wait_until(lambda: member.node.config.nodes["ns3"].url)
-        await member.members.remove("ns3", by="ann")
+        await member.members.remove("ns3", ANN)
         assert not {"ns3", "local-ns3"} & {*member.node.config.nodes, *member.node.config.tokens}
 
 

@@ -13,16 +13,12 @@ import pytest
 
 from tests.replication.two_writers import UNUSED, Change, Writers, over_etcd, with_primary
 from tests.support import given
+from tests.support.changes import apply, delete, put, rename, rollback, undo
 from tests.support.etcd_process import running_etcd
 from tests.support.in_process_node import two_names
 from tests.support.store_primary import join_etcd
-from trunkline.control.documents import commit
-from trunkline.control.documents.apply import apply, delete, put
-from trunkline.control.documents.exclusive import change_to
+from trunkline.control.documents import submit
 from trunkline.control.documents.new_problems import check_again
-from trunkline.control.documents.rename import rename
-from trunkline.control.documents.rollback import rollback
-from trunkline.control.documents.undo import undone
 from trunkline.documents.document import Document
 from trunkline.errors import Conflict, DocumentError, StillReferenced, StoreUnreadable
 from trunkline.node.node import Node
@@ -158,7 +154,7 @@ async def test_write_is_checked_once_if_no_other_node_has_written(
         checks.append(asked)
         return await check_again(*asked)
 
-    for module in (commit, history, mesh):
+    for module in (submit, history, mesh):
         monkeypatch.setattr(module, "check_again", check)
     await put(writers.far, SPARE, **ACCOUNT)
     assert not checks
@@ -184,7 +180,7 @@ async def test_undo_keeps_a_field_that_another_node_changes_meanwhile(writers: W
     disabled = await put(writers.near, given.address("spare", "192.0.2.9", enabled=False), **ACCOUNT)
     await writers.agree()
     writers.first.append(puts(given.address("spare", "192.0.2.8", enabled=False)))
-    await change_to(writers.far, partial(undone, writers.far, disabled.revision, "ann"), of_all=True, **ACCOUNT)
+    await undo(writers.far, disabled.revision, **ACCOUNT)
     await writers.agree()
     assert writers.near.config.addresses["spare"] == given.address("spare", "192.0.2.8")
 
@@ -243,7 +239,7 @@ async def test_write_ends_though_others_write_during_each_check(
             await node.wait_for_revision(writers.near.config.revision, published=False)
         return revision
 
-    monkeypatch.setattr(commit, "check_again", check)
+    monkeypatch.setattr(submit, "check_again", check)
     writers.first.append(puts(OTHER))
     async with asyncio.timeout(60):
         await put(writers.far, SPARE, **ACCOUNT)

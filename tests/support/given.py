@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from tests.support.line_table import table
+from trunkline.control.roles import Principal
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.check import check
 from trunkline.documents.config import Config
@@ -28,7 +29,6 @@ from trunkline.lines.embedded import embedded_layers
 from trunkline.lines.table import LineTable
 from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
-from trunkline.results.security import Holder
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose
 
@@ -42,7 +42,7 @@ NEEDED = {
 """How many of one, two … five members must be up."""
 
 TUTORIAL = Path(__file__).parents[2] / "examples" / "carrier-failover" / "gtm.yaml"
-ANN = Holder("ann", Role.ADMIN)
+ANN = Principal("ann", Role.ADMIN)
 KNOWN_LINES = catalogue().keys() | ALIASES.keys()
 
 

@@ -1,4 +1,4 @@
-"""What routes get besides their parameters: the node, and the holder of the caller's token."""
+"""What routes get besides their parameters: the node, and the principal that sends the request."""
 
 from __future__ import annotations
 
@@ -8,13 +8,12 @@ from fastapi import Depends, Query, Request
 from fastapi.security import HTTPAuthorizationCredentials, HTTPBearer
 
 from trunkline.api.errors import client_address
-from trunkline.control.roles import VIEWERS, refusal
+from trunkline.control.roles import VIEWERS, Principal, refusal
 from trunkline.control.tokens import authenticate
 from trunkline.errors import BadRequest
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.replication.same_name import OWN_URL, PROCESS
-from trunkline.results.security import Holder
 
 _bearer = HTTPBearer(auto_error=False, description="a token from `trunkline token create`")
 
@@ -29,15 +28,16 @@ ThisNode = Annotated[Node, Depends(_this_node)]
 
 
 async def authenticated_caller(
-    request: Request, node: ThisNode, sent: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)]
-) -> Holder:
-    """The holder of the token in the request; raises Unauthorized. Raises BadRequest if this process sent it, because
-    a node that follows itself would wait for itself."""
-    if (sender := request.headers.get(PROCESS)) and sender == request.app.state.members.process:
+    request: Request, node: ThisNode, credentials: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)]
+) -> Principal:
+    """The holder of the token in the request; raises Unauthorized. Raises BadRequest if this process sent the request,
+    because a node that follows itself would wait for itself."""
+    sending_process = request.headers.get(PROCESS)
+    if sending_process and sending_process == request.app.state.members.process:
         raise BadRequest(Reason(OWN_URL))
-    holder = await authenticate(node, sent.credentials if sent else None)
-    node.token_uses.note(holder.name, client_address(request))
-    return holder
+    principal = await authenticate(node, credentials.credentials if credentials else None)
+    node.token_uses.note(principal.name, client_address(request))
+    return principal
 
 
 async def require_reader(request: Request, node: Node) -> None:
@@ -48,14 +48,6 @@ async def require_reader(request: Request, node: Node) -> None:
         raise refusal(caller, VIEWERS)
 
 
-Caller = Annotated[Holder, Depends(authenticated_caller)]
-
-
-async def _name(caller: Caller) -> str:
-    return caller.name
-
-
-CallerName = Annotated[str, Depends(_name)]
-"""The token's name, which the history shows."""
+Caller = Annotated[Principal, Depends(authenticated_caller)]
 
 Why = Annotated[str, Query(max_length=1000, description="the reason, for the history")]

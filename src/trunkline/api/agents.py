@@ -15,7 +15,7 @@ from trunkline.api.errors import client_address
 from trunkline.api.pagination import Page, list_of, page
 from trunkline.api.router import JSON, Schemas, V1Router
 from trunkline.control.agents import accept_reports, assignments_for, location_statuses, note_contact, with_reports
-from trunkline.control.roles import AGENTS, REPLICAS, VIEWERS, require_place
+from trunkline.control.roles import AGENTS, REPLICAS, VIEWERS, require_location
 from trunkline.documents.reading.read import read_document
 from trunkline.errors import DocumentError
 from trunkline.probes.agent_protocol import Assignments, Reports
@@ -41,7 +41,7 @@ async def read_assignments(
 ) -> Response:
     """The ETag covers the assignments. With it in `If-None-Match`, the response waits until they change, or is
     304 after `wait` seconds. The last reports of the location are included, but not part of the ETag."""
-    require_place(caller, place)
+    require_location(caller, place)
     clock = asyncio.get_running_loop().time
     deadline = clock() + wait
     while True:
@@ -69,7 +69,7 @@ async def take_reports(request: Request, node: ThisNode, caller: Caller) -> Acce
         reports = await asyncio.to_thread(read_document, Reports, sent, lambda path: "reports")
     except DocumentError as error:
         raise DocumentError(error.problems[:10]) from None
-    require_place(caller, reports.place)
+    require_location(caller, reports.place)
     accepted = accept_reports(node, reports)
     node.location_lines.note(reports.place, client_address(request))
     return accepted

@@ -3,22 +3,21 @@
 from __future__ import annotations
 
 import asyncio
-from functools import partial
 from typing import Annotated, Any
 
 from fastapi import Depends, Request, Response
 
-from trunkline.api.access import ThisNode
+from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json, respond_in_parts
+from trunkline.api.change_request import Writing
 from trunkline.api.documents import Expected
 from trunkline.api.filters import AccessDomainFilter, StatusFilter
-from trunkline.api.headers import Sent
 from trunkline.api.mentions import Mentions
 from trunkline.api.router import JSON, V1Router
 from trunkline.api.status import selected_keys
-from trunkline.control.documents.bulk import require_access_domains, with_edit
-from trunkline.control.documents.exclusive import Derive, change_to
-from trunkline.control.documents.plan import plan_change
+from trunkline.control.documents.bulk import edit_access_domains, require_access_domains
+from trunkline.control.documents.change import Change, Precondition
+from trunkline.control.documents.plan import plan
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.bulk_edit import BulkEdit
@@ -34,7 +33,7 @@ WithStatus = Annotated[StatusFilter, Depends()]
 
 
 def _body() -> dict[str, Any]:
-    """Without references, which OpenAPI could not resolve."""
+    """The schema of the body without references, which OpenAPI could not resolve."""
     schema = BulkEdit.model_json_schema()
     schema["properties"]["pool"]["anyOf"][0] = schema.pop("$defs")["PoolReplacement"]
     return {JSON: schema}
@@ -48,39 +47,42 @@ def _body() -> dict[str, Any]:
     body=_body,
 )
 async def patch_many(
-    sent: Sent, matching: Matching, status: WithStatus, mentions: Mentions = (), expected: Expected = None
+    request: Writing, matching: Matching, status: WithStatus, mentions: Mentions = (), expected: Expected = None
 ) -> Response:
     """Sets their TTL, enables or disables them, or replaces one of their pools, which it can also delete. It changes
     those that match the filters and are among the `keys`."""
     with operation():
-        derive = await _read(sent.request, sent.node, matching, status, tuple(mentions))
-        done = await change_to(sent.node, derive, by=sent.caller, why=sent.why, expected=expected, token=sent.token)
-        return await respond_in_parts(done, etag=done.revision)
+        change = await _read_change(request.http, request.node, matching, status, tuple(mentions))
+        result = await request.submit(change, Precondition(store_revision=expected))
+        return await respond_in_parts(result, etag=result.revision)
 
 
 @router.add(
     "POST /plan/access_domains", VIEWERS, "Plan a change of many access domains", response_model=Plan, body=_body
 )
 async def plan_many(
-    request: Request, node: ThisNode, matching: Matching, status: WithStatus, mentions: Mentions = ()
+    request: Request, node: ThisNode, caller: Caller, matching: Matching, status: WithStatus, mentions: Mentions = ()
 ) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     with operation():
-        found = await plan_change(node, await _read(request, node, matching, status, tuple(mentions)))
-        return await respond_in_parts(found, etag=found.revision)
+        change = await _read_change(request, node, matching, status, tuple(mentions))
+        result = await plan(node, change, caller)
+        return await respond_in_parts(result, etag=result.revision)
 
 
-async def _read(
+async def _read_change(
     request: Request, node: Node, matching: AccessDomainFilter, status: StatusFilter, mentions: Mentions
-) -> Derive:
-    """The edit of the selected keys. Given keys that do not exist are refused, also in `without`: the access domain
-    that was meant would be changed."""
+) -> Change:
+    """The edit of the selected access domains.
+
+    Keys that do not exist are refused, also in `without`: otherwise the access domain that was meant would be changed.
+    """
     edit = await asyncio.to_thread(read_document, BulkEdit, await read_json(request), lambda path: "")
-    found = await selected_keys(request, node, AccessDomain.kind, matching, status, mentions=mentions)
+    matching_keys = await selected_keys(request, node, AccessDomain.kind, matching, status, mentions=mentions)
     require_access_domains(node.config, edit.without)
-    left_out = set(edit.without)
-    if edit.keys is not None:
-        if mentions or (matching, status) != (AccessDomainFilter(), StatusFilter()):
-            left_out |= node.config.access_domains.keys() - set(found)
-        found = [*dict.fromkeys(edit.keys)]
-    return partial(with_edit, [key for key in found if key not in left_out], edit)
+    excluded = set(edit.without)
+    has_filter = bool(mentions) or matching != AccessDomainFilter() or status != StatusFilter()
+    if edit.keys is not None and has_filter:
+        excluded |= node.config.access_domains.keys() - set(matching_keys)
+    keys = matching_keys if edit.keys is None else dict.fromkeys(edit.keys)
+    return edit_access_domains([key for key in keys if key not in excluded], edit)

@@ -1,11 +1,9 @@
-"""Routes for all documents together: read, plan, apply, rename, roll back."""
+"""Routes for the whole configuration: read, plan, apply, rename, roll back, undo."""
 
 from __future__ import annotations
 
 import asyncio
-import time
 from dataclasses import replace
-from functools import partial
 from types import GenericAlias
 from typing import Annotated, Any
 
@@ -14,26 +12,23 @@ from pydantic import BaseModel, ConfigDict, create_model
 
 from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import encode, json_response, respond, respond_in_parts, take_bytes
+from trunkline.api.change_request import Writing
 from trunkline.api.document_sections import read_sections
-from trunkline.api.headers import Sent, expected_revision
 from trunkline.api.resources import shown_to
 from trunkline.api.router import JSON, Revision, V1Router, schema_reference
-from trunkline.control.documents.apply import apply, with_author, without_document
-from trunkline.control.documents.exclusive import change_to, prepared
-from trunkline.control.documents.plan import plan, plan_change, plan_rename, plan_rollback
+from trunkline.control.documents.apply import apply, delete, parse_large_zones
+from trunkline.control.documents.change import Change, Precondition
+from trunkline.control.documents.plan import plan, plan_rename
 from trunkline.control.documents.rename import rename
 from trunkline.control.documents.rollback import rollback
-from trunkline.control.documents.undo import undone
-from trunkline.control.roles import OPERATORS, VIEWERS, readers
+from trunkline.control.documents.undo import undo
+from trunkline.control.roles import OPERATORS, VIEWERS, Principal, readers
 from trunkline.documents.config import Config
-from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.secrets import without_secrets
-from trunkline.errors import Problem
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult, Plan
-from trunkline.results.security import Holder
 from trunkline.runtime.memory import gc_paused
 from trunkline.runtime.threads import operation
 
@@ -50,8 +45,8 @@ Documents: type[BaseModel] = create_model(
 _BODY = {JSON: schema_reference(Documents)}
 
 Expected = Annotated[int | None, Query(ge=0, le=2**53 - 1, description="the revision that the store must be at")]
-To = Annotated[Revision, Query(alias="revision", description="the revision to restore")]
-Undone = Annotated[Revision, Query(description="the revision whose changes are taken back")]
+Restored = Annotated[Revision, Query(alias="revision", description="the revision to restore")]
+Undone = Annotated[Revision, Query(description="the revision to undo")]
 
 Secrets = Annotated[
     bool, Query(description="false: placeholders in place of secrets; an apply leaves the stored secrets unchanged")
@@ -73,121 +68,121 @@ async def read_documents(node: ThisNode, caller: Caller, secrets: Secrets = True
     return json_response(body, config.revision)
 
 
-def _encode_documents(config: Config, caller: Holder, *, secrets: bool) -> memoryview:
-    """One document after the other: encoding many at once would stop all other threads, and so delay health checks. A
-    single buffer, because joining parts would take the memory of all documents several times."""
+def _encode_documents(config: Config, caller: Principal, *, secrets: bool) -> memoryview:
+    """Encodes one object after the other: many at once would stop all other threads, and so delay health checks. It
+    uses a single buffer, because joining parts would take the memory of all objects several times."""
     body = bytearray(b"{")
     for section, model in SECTIONS.items():
-        is_unused = model is Maintenance and not config.maintenance  # earlier versions refuse unknown sections
-        if caller.role in readers(model.kind) and not is_unused:
-            body += b'%b"%b":[' % (b"," if len(body) > 1 else b"", section.encode())
-            for number, key in enumerate(config.sorted_keys(model.kind)):
-                one = config.documents[model.kind, key]
-                body += b"," if number else b""
-                body += encode(shown_to(caller, one) if secrets else without_secrets(one), model)
-            body += b"]"
+        is_unused = model is Maintenance and not config.maintenance  # earlier releases refuse unknown sections
+        if caller.role not in readers(model.kind) or is_unused:
+            continue
+        if body != b"{":
+            body += b","
+        body += f'"{section}":['.encode()
+        for index, name in enumerate(config.sorted_keys(model.kind)):
+            document = config.documents[model.kind, name]
+            visible = shown_to(caller, document) if secrets else without_secrets(document)
+            if index:
+                body += b","
+            body += encode(visible, model)
+        body += b"]"
     body += b"}"
     return memoryview(body)
 
 
 @router.add("POST /apply", OPERATORS, "Create or replace objects, all or none", response_model=ApplyResult, body=_BODY)
-async def apply_documents(sent: Sent, prune: Prune = False, expected: Expected = None) -> Response:
+async def apply_documents(request: Writing, prune: Prune = False, expected: Expected = None) -> Response:
     """Objects that are not sent stay as they are, unless `prune` is set."""
     with operation(), gc_paused():
-        documents, warnings = await _documents(sent.request, sent.node, sent.caller.name)
-        applied = await apply(
-            sent.node, documents, prune=prune, expected=expected, by=sent.caller, why=sent.why, token=sent.token
-        )
-        applied = replace(applied, warnings=(*warnings, *applied.warnings))
-        return await respond_in_parts(applied, etag=applied.revision)
+        change = await _read_apply(request.http, request.node, prune=prune)
+        result = await request.submit(change, Precondition(store_revision=expected))
+        return await respond_in_parts(result, etag=result.revision)
 
 
 @router.add("POST /plan", VIEWERS, "Plan an apply: the changed objects and answers", response_model=Plan, body=_BODY)
 async def plan_documents(request: Request, node: ThisNode, caller: Caller, prune: Prune = False) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
     with operation():
-        documents, warnings = await _documents(request, node, caller.name)
-        found = await plan(node, documents, prune=prune)
-        return await respond_in_parts(replace(found, warnings=(*warnings, *found.warnings)), etag=found.revision)
+        result = await plan(node, await _read_apply(request, node, prune=prune), caller)
+        return await respond_in_parts(result, etag=result.revision)
 
 
-@router.add("GET /deletion", VIEWERS, "Plan a deletion: the changed objects and answers", response_model=Plan)
-async def plan_end(
+# A route's `name` is the beginning of its operationId, from which clients are generated. So released names stay.
+
+
+@router.add(
+    "GET /deletion", VIEWERS, "Plan a deletion: the changed objects and answers", response_model=Plan, name="plan_end"
+)
+async def plan_deletion(
     node: ThisNode,
+    caller: Caller,
     kind: Annotated[str, Query(description="the object's kind", examples=["override"])],
     key: Annotated[str, Query(description="its name; of an access domain with the type", examples=["server-mobile"])],
 ) -> Response:
     """Nothing is written; 409 if other objects refer to it. The ETag is the revision that it was compared with."""
-    found = await plan_change(node, lambda before: without_document(before, kind, key))
-    return respond(found, etag=found.revision)
+    return _respond(await plan(node, delete(kind, key), caller))
 
 
 @router.add("GET /rename", VIEWERS, "Plan a renaming: the changed objects and answers", response_model=Plan)
-async def plan_new_name(node: ThisNode, kind: Kind, key: Name, new: NewName) -> Response:
+async def plan_new_name(node: ThisNode, caller: Caller, kind: Kind, name: Name, new_name: NewName) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
-    found = await plan_rename(node, (kind, key), new)
-    return respond(found, etag=found.revision)
+    return _respond(await plan_rename(node, (kind, name), new_name, caller))
 
 
 @router.add("POST /rename", OPERATORS, "Rename an object and all references to it", response_model=ApplyResult)
-async def rename_document(sent: Sent, kind: Kind, key: Name, new: NewName, expected: Expected = None) -> Response:
+async def rename_document(
+    request: Writing, kind: Kind, name: Name, new_name: NewName, expected: Expected = None
+) -> Response:
     """One write, which also changes overrides and internal objects. `If-Match` takes the ETag of the object."""
-
-    async def attempt() -> ApplyResult:
-        present = sent.node.config.revisions.get((kind, key), 0)
-        own = expected_revision(sent.request, present, f"{kind} {key}")
-        return await rename(
-            sent.node,
-            (kind, key),
-            new,
-            document_revision=own,
-            expected=expected,
-            by=sent.caller,
-            why=sent.why,
-            token=sent.token,
-        )
-
-    applied = await prepared(sent.node, sent.token, attempt, lambda config: False)
-    return respond(applied, etag=applied.revision)
+    precondition = replace(request.precondition_for((kind, name)), store_revision=expected)
+    return _respond(await request.submit(rename((kind, name), new_name), precondition))
 
 
-@router.add("GET /rollback", VIEWERS, "Plan a rollback: the changed objects and answers", response_model=Plan)
-async def plan_back(node: ThisNode, to: To) -> Response:
+@router.add(
+    "GET /rollback", VIEWERS, "Plan a rollback: the changed objects and answers", response_model=Plan, name="plan_back"
+)
+async def plan_rollback(node: ThisNode, caller: Caller, revision: Restored) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
-    found = await plan_rollback(node, to)
-    return respond(found, etag=found.revision)
+    change = await rollback(node, revision)
+    return _respond(await plan(node, change, caller))
 
 
 @router.add("POST /rollback", OPERATORS, "Restore all objects of a revision, all or none", response_model=ApplyResult)
-async def roll_back(sent: Sent, to: To, expected: Expected = None) -> Response:
+async def roll_back(request: Writing, revision: Restored, expected: Expected = None) -> Response:
     """Makes a new write; objects created since are deleted. Overrides and tokens stay as they are."""
-    why = sent.why or f"rollback to revision {to}"
-    applied = await rollback(sent.node, to, by=sent.caller, why=why, expected=expected, token=sent.token)
-    return respond(applied, etag=applied.revision)
+    change = await rollback(request.node, revision)
+    return _respond(await request.submit(change, Precondition(store_revision=expected)))
 
 
-@router.add("GET /undo", VIEWERS, "Plan an undo: the changed objects and answers", response_model=Plan)
-async def plan_taking_back(node: ThisNode, caller: Caller, revision: Undone) -> Response:
+@router.add(
+    "GET /undo", VIEWERS, "Plan an undo: the changed objects and answers", response_model=Plan, name="plan_taking_back"
+)
+async def plan_undo(node: ThisNode, caller: Caller, revision: Undone) -> Response:
     """Nothing is written. The ETag is the revision that the plan was compared with."""
-    found = await plan_change(node, partial(undone, node, revision, caller.name))
-    return respond(found, etag=found.revision)
+    change = await undo(node, revision)
+    return _respond(await plan(node, change, caller))
 
 
-@router.add("POST /undo", OPERATORS, "Take back the changes of one revision, all or none", response_model=ApplyResult)
-async def take_back(sent: Sent, revision: Undone, expected: Expected = None) -> Response:
+@router.add(
+    "POST /undo",
+    OPERATORS,
+    "Undo the changes of one revision, all or none",
+    response_model=ApplyResult,
+    name="take_back",
+)
+async def undo_revision(request: Writing, revision: Undone, expected: Expected = None) -> Response:
     """Makes a new write. Later changes stay; it is refused if they changed the same fields, or need what it deletes."""
-    why = sent.why or f"undo of revision {revision}"
-    derive = partial(undone, sent.node, revision, sent.caller.name)
-    done = await change_to(sent.node, derive, by=sent.caller, why=why, expected=expected, token=sent.token, of_all=True)
-    return respond(done, etag=done.revision)
+    change = await undo(request.node, revision)
+    return _respond(await request.submit(change, Precondition(store_revision=expected)))
 
 
-async def _documents(request: Request, node: Node, caller: str) -> tuple[list[Document], list[Problem]]:
-    """The documents that were sent, and warnings about how they are written."""
-    return await asyncio.to_thread(_read_documents, await take_bytes(request), node.config, caller)
+def _respond(result: ApplyResult | Plan) -> Response:
+    return respond(result, etag=result.revision)
 
 
-def _read_documents(body: bytes, config: Config, caller: str) -> tuple[list[Document], list[Problem]]:
-    written = read_sections(body)
-    documents = [with_author(one.document, config, by=caller, at=time.time()) for one in written]
-    return documents, [warning for one in written for warning in one.warnings]
+async def _read_apply(request: Request, node: Node, *, prune: bool) -> Change:
+    """The change that writes the objects in the body of the request."""
+    parsed = await asyncio.to_thread(read_sections, await take_bytes(request))
+    documents = await parse_large_zones([entry.document for entry in parsed], node.config)
+    warnings = [warning for entry in parsed for warning in entry.warnings]
+    return apply(documents, prune=prune, warnings=warnings)

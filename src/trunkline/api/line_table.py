@@ -12,7 +12,7 @@ from typing import Annotated, Literal
 
 from fastapi import Depends, Query, Request
 
-from trunkline.api.access import CallerName, ThisNode, Why
+from trunkline.api.access import Caller, ThisNode, Why
 from trunkline.api.bodies import decode, read_bytes
 from trunkline.api.router import V1Router
 from trunkline.control.line_table.jobs import roll_back_table, start, start_with_file, status_of, status_with_impact
@@ -81,9 +81,9 @@ async def test_resolvers(request: Request, node: ThisNode) -> tuple[TestedResolv
 
 
 def _new_job(
-    caller: CallerName, plan: Plan = False, anyway: Force = False, why: Why = "", follows: Follows = None
+    caller: Caller, plan: Plan = False, anyway: Force = False, why: Why = "", follows: Follows = None
 ) -> partial[JobRequest]:
-    return partial(JobRequest, dry_run=plan, force=anyway, by=caller, why=why, follows=follows)
+    return partial(JobRequest, dry_run=plan, force=anyway, by=caller.name, why=why, follows=follows)
 
 
 NewJob = Annotated[partial[JobRequest], Depends(_new_job)]
@@ -122,24 +122,24 @@ async def compose_anew(node: ThisNode, act: NewJob) -> JobStatus:
 
 
 @router.add("POST /line_table/rollback", OPERATORS, "Return to the previous line table")
-async def roll_back(node: ThisNode, caller: CallerName, why: Why = "", follows: Follows = None) -> Used:
+async def roll_back(node: ThisNode, caller: Caller, why: Why = "", follows: Follows = None) -> Used:
     """Takes effect at once; a second rollback returns to the current table."""
-    chosen = await roll_back_table(node, by=caller, why=why, follows=follows)
+    chosen = await roll_back_table(node, by=caller.name, why=why, follows=follows)
     return Used(chosen.table.version)
 
 
 @router.add("POST /line_table/diff", VIEWERS, "Compare two line tables", status_code=202)
-async def compare(node: ThisNode, caller: CallerName, old: TableName, new: TableName) -> JobStatus:
+async def compare(node: ThisNode, caller: Caller, old: TableName, new: TableName) -> JobStatus:
     """The clients that are on other lines, by line and by access domain."""
-    return status_of(start(node, JobRequest("diff", old=old, new=new, by=caller)))
+    return status_of(start(node, JobRequest("diff", old=old, new=new, by=caller.name)))
 
 
 @router.add("POST /line_table/agreement", VIEWERS, "Compare a file with the line table", status_code=202, body=_FILE)
 async def agree(
-    request: Request, node: ThisNode, caller: CallerName, format: Format = "", line: Line = "", file: File = ""
+    request: Request, node: ThisNode, caller: Caller, format: Format = "", line: Line = "", file: File = ""
 ) -> JobStatus:
     """Compares the file in the body with the line table; nothing is changed."""
-    act = JobRequest("agreement", "compared", file=file or "the file", format=format, line=line, by=caller)
+    act = JobRequest("agreement", "compared", file=file or "the file", format=format, line=line, by=caller.name)
     return status_of(await start_with_file(node, act, request.stream()))
 
 

@@ -1,4 +1,4 @@
-"""The nodes that share these documents."""
+"""The nodes that share this configuration."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Annotated
 
 from fastapi import Query, Request
 
-from trunkline.api.access import CallerName, ThisNode
+from trunkline.api.access import Caller, ThisNode
 from trunkline.api.activity import MAX_WAIT, until_shutdown
 from trunkline.api.router import V1Router
 from trunkline.control.roles import ADMINS, REPLICAS, VIEWERS
@@ -45,7 +45,7 @@ async def promote_node(
 
 
 @router.add("DELETE /nodes/{name}", ADMINS, "Forget a node that is gone")
-async def remove_node(request: Request, name: str, caller: CallerName) -> RemovedNode:
+async def remove_node(request: Request, name: str, caller: Caller) -> RemovedNode:
     """Its location no longer counts for health checks; 409 if it still runs. Takes up to 15 seconds if the node stopped
     just now, and its machine does not answer either."""
     return RemovedNode(name, await members_of(request).remove(name, caller))

@@ -5,9 +5,9 @@ from __future__ import annotations
 from fastapi import Request
 
 from trunkline.alerts.attempt import send_test
-from trunkline.api.access import CallerName, ThisNode, Why
+from trunkline.api.access import ThisNode
 from trunkline.api.bodies import read_json
-from trunkline.api.headers import IdempotencyKeyHeader
+from trunkline.api.change_request import Writing
 from trunkline.api.router import JSON, V1Router, schema_reference
 from trunkline.control.internal_documents import cookie_status, release_brake, rotate_cookie_secret
 from trunkline.control.roles import ADMINS, OPERATORS, VIEWERS
@@ -31,21 +31,23 @@ async def read_brake(node: ThisNode) -> BrakeStatus:
 
 
 @router.add("POST /brake/release", OPERATORS, "Release the changes that the brake holds")
-async def release(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKeyHeader, why: Why = "") -> Released:
+async def release(request: Writing) -> Released:
     """On every node; 404 if nothing is held on this one."""
-    return Released(await release_brake(node, by=caller, why=why, token=idempotency_key))
+    result = await request.submit(release_brake(request.node))
+    return Released(result.revision)
 
 
 @router.add("GET /cookies", VIEWERS, "Whether clients get DNS cookies")
 async def read_cookies(node: ThisNode) -> CookieStatus:
-    """And since when the current secret is used. The secret itself is never shown."""
+    """The response also says since when the current secret is used. The secret itself is never shown."""
     return cookie_status(node)
 
 
 @router.add("POST /cookies/roll", ADMINS, "Rotate the secret for DNS cookies")
-async def roll(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKeyHeader, why: Why = "") -> Rolled:
+async def roll(request: Writing) -> Rolled:
     """On every node; cookies made with the previous secret stay valid."""
-    return Rolled(await rotate_cookie_secret(node, by=caller, why=why, token=idempotency_key))
+    result = await request.submit(rotate_cookie_secret())
+    return Rolled(result.revision)
 
 
 @router.add(
@@ -54,14 +56,14 @@ async def roll(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyK
     "Send a test message to a contact group that is not saved",
     body={JSON: schema_reference(ContactGroup)},
 )
-async def try_unsaved_contact_group(request: Request, node: ThisNode, caller: CallerName) -> tuple[DeliveryResult, ...]:
+async def try_unsaved_contact_group(request: Request, node: ThisNode) -> tuple[DeliveryResult, ...]:
     """One attempt for each channel of the contact group in the body, and the results. Nothing is written."""
     group = read_document(ContactGroup, await read_json(request), lambda path: "contact group")
     return await send_test(group, send=node.send_alert)
 
 
 @router.add("POST /contact_groups/{name}/test", OPERATORS, "Send a test message to a contact group")
-async def try_contact_group(node: ThisNode, caller: CallerName, name: str) -> tuple[DeliveryResult, ...]:
+async def try_contact_group(node: ThisNode, name: str) -> tuple[DeliveryResult, ...]:
     """One attempt for each of its channels, and the results."""
     group = node.config.contact_groups.get(name)
     if group is None:

@@ -61,7 +61,7 @@ class V1Router(APIRouter):
     ) -> Callable[[F], F]:
         """The decorator for a route such as "GET /status". `options` are those of FastAPI.
 
-        The `roles` are checked before the body is read; `control/documents/commit.py` checks which documents they may
+        The `roles` are checked before the body is read; `submit` checks which objects they may
         write. `body` describes the request for OpenAPI.
         """
 

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
+from collections.abc import Sequence
 from typing import Annotated, Any
 
 from fastapi import Query, Response
 from pydantic import BaseModel, ConfigDict, create_model
 
 from trunkline.api.bodies import read_json, respond
+from trunkline.api.change_request import Writing
 from trunkline.api.documents import Documents
-from trunkline.api.headers import Sent
 from trunkline.api.router import JSON, V1Router
-from trunkline.control.documents.scenario import draft, set_up
+from trunkline.control.documents.prepare import key_of, prepare
+from trunkline.control.documents.scenario import remaining_steps, set_up
 from trunkline.control.roles import VIEWERS
+from trunkline.documents.document import Document
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.results.documents import ApplyResult, Preset
 from trunkline.scenarios.presets import SCENARIOS, read_scenario
@@ -47,20 +50,28 @@ def _add_scenario(code: str, model: type[Scenario]) -> None:
     summary = f"Set up a scenario: {model.summary}"
 
     @router.add(route, VIEWERS, summary, lambda: {JSON: schema_of(model)}, response_model=ScenarioSetUp)
-    async def set_up_scenario(sent: Sent, dry_run: DryRun = False) -> Response:
+    async def set_up_scenario(request: Writing, dry_run: DryRun = False) -> Response:
         """Writes all objects or none; existing ones are an error. Without parameters it sets up an example."""
-        scenario = await asyncio.to_thread(read_scenario, code, await read_json(sent.request))
+        node = request.node
+        scenario = await asyncio.to_thread(read_scenario, code, await read_json(request.http))
+        change = set_up(scenario)
         if dry_run:
-            result = await draft(sent.node, scenario)
-        else:
-            result = await set_up(sent.node, scenario, by=sent.caller, why=sent.why, token=sent.token)
-        sections: dict[str, Any] = defaultdict(tuple)
-        for document in result.documents:
-            sections[SECTION_OF[document.kind]] += (document,)
-        response = ScenarioSetUp.model_construct(
-            documents=Documents.model_construct(**sections), applied=result.applied, next_steps=result.next_steps
-        )
-        return respond(response, etag=result.applied.revision if result.applied else None)
+            prepared = await asyncio.to_thread(prepare, node, change, request.caller, node.config)
+            return _respond(prepared.draft.put, None, remaining_steps(node.config, scenario, prepared.draft.put))
+        result = await request.submit(change)
+        written_keys = {(written.kind, written.key) for written in result.documents}
+        created = [document for document in scenario.documents() if key_of(document) in written_keys]
+        return _respond(created, result, remaining_steps(node.config, scenario, created))
+
+
+def _respond(documents: Sequence[Document], result: ApplyResult | None, next_steps: tuple[str, ...]) -> Response:
+    sections: dict[str, Any] = defaultdict(tuple)
+    for document in documents:
+        sections[SECTION_OF[document.kind]] += (document,)
+    body = ScenarioSetUp.model_construct(
+        documents=Documents.model_construct(**sections), applied=result, next_steps=next_steps
+    )
+    return respond(body, etag=result.revision if result else None)
 
 
 for _code, _model in SCENARIOS.items():

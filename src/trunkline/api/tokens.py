@@ -4,19 +4,18 @@ from __future__ import annotations
 
 import time
 from collections.abc import Container
-from dataclasses import replace
 from typing import Any
 
 from fastapi import Request, Response
 from pydantic import Field
 
-from trunkline.api.access import Caller, CallerName, ThisNode
+from trunkline.api.access import Caller, ThisNode
 from trunkline.api.bodies import read_json
+from trunkline.api.change_request import Writing
 from trunkline.api.errors import client_address
-from trunkline.api.headers import IdempotencyKeyHeader
 from trunkline.api.router import JSON, Schemas, V1Router, allowed_routes
 from trunkline.control.roles import ADMINS, ALL, VIEWERS, writers
-from trunkline.control.tokens import create_token, list_tokens, revoke_token
+from trunkline.control.tokens import create_token, has_secret, list_tokens, new_secret, revoke_token
 from trunkline.documents.check import invisible_characters
 from trunkline.documents.document import Name, Part
 from trunkline.documents.kinds import SECTION_OF
@@ -54,54 +53,49 @@ async def read_me(request: Request, caller: Caller) -> Holder:
     """The token's name, its role, when it expires, and what it may do."""
     kinds = tuple(kind for kind in SECTION_OF if caller.role in writers(kind))
     routes = allowed_routes(request.app.routes, caller.role)
-    return replace(caller, permissions=Permissions(kinds, routes))
+    return Holder(caller.name, caller.role, caller.expires, caller.location, Permissions(kinds, routes))
 
 
 @router.add("POST /logins", VIEWERS, "Record a login to the console", status_code=204, response_class=Response)
-async def record_login(request: Request, caller: CallerName) -> None:
+async def record_login(request: Request, caller: Caller) -> None:
     """The console sends it, so that the node's log and metrics have its logins. Nothing else happens."""
-    request.app.state.access_log.logged_in(client_address(request), caller)
+    request.app.state.access_log.logged_in(client_address(request), caller.name)
 
 
 @router.add("GET /tokens", VIEWERS, "List tokens, without their secrets")
 async def read_tokens(node: ThisNode) -> tuple[TokenInfo, ...]:
-    """By name."""
+    """In order of name."""
     return list_tokens(node)
 
 
 @router.add("POST /tokens", ADMINS, "Create a token", status_code=201, body=_body)
-async def make_token(
-    request: Request, node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKeyHeader
-) -> MadeToken:
+async def make_token(request: Writing) -> MadeToken:
     """The secret is returned only once; the store keeps its hash."""
-    new = _new_token(await read_json(request), node.config.locations)
-    secret = await create_token(
-        node,
-        new.name,
-        expires=new.expires,
-        role=new.role,
-        place=new.place,
-        by=caller,
-        client_token=idempotency_key,
-    )
-    return MadeToken(new.name, new.expires, secret, new.role, new.place)
+    token = _read_new_token(await read_json(request.http), request.node.config.locations)
+    secret = new_secret()
+    await request.submit(create_token(token.name, secret, expires=token.expires, role=token.role, location=token.place))
+    is_first_request = has_secret(request.node.config, token.name, secret)
+    return MadeToken(token.name, token.expires, secret if is_first_request else None, token.role, token.place)
 
 
 @router.add("DELETE /tokens/{name}", ADMINS, "Revoke a token", status_code=204, response_class=Response)
-async def end_token(node: ThisNode, caller: CallerName, idempotency_key: IdempotencyKeyHeader, name: str) -> None:
-    """It is invalid from now on."""
-    await revoke_token(node, name, by=caller, client_token=idempotency_key)
+async def end_token(request: Writing, name: str) -> None:
+    """The token is invalid from now on."""
+    await request.submit(revoke_token(name))
 
 
-def _new_token(data: Any, locations: Container[str]) -> NewToken:
-    new = read_document(NewToken, data, lambda path: "token")
-    if refusal := next(invisible_characters(new.name), None):
-        raise DocumentError([Problem(f"token {new.name}", "name", refusal)])
-    if new.expires is not None and new.expires <= time.time():
-        raise DocumentError([Problem(f"token {new.name}", "expires", Reason("in_the_past"))])
-    if new.place is not None and new.role is not Role.AGENT:
-        raise DocumentError([Problem(f"token {new.name}", "place", Reason("place_without_agent"))])
-    if new.place is not None and new.place not in locations:
-        reason = Reason("document_missing", noun="place", name=new.place, alternative=None)
-        raise DocumentError([Problem(f"token {new.name}", "place", reason)])
-    return new
+def _read_new_token(data: Any, locations: Container[str]) -> NewToken:
+    token = read_document(NewToken, data, lambda path: "token")
+
+    def refusal(field: str, reason: Reason) -> DocumentError:
+        return DocumentError([Problem(f"token {token.name}", field, reason)])
+
+    for reason in invisible_characters(token.name):
+        raise refusal("name", reason)
+    if token.expires is not None and token.expires <= time.time():
+        raise refusal("expires", Reason("in_the_past"))
+    if token.place is not None and token.role is not Role.AGENT:
+        raise refusal("place", Reason("place_without_agent"))
+    if token.place is not None and token.place not in locations:
+        raise refusal("place", Reason("document_missing", noun="place", name=token.place, alternative=None))
+    return token

@@ -8,7 +8,7 @@ from typing import Annotated
 from fastapi import Depends, Query, Request
 
 from trunkline.api.access import Caller, ThisNode, Why
-from trunkline.api.headers import Sent
+from trunkline.api.change_request import Writing
 from trunkline.api.resources import name_in_path
 from trunkline.api.router import V1Router
 from trunkline.control.diagnostics.delegation import check_delegation
@@ -19,6 +19,7 @@ from trunkline.control.lookup import read_parameter
 from trunkline.control.roles import OPERATORS, VIEWERS
 from trunkline.control.secondary.fetch import retransfer
 from trunkline.documents.ip_text import read_address
+from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.results.diagnostics import Delegation, ParentDs
 from trunkline.results.documents import ApplyResult, Retransferred
 from trunkline.results.security import KeyAdded, Retired, ZoneSigningStatus
@@ -60,18 +61,22 @@ async def read_parent_ds(node: ThisNode, name: str, lookup: Servers) -> ParentDs
 
 
 @router.add("POST /zones/{name:path}/dnssec/roll", OPERATORS, "Add a new key to a signed zone", tags=["dnssec"])
-async def roll(sent: Sent, name: str) -> KeyAdded:
+async def roll(request: Writing, name: str) -> KeyAdded:
     """The zone is signed with the old and the new key until the old one is retired."""
-    return KeyAdded(await roll_key(sent.node, name_in_path(name), by=sent.caller.name, why=sent.why, token=sent.token))
+    result = await request.submit(roll_key(name_in_path(name)))
+    return KeyAdded(result.revision)
 
 
 @router.add("POST /zones/{name:path}/dnssec/retire", OPERATORS, "Retire the old key of a signed zone", tags=["dnssec"])
-async def retire(sent: Sent, name: str, lookup: Servers) -> Retired:
+async def retire(request: Writing, name: str, lookup: Servers) -> Retired:
     """Queries the servers of the parent zone; 422 while one of them has the DS record of the old key. The key is
     deleted when no cache has that record any more."""
-    return await retire_old_key(
-        sent.node, name_in_path(name), lookup, by=sent.caller.name, why=sent.why, token=sent.token
-    )
+    zone = name_in_path(name)
+    retirement = await retire_old_key(request.node, zone, lookup)
+    if retirement.change is None:
+        return Retired(request.node.config.revisions[ZoneKeys.kind, zone], retirement.ends)
+    result = await request.submit(retirement.change)
+    return Retired(result.revision, retirement.ends)
 
 
 @router.add(
@@ -88,14 +93,14 @@ async def post_retransfer(request: Request, node: ThisNode, caller: Caller, name
 
 @router.add("DELETE /dynamic_records", OPERATORS, "Delete records that came from dynamic updates", tags=["zones"])
 async def delete(
-    sent: Sent,
+    request: Writing,
     name: Annotated[str, Query(max_length=1000, description="the full name of the records")],
-    type_: Annotated[
+    record_type: Annotated[
         str | None, Query(alias="type", max_length=20, description="only those of this type; default: all")
     ] = None,
 ) -> ApplyResult:
     """Applies and rollbacks leave them unchanged, and tools delete only what they know."""
-    return await delete_dynamic_records(sent.node, name, type_, by=sent.caller, why=sent.why, token=sent.token)
+    return await request.submit(delete_dynamic_records(name, record_type))
 
 
 def _address(parameter: str, text: str | None) -> str | None:

@@ -1,20 +1,25 @@
-"""The permissions of each role: which kinds of documents it may read and write."""
+"""The permissions of each role: which kinds of objects it may read and write."""
 
 from __future__ import annotations
 
-from collections.abc import Set
+from collections.abc import Sequence, Set
+from dataclasses import dataclass
 
 from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Key
+from trunkline.documents.index import in_order
+from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
 from trunkline.documents.monitors.monitor import Location, Monitor
+from trunkline.documents.node_documents import BrakeRelease
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.documents.settings import Settings
 from trunkline.documents.token import Role
+from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import Forbidden
 from trunkline.reasons.reason import Parameter, Reason
-from trunkline.results.security import Holder
 
 ADMINS = frozenset({Role.ADMIN})
 OPERATORS = ADMINS | {Role.OPERATOR}
@@ -24,52 +29,91 @@ REPLICAS = ADMINS | {Role.REPLICA}
 ALL = VIEWERS | AGENTS | REPLICAS
 
 OPERATOR_KINDS = frozenset(
-    kind.kind for kind in (Zone, Monitor, Address, Pool, AccessDomain, CustomLine, Override, Maintenance, Location)
+    model.kind for model in (Zone, Monitor, Address, Pool, AccessDomain, CustomLine, Override, Maintenance, Location)
 )
 """Kinds that operators write. Settings affect the whole node, and contact groups contain secrets."""
+
+OPERATOR_INTERNAL_KINDS = frozenset({BrakeRelease.kind, ZoneKeys.kind})
+"""Internal objects that operators write when they release the brake or roll a key."""
 
 VIEWER_KINDS = OPERATOR_KINDS | {Settings.kind}
 """Kinds that viewers read. Other kinds are for admins."""
 
+MAX_NAMED_OBJECTS = 10
+"""Objects that an error message names; of the others it gives the number."""
+
+
+@dataclass(frozen=True, slots=True)
+class Principal:
+    """Who makes a request: usually the holder of an API token, but also the key of a dynamic update."""
+
+    name: str
+    """The author that the history shows."""
+    role: Role
+    expires: float | None = None
+    """When its token expires, in seconds since the epoch; None: never."""
+    location: str | None = None
+    """The only location that it may send reports for; None: any."""
+
 
 def readers(kind: str) -> frozenset[Role]:
-    """The roles that may read documents of that kind."""
+    """The roles that may read objects of that kind."""
     return VIEWERS if kind in VIEWER_KINDS else ADMINS
 
 
 def writers(kind: str) -> frozenset[Role]:
-    """The roles that may change documents of that kind."""
-    return OPERATORS if kind in OPERATOR_KINDS else ADMINS
+    """The roles that may change objects of that kind."""
+    return OPERATORS if kind in OPERATOR_KINDS or kind in OPERATOR_INTERNAL_KINDS else ADMINS
 
 
 def reads_secrets(role: Role, kind: str) -> bool:
-    """Whether the role sees the secrets in documents of that kind: only if it may write them."""
+    """Whether the role sees the secrets in objects of that kind: only if it may write them."""
     return role in writers(kind)
 
 
-def refusal(holder: Holder, wanted: Set[Role], changes: Parameter | None = None) -> Forbidden:
-    """The error for a holder whose role is not sufficient, with the least role that is. Only admins create tokens.
-    `changes` names the documents that it may not change."""
-    least = next(role for role in Role if role in wanted)
-    cause = _reason(holder.role, least, changes)
-    role = Reason(f"role_{holder.role}")
-    advice = Reason("ask_admin") if least is Role.ADMIN else Reason("ask_for_token", wanted=least.value)
-    return Forbidden(Reason("role_refused", name=holder.name, role=role, cause=cause, advice=advice))
+def authorise(principal: Principal, changed_keys: Sequence[Key]) -> None:
+    """Raises Forbidden, naming the objects that the principal may not change.
+
+    Internal objects that follow a change of the configuration need no permission of their own: an operator who renames
+    a location also moves the tokens of its agents.
+    """
+    configured_keys = [(kind, name) for kind, name in changed_keys if kind in SECTION_OF]
+    forbidden = [(kind, name) for kind, name in configured_keys or changed_keys if principal.role not in writers(kind)]
+    if forbidden:
+        sufficient_roles = frozenset.intersection(*(writers(kind) for kind, _ in forbidden))
+        raise refusal(principal, sufficient_roles, name_documents(in_order(forbidden)))
 
 
-def require_place(holder: Holder, place: str) -> None:
-    """Raises Forbidden if the token is bound to another location."""
-    if holder.place not in (None, place):
-        raise Forbidden(Reason("token_of_place", name=holder.name, place=holder.place))
+def require_location(principal: Principal, location: str) -> None:
+    """Raises Forbidden if the principal's token is bound to another location."""
+    if principal.location not in (None, location):
+        raise Forbidden(Reason("token_of_place", name=principal.name, place=principal.location))
 
 
-def _reason(role: Role, least: Role, changes: Parameter | None) -> Reason:
+def refusal(principal: Principal, sufficient_roles: Set[Role], object_names: Parameter | None = None) -> Forbidden:
+    """The error for a principal whose role is not sufficient. It names the lowest role that is, and the objects that
+    the principal may not change, if those are the cause."""
+    lowest_role = next(role for role in Role if role in sufficient_roles)
+    cause = _cause(principal.role, lowest_role, object_names)
+    advice = Reason("ask_admin") if lowest_role is Role.ADMIN else Reason("ask_for_token", wanted=lowest_role.value)
+    role = Reason(f"role_{principal.role}")
+    return Forbidden(Reason("role_refused", name=principal.name, role=role, cause=cause, advice=advice))
+
+
+def name_documents(keys: Sequence[Key]) -> Parameter:
+    """The first few objects, and the number of the others, as a parameter of a reason."""
+    names = tuple(Reason("document", kind=kind, name=name) for kind, name in keys[:MAX_NAMED_OBJECTS])
+    unnamed_count = len(keys) - len(names)
+    return Reason("and_more", names=names, more=unnamed_count) if unnamed_count else names
+
+
+def _cause(role: Role, needed_role: Role, object_names: Parameter | None) -> Reason:
     if role is Role.AGENT:
         return Reason("agents_report")
     if role is Role.REPLICA:
         return Reason("replicas_copy")
-    if least is Role.OPERATOR:
+    if needed_role is Role.OPERATOR:
         return Reason("viewers_read")
-    if changes is None:
-        return Reason("this_takes", role=Reason(f"role_{least}"))
-    return Reason("change_takes", names=changes, role=Reason(f"role_{least}"))
+    if object_names is None:
+        return Reason("this_takes", role=Reason(f"role_{needed_role}"))
+    return Reason("change_takes", names=object_names, role=Reason(f"role_{needed_role}"))

@@ -6,103 +6,103 @@ import hashlib
 import hmac
 import secrets
 import time
+from dataclasses import replace
 from pathlib import Path
 
-from trunkline.control.documents.exclusive import write_internal
+from trunkline.control.documents.apply import require_document
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.roles import Principal
 from trunkline.documents.config import Config
 from trunkline.documents.token import Role, Token
-from trunkline.errors import Conflict, NotFound, StillReferenced, StoreUnreadable, Unauthorized
+from trunkline.errors import Conflict, StillReferenced, StoreUnreadable, Unauthorized
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
-from trunkline.results.security import Holder, TokenInfo
-from trunkline.store.contract import Contents, Edit, IdempotencyKey
+from trunkline.results.security import TokenInfo
+from trunkline.store.contract import Contents, Edit
 from trunkline.store.document_codec import edit_of
 
 LOCAL = "local"
 """The name of the token in the state folder, for everyone who may read that folder."""
 
 
-def local_name(place: str) -> str:
+SECRET_BYTES = 24
+
+
+def local_name(location: str) -> str:
     """The name of the token in the state folder of one of several nodes."""
-    return f"{LOCAL}-{place}"
+    return f"{LOCAL}-{location}"
 
 
-async def authenticate(node: Node, secret: str | None) -> Holder:
+async def authenticate(node: Node, secret: str | None) -> Principal:
     """The holder of the token with this secret; raises Unauthorized.
 
-    Raises StoreUnreadable before the documents are read, because the tokens are not known then. If the store fails
+    Raises StoreUnreadable before the configuration is read, because the tokens are not known then. If the store fails
     later, known tokens stay valid.
     """
     if not secret:
         raise Unauthorized(Reason("token_missing"))
     if not node.config.revision:
         raise StoreUnreadable(Reason("documents_not_read", cause=node.reason))
-    wanted = _hash(secret)
+    secret_hash = _hash(secret)
     for token in node.config.tokens.values():
-        if hmac.compare_digest(token.hash, wanted):
-            return _unexpired(token)
+        if not hmac.compare_digest(token.hash, secret_hash):
+            continue
+        if _has_expired(token):
+            raise Unauthorized(Reason("token_expired", name=token.name, at=token.expires))
+        return Principal(token.name, token.role, token.expires, token.place)
     raise Unauthorized(Reason("token_unknown"))
 
 
-def _unexpired(token: Token) -> Holder:
-    if token.expires is not None and token.expires <= time.time():
-        raise Unauthorized(Reason("token_expired", name=token.name, at=token.expires))
-    return Holder(token.name, token.role, token.expires, token.place)
+def new_secret() -> str:
+    """A random secret for a token."""
+    return secrets.token_urlsafe(SECRET_BYTES)
 
 
-async def create_token(
-    node: Node,
-    name: str,
-    *,
-    expires: float | None,
-    by: str,
-    role: Role = Role.ADMIN,
-    place: str | None = None,
-    client_token: IdempotencyKey | None = None,
-) -> str | None:
-    """Creates a token and returns its secret, which cannot be read again; raises Conflict if the name is taken.
+def create_token(
+    name: str, secret: str, *, expires: float | None = None, role: Role = Role.ADMIN, location: str | None = None
+) -> Change:
+    """Stores the hash of the secret as a new token. The change is refused with Conflict if the name is taken."""
 
-    Returns None if the request is a repetition: only the hash is stored.
-    """
-    secret = secrets.token_urlsafe(24)
-
-    def new(config: Config) -> Edit:
-        if name in config.tokens:
+    def derive(present: Config) -> Draft:
+        if name in present.tokens:
             raise Conflict(Reason("token_taken", name=name))
-        return edit_of(_token(name, secret, expires, role, place), expected=0)
+        return Draft(put=[_token(name, secret, expires, role, location)])
 
-    await write_internal(node, new, by=by, why="token created", token=client_token, published=False)
-    written = node.config.tokens.get(name)
-    return secret if written and written.hash == _hash(secret) else None
+    return Change(derive, reason="token created", revision_only=True)
+
+
+def has_secret(config: Config, name: str, secret: str) -> bool:
+    """Whether the token of that name has this secret. After a repeated request it has that of the first one."""
+    token = config.tokens.get(name)
+    return token is not None and token.hash == _hash(secret)
 
 
 def list_tokens(node: Node) -> tuple[TokenInfo, ...]:
-    """All tokens by name."""
-    return tuple(_info(node, one) for one in sorted(node.config.tokens.values(), key=lambda token: token.name))
+    """All tokens, in order of name."""
+    tokens = sorted(node.config.tokens.values(), key=lambda token: token.name)
+    return tuple(_describe(node, token) for token in tokens)
 
 
-def _info(node: Node, token: Token) -> TokenInfo:
-    expired = token.expires is not None and token.expires <= time.time()
-    last = node.token_uses.last(token.name, token.created)
-    use = (last.at, last.address) if last else ()
-    return TokenInfo(token.name, token.created, token.expires, expired, token.role, token.place, *use)
+def _describe(node: Node, token: Token) -> TokenInfo:
+    info = TokenInfo(token.name, token.created, token.expires, _has_expired(token), token.role, token.place)
+    last_use = node.token_uses.last(token.name, token.created)
+    return replace(info, last_used=last_use.at, last_address=last_use.address) if last_use else info
 
 
-async def revoke_token(node: Node, name: str, *, by: str, client_token: IdempotencyKey | None = None) -> None:
-    """Revokes a token at once; raises NotFound, or StillReferenced for that of the state folder, which the next start
-    would restore."""
-    if name == LOCAL:
-        raise StillReferenced(
-            f"the token {LOCAL} is in the file `token` of the state folder, which the node reads again at its next "
-            "start: remove that file and restart the node, which creates a new one"
-        )
+def revoke_token(name: str) -> Change:
+    """Deletes a token. The change is refused with NotFound, or with StillReferenced for the token of the state folder,
+    which the next start would restore."""
 
-    def without(config: Config) -> Edit:
-        if name not in config.tokens:
-            raise NotFound(Reason("not_found", kind=Token.kind, name=name))
-        return Edit(Token.kind, name, None)
+    def derive(present: Config) -> Draft:
+        if name == LOCAL:
+            raise StillReferenced(
+                f"the token {LOCAL} is in the file `token` of the state folder, which the node reads again at its next "
+                "start: remove that file and restart the node, which creates a new one"
+            )
+        require_document(present, (Token.kind, name))
+        return Draft(deleted=[(Token.kind, name)])
 
-    await write_internal(node, without, by=by, why="token revoked", token=client_token, published=False)
+    return Change(derive, reason="token revoked", revision_only=True)
 
 
 def local_secret(path: Path) -> str:
@@ -110,7 +110,7 @@ def local_secret(path: Path) -> str:
     try:
         secret = path.read_text("ascii").strip() if path.exists() else ""
         if not secret:
-            secret = secrets.token_urlsafe(24)
+            secret = new_secret()
             path.touch(mode=0o600)
             path.chmod(0o600)  # an existing empty file may have been readable for all
             path.write_text(f"{secret}\n")
@@ -121,12 +121,18 @@ def local_secret(path: Path) -> str:
 
 def missing_token(contents: Contents, secret: str, name: str) -> Edit | None:
     """The edit that lets this secret open the API, if it is needed."""
-    hashes = [one.body.get("hash") for one in contents.documents if (one.kind, one.key) == (Token.kind, name)]
-    return None if hashes == [_hash(secret)] else edit_of(_token(name, secret, None))
+    for stored in contents.documents:
+        if (stored.kind, stored.key) == (Token.kind, name) and stored.body.get("hash") == _hash(secret):
+            return None
+    return edit_of(_token(name, secret, None, Role.ADMIN, None))
 
 
-def _token(name: str, secret: str, expires: float | None, role: Role = Role.ADMIN, place: str | None = None) -> Token:
-    return Token(name=name, hash=_hash(secret), created=time.time(), expires=expires, role=role, place=place)
+def _token(name: str, secret: str, expires: float | None, role: Role, location: str | None) -> Token:
+    return Token(name=name, hash=_hash(secret), created=time.time(), expires=expires, role=role, place=location)
+
+
+def _has_expired(token: Token) -> bool:
+    return token.expires is not None and token.expires <= time.time()
 
 
 def _hash(secret: str) -> str:

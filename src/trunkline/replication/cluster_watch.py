@@ -7,6 +7,8 @@ import time
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 
+from trunkline.control.roles import Principal
+from trunkline.documents.token import Role
 from trunkline.errors import TrunklineError
 from trunkline.node.node import Node
 from trunkline.node.problems import CLOCKS, ROLLOUT
@@ -138,7 +140,7 @@ class ClusterWatch:
         for one in self._members.present():
             if self._lasts(UNREACHABLE, one.name, days * 86_400.0, not one.reachable):
                 log.warning(f"node {one.name} could not be reached for {days} days: it is removed")
-                await self._members.remove(one.name, by=SYSTEM_USER)
+                await self._members.remove(one.name, Principal(SYSTEM_USER, Role.ADMIN))
 
     def _differs(self, this: Member, other: Member) -> bool:
         """Whether another node answers differently with the same revision. Empty digests are not compared.

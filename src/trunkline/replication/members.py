@@ -10,7 +10,11 @@ from contextlib import suppress
 from dataclasses import replace
 
 from trunkline import __version__
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.submit import submit
+from trunkline.control.roles import Principal
 from trunkline.control.tokens import local_name
+from trunkline.documents.config import Config
 from trunkline.documents.node_documents import ClusterNode, NodeSchema
 from trunkline.documents.token import Token
 from trunkline.documents.zones.serial import has_raised_serials
@@ -23,7 +27,6 @@ from trunkline.replication.same_name import RunningProcesses, can_connect, refus
 from trunkline.replication.schema import own_schema
 from trunkline.results.nodes import Member, NodeRole, RolloutState
 from trunkline.snapshot.snapshot import Snapshot
-from trunkline.store.contract import Edit
 from trunkline.store.document_codec import edit_of
 from trunkline.store.watch import Notifier
 
@@ -340,7 +343,7 @@ class Members:
             async with node.writing:
                 await node.write([edit_of(announcement)], "a node was upgraded", node.place)
 
-    async def remove(self, name: str, by: str) -> int:
+    async def remove(self, name: str, principal: Principal) -> int:
         """Removes a node that has stopped, so that its location is not waited for; returns the revision.
 
         The token in its state folder is revoked. Raises Conflict if the node runs, because it would add itself again.
@@ -349,18 +352,17 @@ class Members:
         if name not in node.config.nodes:
             raise NotFound(f"there is no node {name}: `trunkline show nodes` lists them")
         await self._wait_until_stopped(name)
-        async with node.writing:
-            edits = [Edit(ClusterNode.kind, name, None)]
-            if name in node.config.node_schemas:
-                edits.append(Edit(NodeSchema.kind, name, None))
-            if local_name(name) in node.config.tokens:
-                edits.append(Edit(Token.kind, local_name(name), None))
-            revision = await node.write(edits, "the node is gone", by)
+
+        def derive(present: Config) -> Draft:
+            keys = [(ClusterNode.kind, name), (NodeSchema.kind, name), (Token.kind, local_name(name))]
+            return Draft(deleted=[key for key in keys if key in present.documents])
+
+        result = await submit(node, Change(derive, reason="the node is gone", revision_only=True), principal)
         self._known.pop(name, None)
         self._last_contact.pop(name, None)
         if queue := self._queues.pop(name, None):
             node.report_listeners.remove(queue.put)
-        return revision
+        return result.revision
 
     async def _wait_until_stopped(self, name: str) -> None:
         """Returns at once if nothing listens at the node's URL, and otherwise when it has been silent for long enough.

@@ -9,7 +9,6 @@ from __future__ import annotations
 import asyncio
 import hashlib
 from collections.abc import Iterator
-from functools import partial
 from weakref import WeakValueDictionary
 
 import dns.rdata
@@ -24,21 +23,20 @@ from trunkline.control.dns_requests.changed_records import ChangedRecords, Serve
 from trunkline.control.dns_requests.message import error_response, zone_of
 from trunkline.control.dns_requests.tsig import NotAccepted, Signature, verify
 from trunkline.control.dns_requests.update_message import UpdateRefused, read_update
-from trunkline.control.documents.commit import PUBLISH_WITHIN
-from trunkline.control.documents.exclusive import stored_change
-from trunkline.control.documents.new_problems import check_again, find_new_problems
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.submit import PUBLISH_TIMEOUT, submit
+from trunkline.control.roles import Principal
 from trunkline.documents.config import Config
 from trunkline.documents.dns_name import text_to_wire, to_text
+from trunkline.documents.token import Role
 from trunkline.documents.zones.dynamic_updates import keys_of
-from trunkline.documents.zones.secondary_zone import AFFECT_OTHERS, with_dynamic_sets, zone_problems
+from trunkline.documents.zones.secondary_zone import with_dynamic_sets
 from trunkline.documents.zones.wildcard_gaps import gap_at
 from trunkline.documents.zones.zone import Zone
-from trunkline.errors import DocumentError, Problem, TrunklineError
+from trunkline.errors import DocumentError, TrunklineError
 from trunkline.node.node import Node
-from trunkline.results.documents import ApplyResult
 from trunkline.runtime.logs import LogLimit, log
 from trunkline.store.contract import IdempotencyKey
-from trunkline.store.document_codec import edit_of
 
 REMEDIES = {
     "BADKEY": "compare the name and the algorithm of the key with `updates` of the zone",
@@ -96,7 +94,7 @@ class Updates:
             return Rcode.FORMERR
         for one in notes:
             self._log(f"a dynamic update of {name} from {sender}: {one}")
-        if not await node.wait_until_answered(revision, PUBLISH_WITHIN):
+        if not await node.wait_until_answered(revision, PUBLISH_TIMEOUT):
             written = f"a dynamic update of {name} from {sender} is written in revision {revision}"
             self._log(f"{written}, but not answered yet: see `trunkline status`")
         return Rcode.NOERROR  # also then: after SERVFAIL the client could believe that nothing was written
@@ -116,30 +114,19 @@ async def _write(node: Node, name: str, message: bytes, key: str, client: str, n
     A message that arrives again gets the first result: clients repeat those that are not answered soon.
     """
     update = read_update(message)
-    token = IdempotencyKey.of(f"update {hashlib.sha256(message).hexdigest()[:48]}", message)
 
-    async def attempt() -> ApplyResult:
-        if first := await node.store.written_with(token):
-            return ApplyResult(first.revision, (), published=False)
-        present = node.config
-        put, changed = await asyncio.to_thread(_changed, present, name, update, key, _soa(node, name))
-        notes[:] = [f"ignored {one}" for one in changed.ignored]
-        if put is None:
-            return ApplyResult(present.revision, (), published=True)
-        candidate = present.changed([put], [], present.revision)
-        if problems := await asyncio.to_thread(_problems, present, candidate, put, changed):
-            raise DocumentError(problems)
-        edit = await asyncio.to_thread(edit_of, put, present.revisions[put.kind, put.key])
-        notes.extend(_gaps(candidate, changed))
-        why = f"dynamic update from {client}"
-        recheck = partial(check_again, node, [edit])
-        revision = await node.documents.write([edit], candidate, by=key, why=why, token=token, recheck=recheck)
-        await node.wait_for_revision(revision, published=False)
-        return ApplyResult(revision, (), published=False)
+    def derive(present: Config) -> Draft:
+        zone, changed = _changed(present, name, update, key, _soa(node, name))
+        notes[:] = [f"ignored {record}" for record in changed.ignored]
+        if zone is None:
+            return Draft()
+        notes.extend(_gaps(present.changed([zone], (), present.revision), changed))
+        return Draft(put=[zone])
 
-    return (
-        await stored_change(node, None, attempt)
-    ).revision  # with the token it would compare both versions of the zone
+    idempotency_key = IdempotencyKey.of(f"update {hashlib.sha256(message).hexdigest()[:48]}", message)
+    change = Change(derive, f"dynamic update from {client}", idempotency_key=idempotency_key, revision_only=True)
+    result = await submit(node, change, Principal(key, Role.OPERATOR))
+    return result.revision
 
 
 def _changed(
@@ -167,11 +154,3 @@ def _soa(node: Node, name: str) -> dns.rdata.Rdata | None:
     zone = node.publisher.compiled.snapshot.zones.get(origin)
     found = (one.rdatas[0] for one in zone.names[origin] if one.type == RdataType.SOA) if zone else ()
     return next((dns.rdata.from_wire(RdataClass.IN, RdataType.SOA, one, 0, len(one)) for one in found), None)
-
-
-def _problems(present: Config, candidate: Config, zone: Zone, changed: ChangedRecords) -> list[Problem]:
-    """The problems that the update causes. Most types cannot conflict with access domains, of which there may be many
-    thousands."""
-    if AFFECT_OTHERS.isdisjoint(type_ for types in changed.sets.values() for type_ in types):
-        return [one.at(f"{zone.kind} {zone.key}") for one in zone_problems(zone)]
-    return find_new_problems(present, candidate, [(zone.kind, zone.key)], [zone])

@@ -1,23 +1,22 @@
-"""Shows what a change would do to documents and answers, without making it."""
+"""Shows what a change would do to objects and answers, without making it."""
 
 from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
-from trunkline.control.documents.apply import candidate_of, with_stored_parts
-from trunkline.control.documents.commit import warnings, with_notes
+from trunkline.control.documents.change import Change
 from trunkline.control.documents.differences import document_changes
-from trunkline.control.documents.exclusive import Derive
+from trunkline.control.documents.prepare import PreparedChange, prepare, with_serials
 from trunkline.control.documents.record_changes import zone_changes
-from trunkline.control.documents.rename import with_renamed
-from trunkline.control.documents.rollback import config_at, rolled_back
+from trunkline.control.documents.rename import rename
+from trunkline.control.documents.warnings import find_warnings
+from trunkline.control.roles import Principal
 from trunkline.control.traffic import changed_loads
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key, affected_domains
-from trunkline.documents.document import Document
 from trunkline.documents.pool import Address
 from trunkline.errors import Problem
 from trunkline.health.availability import Availability, Verdicts
@@ -33,104 +32,98 @@ from trunkline.snapshot.changes import answer_changes
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.dead_ends import causes, find_dead_ends
 from trunkline.steering.choice import FALLBACK_RULES
-from trunkline.store.contract import Revision
 
 
-async def plan(node: Node, documents: Sequence[Document], *, prune: bool = False) -> Plan:
-    """Compiles the answers that the documents would give with the current health, and compares them.
+class _Forecast(NamedTuple):
+    """The answers after a change."""
 
-    Raises DocumentError as `apply` would, and NotReady before the node answers. The plan is made against the documents
-    and answers at its start, whatever is written meanwhile.
+    compiler: Compiler
+    compiled: Compiled
+    changed_at_once: tuple[AnswerChange, ...]
+    changed_when_up: tuple[AnswerChange, ...]
+    """The answers that follow if servers that are down now pass the checks of their new endpoint or monitor."""
+
+
+async def plan(node: Node, change: Change, principal: Principal) -> Plan:
+    """Compiles the answers that the change would give with the current health, and compares them with the present ones.
+
+    Raises as `submit` would, except that every role may plan, and NotReady before the node answers. The plan is made
+    against the configuration and answers at its start, whatever is written meanwhile.
     """
-    before = node.config
+    present = node.config
     published = node.published
-    put, unused = await asyncio.to_thread(with_stored_parts, documents, before)
-    found = await _plan(node, before, published, await candidate_of(before, put, prune=prune))
-    return replace(found, warnings=(*unused, *found.warnings))
+    prepared = await asyncio.to_thread(prepare, node, change, principal, present)
+    return await asyncio.to_thread(_plan, node, published, prepared)
 
 
-async def plan_rollback(node: Node, revision: Revision) -> Plan:
-    """The plan of a rollback to that revision; raises as `rollback` does."""
-    past = await config_at(node, revision)
-    return await plan_change(node, lambda before: rolled_back(before, past))
+async def plan_rename(node: Node, key: Key, new_name: str, principal: Principal) -> Plan:
+    """The plan of a renaming. It has no change of traffic, because the same servers get the same queries."""
+    return replace(await plan(node, rename(key, new_name), principal), traffic=Loads())
 
 
-async def plan_rename(node: Node, key: Key, new: str) -> Plan:
-    """The plan of renaming one document; raises as `with_renamed` does."""
-    found = await plan_change(node, lambda before: with_renamed(before, key, new))
-    return replace(found, traffic=Loads())  # the same servers get the same queries
+def _plan(node: Node, published: EngineState, prepared: PreparedChange) -> Plan:
+    before = prepared.before
+    changes = document_changes(before, prepared.after)
+    forecast = _forecast(node, published, prepared.after)
+    zones = zone_changes(before.zones, changes, (published.compiled, forecast.compiled))
+    traffic = changed_loads(node.recorder.meter.read(), published, forecast.compiler, forecast.compiled)
+    warnings = (
+        *prepared.draft.warnings,
+        *_warn_of_fallbacks(published.compiled, forecast.compiled),
+        *find_warnings(with_serials(prepared).after, node.table, changes),
+        *_warn_of_dead_ends(published, forecast.compiled),
+    )
+    return Plan(before.revision, changes, forecast.changed_at_once, warnings, forecast.changed_when_up, zones, traffic)
 
 
-async def plan_change(node: Node, derive: Derive) -> Plan:
-    """The plan of what `derive` makes of the documents; raises as it does."""
-    before = node.config
-    published = node.published
-    return await _plan(node, before, published, await derive(before))
-
-
-async def _plan(node: Node, before: Config, published: EngineState, candidate: Config) -> Plan:
-    changes = await asyncio.to_thread(document_changes, before, candidate)
-    compiler, then, answers, when_up = await asyncio.to_thread(_answers, node, published, candidate)
-    zones = await asyncio.to_thread(zone_changes, before.zones, changes, (published.compiled, then))
-    counted = await asyncio.to_thread(node.recorder.meter.read)
-    traffic = await asyncio.to_thread(changed_loads, counted, published, compiler, then)
-    noted, _ = await asyncio.to_thread(with_notes, before, candidate, ())
-    stranded = await asyncio.to_thread(_left_without_address, published.compiled, then)
-    found = *stranded, *await warnings(node, noted, changes), *await asyncio.to_thread(_new_dead_ends, published, then)
-    return Plan(before.revision, changes, answers, found, when_up, zones, traffic)
-
-
-def _left_without_address(before: Compiled, then: Compiled) -> list[Problem]:
+def _warn_of_fallbacks(before: Compiled, after: Compiled) -> list[Problem]:
     """A warning about access domains that will use their fallback. It can be the same answer as now, for example an
     address that is drained, so the changed answers do not show it."""
-    if not (keys := [key for key in then.choices if _falls_back_only_then(key, before, then)]):
+    recompiled = [key for key, choices in after.choices.items() if choices is not before.choices.get(key)]
+    keys = [key for key in recompiled if _falls_back(after, key) and not _falls_back(before, key)]
+    if not keys:
         return []
     return [Problem("", "", Reason("left_without_address", count=len(keys), name=min(keys), more=len(keys) - 1))]
 
 
-def _falls_back_only_then(key: str, before: Compiled, then: Compiled) -> bool:
-    old = before.choices.get(key, {})
-    new = then.choices[key]
-    if old is new:
-        return False
-    earlier, later = (any(one.rule in FALLBACK_RULES for one in side.values()) for side in (old, new))
-    return later and not earlier
+def _falls_back(compiled: Compiled, key: str) -> bool:
+    return any(choice.rule in FALLBACK_RULES for choice in compiled.choices.get(key, {}).values())
 
 
-def _new_dead_ends(published: EngineState, then: Compiled) -> list[Problem]:
+def _warn_of_dead_ends(published: EngineState, after: Compiled) -> list[Problem]:
     """Warnings about addresses that will be answered with, although they lead nowhere."""
-    if not any(pool.type == "domain" for pool in then.config.pools.values()):
+    if not any(pool.type == "domain" for pool in after.config.pools.values()):
         return []
-    found = causes(find_dead_ends(then, Availability.of(then.config, {})), then)
-    new = sorted(found.keys() - published.dead_ends.users.keys())
-    return [Problem(f"{Address.kind} {name}", "endpoint", found[name]) for name in new]
+    dead_ends = find_dead_ends(after, Availability.of(after.config, {}))
+    cause_by_address = causes(dead_ends, after)
+    new_dead_ends = sorted(cause_by_address.keys() - published.dead_ends.users.keys())
+    return [Problem(f"{Address.kind} {name}", "endpoint", cause_by_address[name]) for name in new_dead_ends]
 
 
-def _answers(
-    node: Node, published: EngineState, candidate: Config
-) -> tuple[Compiler, Compiled, tuple[AnswerChange, ...], tuple[AnswerChange, ...]]:
-    """All answers after the change; those that change at once; and those that follow if checks find servers up that are
-    down now, because the documents change their endpoint or how they are checked."""
+def _forecast(node: Node, published: EngineState, config: Config) -> _Forecast:
     compiler = published.compiler
-    compiled = published.compiled
-    keys = affected_domains(compiled.config, candidate)
-    if is_judged_otherwise(compiled.config, candidate):
-        keys |= candidate.access_domains.keys()
-    if candidate.lines != compiled.config.lines:
-        compiler = Compiler(apply_custom_lines(node.table, candidate.lines.values()))
-        keys = candidate.access_domains.keys() | compiled.config.access_domains.keys()
-    expected = expected_of(candidate, node.place)
-    verdicts = node.health.predict(expected, time.time())
+    present = published.compiled
+    affected = affected_domains(present.config, config)
+    if is_judged_otherwise(present.config, config):
+        affected |= config.access_domains.keys()
+    if config.lines != present.config.lines:
+        compiler = Compiler(apply_custom_lines(node.table, config.lines.values()))
+        affected = config.access_domains.keys() | present.config.access_domains.keys()
+    expected_reports = expected_of(config, node.place)
+    verdicts = node.health.predict(expected_reports, time.time())
 
-    def available(verdicts: Verdicts) -> Availability:
-        return node.publisher.with_held_statuses(candidate, Availability.of(candidate, verdicts))
+    def availability_of(verdicts: Verdicts) -> Availability:
+        return node.publisher.with_held_statuses(config, Availability.of(config, verdicts))
 
-    then = compiler.recompile(compiled, candidate, available(verdicts), keys)
-    at_once = answer_changes((published.compiler, compiled), (compiler, then), keys, with_ttl=True)
-    if not (unconfirmed := node.health.unconfirmed(expected)):
-        return compiler, then, at_once, ()
-    dependents = candidate.dependents((Address.kind, task.address) for task in unconfirmed)
-    keys = {key for kind, key in dependents if kind == AccessDomain.kind}
+    at_once = compiler.recompile(present, config, availability_of(verdicts), affected)
+    changed_at_once = answer_changes((published.compiler, present), (compiler, at_once), affected, with_ttl=True)
+    unconfirmed = node.health.unconfirmed(expected_reports)
+    if not unconfirmed:
+        return _Forecast(compiler, at_once, changed_at_once, ())
+
+    dependents = config.dependents((Address.kind, task.address) for task in unconfirmed)
+    affected_when_up = {key for kind, key in dependents if kind == AccessDomain.kind}
     confirmed = {task: verdict for task, verdict in verdicts.items() if task not in unconfirmed}
-    later = compiler.recompile(then, candidate, available(confirmed), keys)
-    return compiler, then, at_once, answer_changes((compiler, then), (compiler, later), keys)
+    when_up = compiler.recompile(at_once, config, availability_of(confirmed), affected_when_up)
+    changed_when_up = answer_changes((compiler, at_once), (compiler, when_up), affected_when_up)
+    return _Forecast(compiler, at_once, changed_at_once, changed_when_up)

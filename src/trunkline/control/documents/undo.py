@@ -1,14 +1,16 @@
-"""Takes back one write of the history, and keeps those that followed it."""
+"""The change that undoes one write of the history, and keeps those that followed it."""
 
 from __future__ import annotations
 
-import asyncio
 import time
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterable, Mapping, Sequence
+from functools import partial
+from typing import Any, NamedTuple
 
-from trunkline.control.documents.apply import with_author
-from trunkline.control.documents.new_problems import find_new_problems
+from trunkline.control.documents.authors import without_author
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.prepare import key_of
+from trunkline.control.documents.submit import wait_for_unknown_revision
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS, SECTION_OF
@@ -27,122 +29,169 @@ from trunkline.store.json_object import encode
 
 Fields = Mapping[str, Any]
 
+Restored = dict[Key, Document | None]
+"""The objects after the undo. None: the object is deleted."""
 
-async def undone(node: Node, revision: Revision, by: str, present: Config) -> Config:
-    """The documents without the changes of that write. `by` is the author of overrides that come back.
 
-    Later changes of other fields, and of other records of a zone, stay. Raises NotFound, or DocumentError if later
-    writes changed the same fields or need what it created, or if nothing is left to undo.
+class _Versions(NamedTuple):
+    """One object before the write, after it, and now. None: it did not exist."""
+
+    before: Document | None
+    after: Document | None
+    now: Document | None
+
+
+async def undo(node: Node, revision: Revision) -> Change:
+    """Reverts the changes of that write. Raises NotFound if it is not in the history.
+
+    Later changes of other fields, and of other records of a zone, stay. The change is refused with DocumentError if
+    later writes changed the same fields or need what the write created, or if nothing is left to undo.
     """
-    found = await node.store.history(before=revision + 1, limit=1)
-    if not found or found[0].revision != revision:
+    await wait_for_unknown_revision(node, revision)
+    writes = await node.store.history(before=revision + 1, limit=1)
+    if not writes or writes[0].revision != revision:
         raise NotFound(Reason("not_in_history", revision=revision))
-    return await asyncio.to_thread(_without, found[0], present, by)
+    return Change(partial(_derive, writes[0]), reason=f"undo of revision {revision}", covers_all=True)
 
 
-def _without(write: Write, present: Config, by: str) -> Config:
-    restored = dict(_renamed_back(write, present))
+def _derive(write: Write, present: Config) -> Draft:
+    configured = _restore_configured_objects(write, present)
+    internal = _restore_renamed_internal_objects(write, present)
+    put = _differing(configured.values(), present)
+    carried_over = _differing(internal.values(), present)
+    restored = configured | internal
+    deleted = [key for key, document in restored.items() if document is None and key in present.documents]
+    if not (put or carried_over or deleted):
+        raise DocumentError([Problem("", "", Reason("nothing_to_undo", revision=write.revision))])
+    return Draft(put, deleted, carried_over, refusal=_refusal)
+
+
+def _differing(documents: Iterable[Document | None], present: Config) -> list[Document]:
+    complete = with_stored_records(filter(None, documents), present)
+    return [document for document in complete if document != without_author(present.documents.get(key_of(document)))]
+
+
+def _refusal(problems: Sequence[Problem]) -> DocumentError:
+    return DocumentError(
+        [Problem(problem.place, problem.field, Reason("undo_breaks", cause=problem.reason)) for problem in problems]
+    )
+
+
+def _versions(change: StoredChange, present: Config) -> _Versions:
+    before = None if change.before is None else document_of(change.kind, change.key, change.before, present)
+    after = None if change.after is None else document_of(change.kind, change.key, change.after, present)
+    return _Versions(before, after, present.documents.get((change.kind, change.key)))
+
+
+def _restore_renamed_internal_objects(write: Write, present: Config) -> Restored:
+    """Tokens and what nodes store, if the write gave them a new name and they have not changed since."""
+    restored: Restored = {}
+    if not any(change.kind in RENAMABLE for change in write.changes):
+        return restored
+    for change in write.changes:
+        if change.kind not in RENAMED_ALONG:
+            continue
+        versions = _versions(change, present)
+        if versions.now == versions.after:
+            restored[change.kind, change.key] = versions.before
+    return restored
+
+
+def _restore_configured_objects(write: Write, present: Config) -> Restored:
+    """Raises DocumentError with all objects that later writes have changed in the same fields."""
+    restored: Restored = {}
     problems: list[Problem] = []
-    for one in (one for one in write.changes if one.kind in SECTION_OF):
+    for change in write.changes:
+        if change.kind not in SECTION_OF:
+            continue
         try:
-            restored[one.kind, one.key] = _restored(one, write.at, present, by)
+            restored[change.kind, change.key] = _restore(change, write.at, present)
         except DocumentError as error:
             problems += error.problems
-    kept = with_stored_records(filter(None, restored.values()), present)
-    put = [one for one in kept if one != present.documents.get((one.kind, one.key))]
-    deleted = [key for key, one in restored.items() if one is None and key in present.documents]
-    candidate = present.changed(put, deleted, present.revision)
-    problems = problems or [*map(_as_consequence, find_new_problems(present, candidate, None, put))]
-    if problems or not (put or deleted):
-        raise DocumentError(problems or [Problem("", "", Reason("nothing_to_undo", revision=write.revision))])
-    return candidate
+    if problems:
+        raise DocumentError(problems)
+    return restored
 
 
-def _as_consequence(problem: Problem) -> Problem:
-    return Problem(problem.place, problem.field, Reason("undo_breaks", cause=problem.reason))
+def _restore(change: StoredChange, written_at: float, present: Config) -> Document | None:
+    """The object after the undo, None if it is deleted. Raises DocumentError.
 
-
-def _versions(one: StoredChange, present: Config) -> Iterator[Document | None]:
-    """The document before and after the change, and now."""
-    yield from (
-        None if body is None else document_of(one.kind, one.key, body, present) for body in (one.before, one.after)
-    )
-    yield present.documents.get((one.kind, one.key))
-
-
-def _renamed_back(write: Write, present: Config) -> Iterator[tuple[Key, Document | None]]:
-    """Tokens and what nodes store, if the write gave them a new name and they have not changed since."""
-    if any(one.kind in RENAMABLE for one in write.changes):
-        for one in (one for one in write.changes if one.kind in RENAMED_ALONG):
-            before, after, now = _versions(one, present)
-            if now == after:
-                yield (one.kind, one.key), before
-
-
-def _restored(one: StoredChange, at: float, present: Config, by: str) -> Document | None:
-    """The document after the undo of a change at that time, None if it is deleted. Raises DocumentError."""
-    before, after, now = map(_without_author, _versions(one, present))
+    An override that comes back begins anew: nodes measure its duration, and the expiry of caches, from its start.
+    """
+    before, after, now = map(without_author, _versions(change, present))
     # Maintenance that has become a drain would start again at once.
-    has_started = isinstance(before, Maintenance) and after is None and before.starts.timestamp() <= at
-    # An address comes back without an override that would have ended meanwhile.
-    has_ended = isinstance(before, Override) and before.expires is not None and before.expires <= time.time()
-    if now == before or has_started or (has_ended and one.key not in present.addresses):
-        return present.documents.get((one.kind, one.key))
-    restored = before if now == after else _merged(one, before, after, now, present)
-    return restored and with_author(restored, present, by=by, at=time.time())
+    has_started = isinstance(before, Maintenance) and after is None and before.starts.timestamp() <= written_at
+    # An address comes back without an override that would have expired meanwhile.
+    has_expired = isinstance(before, Override) and before.expires is not None and before.expires <= time.time()
+    if now == before or has_started or (has_expired and change.key not in present.addresses):
+        return now
+    if now == after:
+        return before
+    return _merge((change.kind, change.key), _Versions(before, after, now), present)
 
 
-def _without_author(document: Document | None) -> Document | None:
-    """An override that comes back begins anew: nodes measure its duration, and the expiry of caches, from `since`."""
-    if isinstance(document, Override):
-        return document.model_copy(update={"by": "", "since": 0})
-    return document.model_copy(update={"by": ""}) if isinstance(document, Maintenance) else document
-
-
-def _merged(
-    one: StoredChange, before: Document | None, after: Document | None, now: Document | None, present: Config
-) -> Document:
-    """For a document that was changed again later. Raises DocumentError."""
-    place = f"{one.kind} {one.key}"
-    later = Reason("changed_later", revision=present.revisions.get((one.kind, one.key)))
-    if one.kind == Settings.kind:
+def _merge(key: Key, versions: _Versions, present: Config) -> Document:
+    """Reverts the fields of the write in an object that was changed again later. Raises DocumentError."""
+    kind, name = key
+    source = f"{kind} {name}"
+    changed_later = Reason("changed_later", revision=present.revisions.get(key))
+    before, after, now = versions
+    if kind == Settings.kind:
         before = before or DEFAULT_SETTINGS
         after = after or DEFAULT_SETTINGS
-    if not (before and after and now):
-        raise DocumentError([Problem(place, "", later if now else Reason("deleted_later"))])
-    old, new, fields = (dict(body_of(document)) for document in (before, after, now))
-    if conflicts := [*_take_back(old, new, fields)]:
-        raise DocumentError([Problem(place, field, later) for field in conflicts])
-    return read_document(KINDS[one.kind], fields, lambda path: place)
+    if now is None:
+        raise DocumentError([Problem(source, "", Reason("deleted_later"))])
+    if before is None or after is None:
+        raise DocumentError([Problem(source, "", changed_later)])
+    fields, conflicts = _revert_fields(body_of(before), body_of(after), body_of(now))
+    if conflicts:
+        raise DocumentError([Problem(source, field, changed_later) for field in conflicts])
+    return read_document(KINDS[kind], fields, lambda path: source)
 
 
-def _take_back(old: Fields, new: Fields, fields: dict[str, Any]) -> Iterator[str]:
-    """Sets the fields that differ between `old` and `new` back, and yields those that have a third value."""
-    for name in {**old, **new}:
-        before = old.get(name)
-        after = new.get(name)
-        now = fields.get(name)
-        if before in (after, now):
+def _revert_fields(before: Fields, after: Fields, now: Fields) -> tuple[Fields, list[str]]:
+    """The present fields with those of the write set back, and the names of those that have a third value by now."""
+    fields = dict(now)
+    conflicts = []
+    for name in {**before, **after}:
+        if before.get(name) in (after.get(name), now.get(name)):
             continue
-        if now == after:
+        if now.get(name) == after.get(name):
             fields.pop(name, None)
-            fields |= {name: before} if name in old else {}
-        elif name == "records" and (records := _records(before or (), after or (), now or ())) is not None:
-            fields[name] = records
+            if name in before:
+                fields[name] = before[name]
+            continue
+        records = None
+        if name == "records":
+            records = _revert_records(before.get(name, ()), after.get(name, ()), now.get(name, ()))
+        if records is None:
+            conflicts.append(name)
         else:
-            yield name
+            fields[name] = records
+    return fields, conflicts
 
 
-def _records(*versions: Sequence[Fields]) -> list[Fields] | None:
-    """The records from before and after the write, and now, merged in the same way; None if that is not possible."""
-    old, new, now = ({encode(one): one for one in records} for records in versions)
-    added = new.keys() - old.keys()
-    removed = [one for text, one in old.items() if text not in new and text not in now]
-    kept = [one for text, one in now.items() if text not in added]
-    touched = {(one.get("name"), one.get("type")) for one in (*removed, *(new[text] for text in added))}
-    is_changed = any(
-        (one.get("name"), one.get("type")) in touched
-        for text, one in now.items()
-        if text not in new and text not in old
-    )
-    return None if is_changed or (removed and not added <= now.keys()) else [*kept, *removed]
+def _revert_records(before: Sequence[Fields], after: Sequence[Fields], now: Sequence[Fields]) -> list[Fields] | None:
+    """The present records without the changes of the write; None if later writes changed the same record sets."""
+    old = _by_text(before)
+    new = _by_text(after)
+    present = _by_text(now)
+    added = {text: record for text, record in new.items() if text not in old}
+    removed = [record for text, record in old.items() if text not in new and text not in present]
+    added_later = [record for text, record in present.items() if text not in new and text not in old]
+
+    changed_sets = {_name_and_type(record) for record in (*removed, *added.values())}
+    if any(_name_and_type(record) in changed_sets for record in added_later):
+        return None
+    if removed and not added.keys() <= present.keys():
+        return None
+    remaining = [record for text, record in present.items() if text not in added]
+    return remaining + removed
+
+
+def _by_text(records: Iterable[Fields]) -> dict[str, Fields]:
+    return {encode(record): record for record in records}
+
+
+def _name_and_type(record: Fields) -> tuple[object, object]:
+    return record.get("name"), record.get("type")

@@ -7,11 +7,12 @@ from collections.abc import Iterable, Iterator
 
 from dns.rdatatype import RdataType
 
-from trunkline.control.documents.apply import candidate_of
-from trunkline.control.documents.commit import commit
-from trunkline.control.documents.exclusive import change
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.submit import submit
+from trunkline.control.roles import Principal
 from trunkline.control.secondary.exchange import Primary, TransferFailed, serial_at, transfer
 from trunkline.control.secondary.sources import Sources
+from trunkline.documents.config import Config
 from trunkline.documents.token import Role
 from trunkline.documents.zones.secondary_zone import with_records
 from trunkline.documents.zones.serial import is_newer
@@ -19,12 +20,10 @@ from trunkline.documents.zones.zone import RecordSet, Zone
 from trunkline.errors import Conflict, DocumentError, NotFound, Problem
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.results.documents import ApplyResult, Retransferred
-from trunkline.results.security import Holder
+from trunkline.results.documents import Retransferred
 from trunkline.runtime.destinations import DEFAULT, Destinations
-from trunkline.store.document_codec import edit_of
 
-AUTHOR = Holder("zone transfer", Role.OPERATOR)
+AUTHOR = Principal("zone transfer", Role.OPERATOR)
 """The author of these writes, as shown in the history."""
 
 
@@ -60,7 +59,7 @@ class PrimaryServers:
 
 
 async def retransfer(
-    node: Node, name: str, destinations: Destinations = DEFAULT, *, by: Holder, why: str
+    node: Node, name: str, destinations: Destinations = DEFAULT, *, by: Principal, why: str
 ) -> Retransferred:
     """Replaces all records of a zone by those of its first primary server that responds, whatever their serial.
 
@@ -94,7 +93,7 @@ def not_transferred(zone: Zone, causes: Iterable[Reason]) -> Reason:
 
 
 async def write_records(
-    node: Node, before: Zone, records: tuple[RecordSet, ...], server: str, *, by: Holder = AUTHOR, why: str = ""
+    node: Node, before: Zone, records: tuple[RecordSet, ...], server: str, *, by: Principal = AUTHOR, why: str = ""
 ) -> Zone:
     """Writes the records from that server unless they are the same, and returns the zone with them. `by` and `why` are
     for the history.
@@ -108,19 +107,15 @@ async def write_records(
     if not found.dnssec and found.contents.has(found.contents.origin, RdataType.DNSKEY):
         raise TransferFailed(Reason("zone_signed_at_primary", zone=found.name, server=server))
 
-    async def attempt() -> ApplyResult:
-        documents = node.config
-        present = documents.zones.get(before.name)
-        if present is None or source_of(present) != source_of(before):
+    def derive(present: Config) -> Draft:
+        stored = present.zones.get(before.name)
+        if stored is None or source_of(stored) != source_of(before):
             raise Conflict(Reason("zone_changed_meanwhile", zone=before.name))
-        put = found if present is before else await asyncio.to_thread(with_records, present, records)
-        candidate = await candidate_of(documents, [put])
-        edit = await asyncio.to_thread(edit_of, put, documents.revisions[put.kind, put.key])
-        why_written = f"serial {serial} from {server}" + (f": {why}" if why else "")
-        return await commit(node, (documents, candidate), [edit], by=by, why=why_written, token=None)
+        return Draft(put=[found if stored is before else with_records(stored, records)])
 
+    origin = f"serial {serial} from {server}"
     try:
-        await change(node, None, attempt)
+        await submit(node, Change(derive, reason=f"{origin}: {why}" if why else origin), by)
     except DocumentError as error:
         cause = _describe(error.problems[0], found)
         raise TransferFailed(

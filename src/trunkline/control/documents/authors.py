@@ -1,0 +1,57 @@
+"""Overrides and maintenance record who set them. The node fills that in, whatever the request says."""
+
+from __future__ import annotations
+
+from trunkline.documents.config import Config
+from trunkline.documents.document import Document
+from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.pool import Override
+from trunkline.errors import DocumentError, Problem
+from trunkline.reasons.reason import Reason
+
+
+def with_author(document: Document, config: Config, *, by: str, at: float) -> Document:
+    """The object as `by` writes it `at` a time, in seconds since the epoch.
+
+    An object that is written again unchanged keeps its author, so that applying a file twice changes nothing. Raises
+    DocumentError for an override or maintenance that is over by then.
+    """
+    if isinstance(document, Override):
+        return _override_with_author(document, config.overrides.get(document.name), by, at)
+    if isinstance(document, Maintenance):
+        return _maintenance_with_author(document, config.maintenance.get(document.name), by, at)
+    return document
+
+
+def without_author(document: Document | None) -> Document | None:
+    """The object without what `with_author` fills in."""
+    if isinstance(document, Override):
+        return document.model_copy(update={"by": "", "since": 0})
+    if isinstance(document, Maintenance):
+        return document.model_copy(update={"by": ""})
+    return document
+
+
+def _override_with_author(override: Override, stored: Override | None, author: str, now: float) -> Override:
+    """An override keeps its start while its state stays the same."""
+    if override.expires is not None and override.expires <= now:
+        raise DocumentError([Problem(f"override {override.name}", "expires", Reason("override_expired"))])
+    # Nodes measure the time until the expiry from `since`, so an override that expires cannot choose it.
+    since = override.since if override.expires is None else 0
+    if stored and stored.state == override.state:
+        since = since or stored.since
+        if (stored.reason, stored.expires) == (override.reason, override.expires):
+            author = stored.by or author
+    elif stored and stored.since == since:  # the client has read it, and writes it back with another state
+        since = 0
+    return override.model_copy(update={"by": author, "since": since or now})
+
+
+def _maintenance_with_author(
+    maintenance: Maintenance, stored: Maintenance | None, author: str, now: float
+) -> Maintenance:
+    if maintenance.ends.timestamp() <= now:
+        raise DocumentError([Problem(f"maintenance {maintenance.name}", "ends", Reason("maintenance_over"))])
+    if stored and without_author(stored) == without_author(maintenance):
+        return stored
+    return maintenance.model_copy(update={"by": author})

@@ -1,0 +1,95 @@
+"""Describes a change of the configuration. `submit.py` makes it, and `plan.py` shows what it would do.
+
+An operation, such as a rollback or a key roll, only says which objects follow from the present ones. Validation,
+permissions, conflicts with other nodes and repeated requests are the same for all operations.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+
+from trunkline.documents.config import Config, Key
+from trunkline.documents.document import Document
+from trunkline.errors import Conflict, DocumentError, Problem, TrunklineError
+from trunkline.reasons.reason import Reason
+from trunkline.store.contract import Edit, IdempotencyKey, Revision
+from trunkline.store.edits import require_document_revision
+
+
+@dataclass(frozen=True)
+class Draft:
+    """The objects that a change writes and deletes, before they are validated."""
+
+    put: Sequence[Document] = ()
+    """Objects that the caller has written. They must have no problem at all."""
+    deleted: Sequence[Key] = ()
+    carried_over: Sequence[Document] = ()
+    """Objects that come from the store, such as the referrers of a renamed object. They keep their author, and may keep
+    problems that an earlier release accepted."""
+    warnings: tuple[Problem, ...] = ()
+    refusal: Callable[[Sequence[Problem]], TrunklineError] = DocumentError
+    """Makes the error for the problems that validation finds."""
+
+    @property
+    def written(self) -> Sequence[Document]:
+        """All objects that are written."""
+        return [*self.put, *self.carried_over]
+
+
+Derive = Callable[[Config], Draft]
+"""Returns what a change does to this configuration, or raises why it cannot be made. It runs in a thread, and runs
+again if another node has written first, so it must not have effects of its own."""
+
+
+@dataclass(frozen=True)
+class Precondition:
+    """The state that the client has read. In any other state the change is a Conflict."""
+
+    store_revision: Revision | None = None
+    key: Key | None = None
+    """The object that the next two fields are about."""
+    object_revision: Revision | None = None
+    """0: the object must not exist."""
+    must_exist: bool = False
+
+    def require_of_store(self, config: Config) -> None:
+        """Raises Conflict if the store is at another revision."""
+        if self.store_revision not in (None, config.revision):
+            raise Conflict(Reason("revision_changed", revision=config.revision, expected=self.store_revision))
+
+    def require_of_object(self, config: Config) -> None:
+        """Raises Conflict if the object is at another revision, or is missing."""
+        if self.key is None:
+            return
+        kind, name = self.key
+        if self.must_exist and self.key not in config.documents:
+            raise Conflict(f"{kind} {name} does not exist, as If-Match: * requires: leave out the header to create it")
+        require_document_revision(Edit(kind, name, None, self.object_revision), config.revisions.get(self.key, 0))
+
+
+NO_PRECONDITION = Precondition()
+
+
+@dataclass(frozen=True)
+class Change:
+    """An operation on the configuration. The first three fields come from the request, if it has them."""
+
+    derive: Derive
+    reason: str = ""
+    """Why the change is made, for the history."""
+    expected: Precondition = NO_PRECONDITION
+    idempotency_key: IdempotencyKey | None = None
+    """A request that is repeated with the same key is executed once, and gets the first result."""
+
+    overwrites: bool = False
+    """Whether the objects replace whatever version is stored, as in a PUT. Otherwise they were derived from the stored
+    versions, and are derived again if another node has changed one of those."""
+    covers_all: bool = False
+    """Whether the change depends on all objects, as a rollback does. Then the node first reads the newest writes of the
+    other nodes, and validates all objects."""
+    is_urgent: bool = False
+    """Whether it only sets or clears overrides, which must not wait for a slow store."""
+    revision_only: bool = False
+    """Whether the caller needs only the revision, as soon as it is stored: no list of differences and no warnings, and
+    no waiting for the answers."""

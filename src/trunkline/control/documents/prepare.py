@@ -1,0 +1,81 @@
+"""The steps of a change that write nothing, and which a plan therefore shares: derive and validate."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+
+from trunkline.alerts.channels import channel_problems
+from trunkline.control.documents.authors import with_author
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.new_problems import find_new_problems
+from trunkline.control.roles import Principal
+from trunkline.documents.config import Config, Key
+from trunkline.documents.contact_group import ContactGroup
+from trunkline.documents.document import Document
+from trunkline.documents.zones.serial import kept_serials, noted_deletions
+from trunkline.errors import DocumentError, Problem
+from trunkline.node.node import Node
+
+
+@dataclass(frozen=True)
+class PreparedChange:
+    """A valid change of one configuration."""
+
+    before: Config
+    after: Config
+    """The configuration with the change. It still has the revision of `before`."""
+    draft: Draft
+    changed_keys: Sequence[Key]
+    """The objects of the draft that differ from the stored ones."""
+
+
+def prepare(node: Node, change: Change, principal: Principal, present: Config) -> PreparedChange:
+    """Derives the change from the present configuration, and validates the result. Call it in a thread.
+
+    Raises Conflict if the precondition is not met, the draft's refusal if the result is invalid, DocumentError if an
+    older node could not read it, and whatever `change.derive` raises.
+    """
+    change.expected.require_of_store(present)
+    draft = _with_authors(change.derive(present), present, principal)
+    changed = [document for document in draft.written if document != present.documents.get(key_of(document))]
+    changed_keys = [*map(key_of, changed), *draft.deleted]
+    after = present.changed(changed, draft.deleted, present.revision)
+
+    problems = find_new_problems(present, after, None if change.covers_all else changed_keys, draft.put)
+    problems += _channel_problems(draft.put)
+    if problems:
+        raise draft.refusal(problems)
+    if problems := list(node.unreadable_by_others(changed)):
+        raise DocumentError(problems)
+    change.expected.require_of_object(present)
+    return PreparedChange(present, after, draft, changed_keys)
+
+
+def with_serials(prepared: PreparedChange) -> PreparedChange:
+    """The change with the internal objects that make the serials of its zones increase."""
+    draft = prepared.draft
+    serials, outdated_serials = kept_serials(prepared.before, prepared.after)
+    internal = [*noted_deletions(prepared.after, draft.deleted), *serials]
+    if not (internal or outdated_serials):
+        return prepared
+    draft = replace(draft, carried_over=[*draft.carried_over, *internal], deleted=[*draft.deleted, *outdated_serials])
+    after = prepared.after.changed(internal, outdated_serials, prepared.after.revision)
+    return replace(prepared, after=after, draft=draft)
+
+
+def key_of(document: Document) -> Key:
+    """The kind and the key of an object."""
+    return document.kind, document.key
+
+
+def _with_authors(draft: Draft, present: Config, principal: Principal) -> Draft:
+    now = time.time()
+    return replace(draft, put=[with_author(document, present, by=principal.name, at=now) for document in draft.put])
+
+
+def _channel_problems(documents: Iterable[Document]) -> list[Problem]:
+    """Channel URLs that Apprise does not accept. Only Apprise knows which ones these are."""
+    groups = [document for document in documents if isinstance(document, ContactGroup)]
+    return [problem for group in groups for problem in channel_problems(group)]

@@ -1,0 +1,257 @@
+"""The one path by which a request changes the configuration.
+
+    derive ──► validate ──► authorise ──► write ──► wait until the engine answers from it
+      ▲                                     │
+      └──── another node was faster ────────┘
+
+Asking the other nodes for their newest writes takes a request to another machine. So the first attempt uses the
+configuration that this node has, and the node catches up only if that attempt fails or changes nothing.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Sequence
+from contextlib import AbstractAsyncContextManager, nullcontext, suppress
+from dataclasses import replace
+from functools import partial
+
+from trunkline.control.documents.change import NO_PRECONDITION, Change
+from trunkline.control.documents.differences import document_changes, written_changes
+from trunkline.control.documents.new_problems import check_again, work_for
+from trunkline.control.documents.prepare import PreparedChange, key_of, prepare, with_serials
+from trunkline.control.documents.warnings import find_warnings
+from trunkline.control.roles import Principal, authorise
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config, Key
+from trunkline.documents.line import CustomLine
+from trunkline.documents.maintenance import Maintenance
+from trunkline.documents.monitors.monitor import Location
+from trunkline.documents.pool import Address, Override, Pool
+from trunkline.documents.settings import Settings
+from trunkline.errors import Problem, StoreUnreadable, TrunklineError
+from trunkline.node.node import Node
+from trunkline.reasons.reason import Reason, reason_of
+from trunkline.results.documents import ApplyResult, DocumentChange
+from trunkline.runtime.deadline import deadline
+from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, off_loop
+from trunkline.store.contract import Edit, Revision
+from trunkline.store.document_codec import edit_of
+
+RETRY_TIMEOUT = 20.0
+"""Seconds after which a change that keeps conflicting with the writes of other nodes fails."""
+
+URGENT_TIMEOUT = 0.6
+"""Seconds that an override waits for the store before it takes effect without it."""
+
+PUBLISH_TIMEOUT = 10.0
+"""Seconds that a change waits until the engine answers from it. It is safe in the store long before."""
+
+KINDS_WRITTEN_AS_SENT = frozenset(
+    model.kind for model in (Address, Pool, AccessDomain, CustomLine, Location, Override, Maintenance, Settings)
+)
+"""Objects of other kinds keep parts of the stored version, such as secrets, so they never overwrite a newer one."""
+
+
+async def submit(node: Node, change: Change, principal: Principal) -> ApplyResult:
+    """Makes the whole change or none of it, and returns when the engine answers from it.
+
+    Raises what `prepare` raises, Forbidden if the principal may not change these objects, Conflict if other nodes keep
+    changing them, and StoreUnreadable.
+    """
+    result = await _Submission(node, change, principal).store()
+    if change.revision_only:
+        return result
+    if node.ready and not result.published:
+        result = replace(result, published=await node.wait_for_revision(result.revision, within=PUBLISH_TIMEOUT))
+    if not _is_large(result.documents):
+        result = await _with_warnings(result, node, node.config)
+    return result
+
+
+async def wait_for_unknown_revision(node: Node, revision: Revision) -> None:
+    """Catches up with the other nodes if this one does not have that revision: the client may have it from them."""
+    if revision > node.config.revision:
+        with suppress(StoreUnreadable):
+            await _catch_up(node)
+
+
+class _Submission:
+    """One change on its way into the store."""
+
+    def __init__(self, node: Node, change: Change, principal: Principal) -> None:
+        self._node = node
+        self._change = change
+        self._principal = principal
+        self._prepared: PreparedChange | None = None
+        """The change of the latest attempt, once it is valid and authorised."""
+
+    async def store(self) -> ApplyResult:
+        """Stores the change. Only overrides have a way past a store that fails."""
+        try:
+            async with self._deadline_if_urgent(), self._node.writing:
+                return await self._write_with_retries()
+        except StoreUnreadable as failure:
+            prepared = self._prepared
+            if prepared is None and self._is_urgent():
+                prepared = await self._prepare(self._node.config)
+            if prepared is None or not _has_only_overrides(prepared):
+                raise
+            return await self._override_without_store(prepared, failure)
+
+    def _is_urgent(self) -> bool:
+        """Only the store can decide whether a precondition is met."""
+        return self._change.is_urgent and self._change.expected == NO_PRECONDITION
+
+    def _deadline_if_urgent(self) -> AbstractAsyncContextManager[None]:
+        if not self._is_urgent():
+            return nullcontext()
+        return deadline(URGENT_TIMEOUT, lambda: StoreUnreadable(self._node.documents.cause_of_delay()))
+
+    async def _write_with_retries(self) -> ApplyResult:
+        give_up_at = time.monotonic() + RETRY_TIMEOUT
+        has_caught_up = self._change.covers_all
+        if has_caught_up and (first_result := await self._catch_up_and_find_first_result()):
+            return first_result
+        while True:
+            revision = self._node.config.revision
+            try:
+                result = await self._attempt()
+            except StoreUnreadable:
+                raise
+            except TrunklineError:
+                is_refused = self._prepared is None
+                if has_caught_up and (is_refused or time.monotonic() > give_up_at):
+                    raise
+                # A repeated request often looks invalid, because the first one was executed.
+                if first_result := await self._catch_up_and_find_first_result():
+                    return first_result
+                if self._node.config.revision == revision:
+                    raise
+            else:
+                if has_caught_up or result.revision > revision:
+                    return result
+                # Nothing was written: the request is repeated, or it changes nothing that this node knows of.
+                if first_result := await self._catch_up_and_find_first_result():
+                    return first_result if first_result.documents else replace(result, revision=first_result.revision)
+                if self._node.config.revision == revision:
+                    return result
+            has_caught_up = True
+
+    async def _attempt(self) -> ApplyResult:
+        """Makes the change from the configuration that this node has now."""
+        self._prepared = None
+        prepared = await self._prepare(self._node.config)
+        self._prepared = prepared
+        result = await self._describe(prepared)
+        revision = await self._write(prepared)
+        await self._node.wait_for_revision(revision, published=False)
+        # Without differences the result keeps the revision that it was compared with: others may have written since.
+        return replace(result, revision=revision) if prepared.changed_keys else result
+
+    async def _prepare(self, present: Config) -> PreparedChange:
+        def derive_validate_authorise() -> PreparedChange:
+            prepared = prepare(self._node, self._change, self._principal, present)
+            authorise(self._principal, prepared.changed_keys)
+            return with_serials(prepared)
+
+        return await asyncio.to_thread(derive_validate_authorise)
+
+    async def _describe(self, prepared: PreparedChange) -> ApplyResult:
+        """The result of the change, as far as it is known before the write."""
+        result = ApplyResult(prepared.before.revision, (), published=False, warnings=prepared.draft.warnings)
+        if self._change.revision_only:
+            return result
+        changes = await off_loop(partial(document_changes, prepared.before, prepared.after), _size_of(prepared))
+        result = replace(result, documents=changes)
+        return await _with_warnings(result, self._node, prepared.after) if _is_large(changes) else result
+
+    async def _write(self, prepared: PreparedChange) -> Revision:
+        """Raises Conflict if the change does not fit what other nodes have written: the lock does not stop them."""
+        change = self._change
+        edits = await off_loop(partial(_edits, change, prepared), _size_of(prepared))
+        # If the client expects a revision of the store, any other write is a conflict.
+        recheck = partial(check_again, self._node, edits) if change.expected.store_revision is None else None
+        return await self._node.documents.write(
+            edits,
+            prepared.after,
+            by=self._principal.name,
+            why=change.reason,
+            token=change.idempotency_key,
+            recheck=recheck,
+        )
+
+    async def _catch_up_and_find_first_result(self) -> ApplyResult | None:
+        """The result of an earlier request with the same idempotency key, at any node; None if there was none.
+
+        Raises Conflict if the key was used for another request. If the store cannot be read, the write reports that.
+        """
+        idempotency_key = self._change.idempotency_key
+        try:
+            await _catch_up(self._node)
+            write = await self._node.store.written_with(idempotency_key) if idempotency_key else None
+        except StoreUnreadable:
+            return None
+        if write is None:
+            return None
+        changes = () if self._change.revision_only else await asyncio.to_thread(written_changes, write)
+        return ApplyResult(write.revision, changes, published=False)
+
+    async def _override_without_store(self, prepared: PreparedChange, failure: StoreUnreadable) -> ApplyResult:
+        """Applies overrides on this node only: in an outage a server must be taken out at once. The node writes them
+        when the store works again."""
+        node = self._node
+        await node.documents.change_without_store(prepared.draft.written, prepared.draft.deleted)
+        is_published = await node.wait_until_published(within=PUBLISH_TIMEOUT)
+        reason = Reason("override_not_stored", error=reason_of(failure))
+        warnings = tuple(Problem(f"{kind} {name}", "", reason) for kind, name in sorted(_keys_of(prepared)))
+        changes = document_changes(prepared.before, prepared.after)
+        return ApplyResult(node.config.revision, changes, is_published, warnings)
+
+
+async def _catch_up(node: Node) -> None:
+    """Waits until this node has all earlier writes, also those made at other nodes. Raises StoreUnreadable."""
+    await node.wait_for_revision(await node.store.catch_up(), published=False)
+
+
+def _edits(change: Change, prepared: PreparedChange) -> list[Edit]:
+    """Each edit expects the revision that it was derived from, so that no change of another node is lost.
+
+    Unchanged objects are written too, because the store may have a newer version than this node.
+    """
+    overwrites = change.overwrites and change.expected.key is None
+    revisions = prepared.before.revisions
+
+    def expected_revision(key: Key) -> Revision | None:
+        kind, _ = key
+        return None if overwrites and kind in KINDS_WRITTEN_AS_SENT else revisions.get(key, 0)
+
+    puts = [edit_of(document, expected_revision(key_of(document))) for document in prepared.draft.written]
+    deletions = [Edit(*key, None, expected_revision(key)) for key in prepared.draft.deleted]
+    return puts + deletions
+
+
+def _keys_of(prepared: PreparedChange) -> list[Key]:
+    return [*map(key_of, prepared.draft.written), *prepared.draft.deleted]
+
+
+def _has_only_overrides(prepared: PreparedChange) -> bool:
+    return {kind for kind, _ in _keys_of(prepared)} == {Override.kind}
+
+
+def _size_of(prepared: PreparedChange) -> int:
+    return work_for(prepared.draft.written) + len(prepared.draft.deleted)
+
+
+def _is_large(changes: Sequence[DocumentChange]) -> bool:
+    """Warnings about a small change are found after it is published, so that they do not delay it. Those about a large
+    one are found before the write: afterwards the checks of new servers would make that several times as slow."""
+    return len(changes) > MAX_OBJECTS_IN_LOOP
+
+
+async def _with_warnings(result: ApplyResult, node: Node, config: Config) -> ApplyResult:
+    if not result.documents:
+        return result
+    warnings = await asyncio.to_thread(find_warnings, config, node.table, result.documents)
+    return replace(result, warnings=(*result.warnings, *warnings))
