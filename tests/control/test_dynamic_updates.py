@@ -140,7 +140,7 @@ async def test_after_servfail_nothing_is_written(tool: Tool) -> None:
 
 
 async def test_what_is_written_succeeds_also_before_it_is_answered(tool: Tool, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(update, "PUBLISH_WITHIN", 0.0)
+    monkeypatch.setattr(update, "PUBLISH_TIMEOUT", 0.0)
     with capture_logs() as lines:
         assert await tool.send(lambda one: one.add(CHALLENGE, 60, "TXT", "x")) == "NOERROR"
     assert "but not answered yet" in lines[0]["event"]
