@@ -1,6 +1,40 @@
+# Runs checks and tests for each merge request and each push, but not twice for a branch that has a merge request.
+workflow:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH && $CI_OPEN_MERGE_REQUESTS
+      when: never
+    - when: always
+
+stages: [test, release]
+
+.tests:
+  stage: test
+  image: rust:1-bookworm
+  interruptible: true
+  rules:
+    - if: $CI_COMMIT_TAG == null
+  before_script:
+    - apt-get update && apt-get install --yes --no-install-recommends python3-venv python3-pip
+
+quick-tests:
+  extends: .tests
+  timeout: 30m
+  script:
+    - rustup component add clippy rustfmt
+    - make check test
+
+# Tests that need network namespaces are skipped unless the runner is privileged.
+all-tests:
+  extends: .tests
+  timeout: 60m
+  script:
+    - make tools
+    - make test-all
+
 # Builds the files of a release and attaches them, when a tag from `make release` is pushed to GitLab.
 # The container image is among them if the runner is privileged.
 release:
+  stage: release
   image: rust:1-bookworm
   timeout: 90m
   rules:
