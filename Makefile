@@ -18,7 +18,7 @@ LOAD := bench/load/target/release/load
 LOAD_SOURCES := bench/load/Cargo.toml bench/load/Cargo.lock $(shell find bench/load/src engine/xdp/src -name '*.rs')
 IN_LOAD := cd bench/load && cargo
 
-.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade image test-image test test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots bench-scale bench-node bench-floods bench-xdp bench-signatures bench-zone bench-probing bench-checks bench-starved bench-cluster bench-writers bench-engine bench-lines bench-console bench-differential faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
+.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade image test-image test test-all test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots bench-scale bench-node bench-floods bench-xdp bench-signatures bench-zone bench-probing bench-checks bench-starved bench-cluster bench-writers bench-engine bench-lines bench-console bench-differential faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 20
@@ -55,16 +55,17 @@ image: ## build the container image in dist/ (needs root, and Debian); VARIANT=n
 test-image: image ## run the tutorial in the container image
 	@packaging/container/test.sh dist/trunkline-image$(if $(VARIANT),-$(VARIANT)).tar
 
-# Tests spend half of their time waiting, so two cores can run six processes.
-WORKERS ?= 6
-# REPEAT=1 runs tests that failed once more, one after the other: a time limit can be too short while others run.
-REPEAT ?=
-test: install ## run all Python and Rust tests at the same time; Python's with WORKERS processes
-	@$(MAKE) --no-print-directory --jobs 3 test-python test-engine test-load
+# Tests spend much of their time waiting, the slow ones most of it, so two cores can run more than two processes.
+test: WORKERS ?= 3
+test: install ## run the quick tests, Python's in WORKERS processes and the engine's; they need no other programs
+	@$(MAKE) --no-print-directory --jobs 2 test-python test-engine WORKERS=$(WORKERS) MARKERS="not slow"
+
+test-all: WORKERS ?= 6
+test-all: install ## run the quick tests and the slow ones: browser, stories, guides, other servers; `make tools` installs what they need
+	@$(MAKE) --no-print-directory --jobs 3 test-python test-engine test-load WORKERS=$(WORKERS)
 
 test-python: install
-	$(BIN)/pytest --numprocesses $(WORKERS) --dist loadfile --no-loadscope-reorder $(if $(REPEAT),\
-		|| { test $$? = 1 && $(BIN)/pytest --last-failed --last-failed-no-failures none; })
+	$(BIN)/pytest --numprocesses $(or $(WORKERS),auto) --dist loadfile --no-loadscope-reorder -m "$(MARKERS)"
 
 test-engine: install
 	$(IN_ENGINE) test --locked --quiet --lib

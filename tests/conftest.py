@@ -1,7 +1,8 @@
-"""For all tests: Hypothesis draws the same examples in every run, without a time limit; the slowest files go first."""
+"""Settings for all tests: which are slow, in which order they run, and how Hypothesis and asyncio run them."""
 
 from __future__ import annotations
 
+import gc
 import logging
 import sys
 import threading
@@ -13,36 +14,47 @@ from hypothesis import settings
 from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
 
+SLOW_FOLDERS = ("guides", "stories", "secondaries", "bench")
+"""All tests of these folders have the marker `slow`."""
+
+FIRST_FOLDERS = ("console", *SLOW_FOLDERS, "cli", "api", "replication", "line_tables", "node", "imports")
+"""The folders with the longest files start first, so that no process is left alone with such a file at the end."""
+
+gc.disable()  # until the tests are collected: what their modules load stays in use
 keep_priority()
 fork_workers()
-settings.register_profile("trunkline", deadline=None, derandomize=True)
+settings.register_profile("trunkline", deadline=None, derandomize=True)  # the same examples in every run
 settings.load_profile("trunkline")
 
-SLOWEST = (
-    "console",
-    "guides",
-    "stories",
-    "secondaries",
-    "bench",
-    "cli",
-    "api",
-    "replication",
-    "line_tables",
-    "node",
-    "imports",
-)
-"""Folders whose files take longest, in the order in which they are begun: one left for the end would be waited for."""
+
+def pytest_itemcollected(item: pytest.Function) -> None:
+    """Marks the tests of slow folders, and tests that open the browser."""
+    if item.path.parent.name in SLOW_FOLDERS or "launched_browser" in item.fixturenames:
+        item.add_marker("slow")
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Their files go first; see `--no-loadscope-reorder` in the Makefile."""
-    order = {folder: index for index, folder in enumerate(SLOWEST)}
-    items.sort(key=lambda item: order.get(item.path.parent.name, len(SLOWEST)))
+    """Sorts the tests by folder. The processes keep this order because the Makefile passes `--no-loadscope-reorder`."""
+    positions = {folder: position for position, folder in enumerate(FIRST_FOLDERS)}
+    items.sort(key=lambda item: positions.get(item.path.parent.name, len(FIRST_FOLDERS)))
+
+
+def pytest_collection_finish() -> None:
+    """Switches the garbage collector on. It runs less often than usual, and skips the modules and collected tests."""
+    gc.freeze()
+    gc.set_threshold(10_000)
+    gc.enable()
+
+
+@pytest.fixture(scope="session")
+def anyio_backend() -> str:
+    """Tests with the marker `anyio` run on asyncio."""
+    return "asyncio"
 
 
 @pytest.fixture(autouse=True)
 def restored_hooks() -> Iterator[None]:
-    """`set_up_logs` replaces the hooks by which pytest notices errors in threads and finalizers."""
+    """Restores the hooks by which pytest notices errors in threads and finalizers: `set_up_logs` replaces them."""
     hooks = logging.lastResort, threading.excepthook, sys.unraisablehook
     yield
     logging.lastResort, threading.excepthook, sys.unraisablehook = hooks

@@ -25,11 +25,6 @@ pytestmark = pytest.mark.anyio
 WEB = monitor("web", interval=1, timeout=1).model_copy(update={"interval": 0.02})
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 class SimulatedNode:
     """Gives the assignments that a test sets; requests that wait return once there are some. Replaces both clients."""
 

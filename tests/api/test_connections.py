@@ -21,11 +21,6 @@ LARGE = 50_000_000
 """Bytes of a response that does not fit into the buffers of the sockets."""
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 async def answer(scope: Any, receive: Any, send: Any) -> None:
     """Takes three times as long as idle connections are kept here, but for /quick and /large."""
     body = b"x" * LARGE if scope["path"] == "/large" else b"ok"

@@ -27,6 +27,9 @@ from tests.api.fuzzed_node import SECRET, fuzzed_node
 from tests.support.given import tutorial_config
 from trunkline.api.app import create_app
 
+pytestmark = pytest.mark.slow
+
+
 EXAMPLES = int(os.environ.get("TRUNKLINE_FUZZ", "0"))
 """Requests of each route; 0 is a few, always the same ones."""
 

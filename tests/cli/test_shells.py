@@ -79,6 +79,7 @@ def type_line(terminal: int, keys: str) -> None:
         screen += os.read(terminal, 4096)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shell", SHELLS)
 def test_tab_inserts_a_name_as_one_word(node: NodeProcess, gtm: Client, tmp_path: Path, shell: str) -> None:
     gtm.apply([address(name) for name in COMPLETED.values()])
@@ -91,6 +92,7 @@ def test_tab_inserts_a_name_as_one_word(node: NodeProcess, gtm: Client, tmp_path
     assert not (tmp_path / "marker").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shell", SHELLS)
 def test_pasted_names_are_read_as_they_are(tmp_path: Path, shell: str) -> None:
     names = [*COMPLETED.values(), "=ls", "~root", "%self", "a.b-c", ""]

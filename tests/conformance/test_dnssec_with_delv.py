@@ -16,7 +16,7 @@ from tests.support.hosting import Serve, answer, change, client_table, group, st
 from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Draw, ZoneKey
 
-pytestmark = pytest.mark.skipif(shutil.which("delv") is None, reason="delv is not installed")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(shutil.which("delv") is None, reason="delv is not installed")]
 
 EXAMPLE_COM = """
 @ 600 SOA ns1 hostmaster 1 3600 600 86400 300

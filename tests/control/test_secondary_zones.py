@@ -28,7 +28,7 @@ from trunkline.errors import DocumentError, NotFound
 from trunkline.results.security import Holder
 from trunkline.runtime.destinations import Destinations, read_networks
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 OPERATOR = Holder("ops", Role.OPERATOR)
 SHOP = "shop.example.com"

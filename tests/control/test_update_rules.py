@@ -230,6 +230,7 @@ DATA = {
 }
 
 
+@pytest.mark.slow
 def test_random_updates_have_the_same_result_as_with_bind(tmp_path: Path) -> None:
     with _running_bind(tmp_path) as port:
         name_server = RecordSet(type="NS", data=("ns1.example.net.",))

@@ -37,6 +37,7 @@ ACCEPTED_HERE = {
 """What BIND refuses and this reader accepts, by BIND's message, and why."""
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(CHECKZONE is None, reason="named-checkzone is missing: install bind9-utils, or run `make tools`")
 @pytest.mark.parametrize("first", range(0, FILES, BATCH))
 def test_generated_zone_files_give_the_records_of_bind(first: int, tmp_path: Path) -> None:

@@ -29,9 +29,9 @@ NOT_RUN = (
         instead="the test presses the keys of the page, and compares the table",
     ),
     NotRun(
-        ("make test",),
+        ("make test", "make test-all"),
         needs="to run this test again",
-        checked_by="make test",
+        checked_by="make test-all",
         instead="CI runs it",
     ),
     NotRun(

@@ -22,6 +22,9 @@ from trunkline.lines.layer import NO_FACTS, Facts, build_layer, merge_adjacent
 from trunkline.lines.networks import to_address
 from trunkline.lines.table import LineTable
 
+pytestmark = pytest.mark.slow
+
+
 PROVINCES = {
     "202.96.128.86": "cn_telecom_guangdong",
     "210.21.196.6": "cn_unicom_guangdong",

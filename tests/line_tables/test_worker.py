@@ -24,6 +24,9 @@ from trunkline.lines.catalogue import catalogue
 from trunkline.lines.custom_lines import apply_custom_lines
 from trunkline.lines.table_diff import LineChange
 
+pytestmark = pytest.mark.slow
+
+
 GOOGLE = "8.8.8.0/24"
 """A network outside mainland China, of no carrier there."""
 

@@ -20,7 +20,7 @@ from trunkline.errors import Conflict, LayerRefused, LineTableUnreadable, StoreU
 from trunkline.line_tables.folder import InUse
 from trunkline.line_tables.jobs import JobRequest
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 SWAPPED_TABLE = table({"10.1.0.0/16": ["telecom"]}, version="swapped")
 

@@ -12,6 +12,7 @@ import pytest
 MONITORING = Path(__file__).parents[2] / "packaging" / "monitoring"
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("promtool"), reason="needs promtool: `make tools` installs it")
 def test_promtool_accepts_the_rules_and_each_alert_fires_as_expected() -> None:
     for command in (["check", "config", "prometheus.yml"], ["test", "rules", "alerts.test.yml"]):

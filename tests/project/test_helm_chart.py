@@ -54,7 +54,7 @@ ALL_VALUES = {
     },
 }
 
-pytestmark = pytest.mark.skipif(has("helm")() != "", reason=has("helm")())
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(has("helm")() != "", reason=has("helm")())]
 
 
 def rendered(values: Mapping[str, Any], release: str = "gtm", namespace: str = "default") -> str:

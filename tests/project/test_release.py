@@ -18,6 +18,9 @@ from packaging.version import Version
 
 from trunkline import __version__
 
+pytestmark = pytest.mark.slow
+
+
 ROOT = Path(__file__).parents[2]
 CHART = "packaging/helm/trunkline/Chart.yaml"
 FILES = [".gitattributes", "pyproject.toml", "src/trunkline/__init__.py", CHART]

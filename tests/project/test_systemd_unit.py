@@ -50,6 +50,7 @@ def test_it_has_only_the_privilege_for_low_ports() -> None:
     assert (found["NoNewPrivileges"], found["User"]) == ("yes", "trunkline")
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="there is no systemd here")
 @pytest.mark.parametrize("drop_in", ["", "trunkline-xdp.conf"])
 def test_systemd_accepts_it(tmp_path: Path, drop_in: str) -> None:

@@ -29,11 +29,6 @@ pytestmark = pytest.mark.anyio
 ACCOUNT: dict[str, Any] = {"by": "ann", "why": "a test"}
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 @pytest.fixture(autouse=True)
 def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(replicated_store, "RETRY_DELAY", 0.01)
@@ -201,6 +196,7 @@ async def test_parts_that_a_failed_node_has_left_in_etcd_are_deleted(
     assert await body(await join("second")) == [{"n": 1}, large]
 
 
+@pytest.mark.slow
 async def test_no_write_is_lost_when_etcd_was_made_anew(tmp_path: Path) -> None:
     """The remedy in the message: the documents of one node are moved, and all others go on with what they have."""
     with running_etcd(tmp_path / "etcd") as url:

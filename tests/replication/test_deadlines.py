@@ -101,6 +101,7 @@ async def test_promotion_gives_up_on_a_node_that_does_not_send_its_newer_writes(
         await replica.take_writes(Withholding(ahead))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("loss", ["emptied", "restored"])
 @pytest.mark.parametrize("next_request", ["write", "check"])
 async def test_etcd_that_lost_writes_is_refused_with_the_remedy(tmp_path: Path, loss: str, next_request: str) -> None:
@@ -125,6 +126,7 @@ async def test_etcd_that_lost_writes_is_refused_with_the_remedy(tmp_path: Path, 
         await store.close()
 
 
+@pytest.mark.slow
 async def test_watch_forgets_the_revisions_of_an_etcd_that_lost_its_data(tmp_path: Path) -> None:
     """Otherwise each wait would end at once, and the node would poll etcd without a pause."""
     port = free_port()
@@ -145,6 +147,7 @@ async def test_watch_forgets_the_revisions_of_an_etcd_that_lost_its_data(tmp_pat
         await client.close()
 
 
+@pytest.mark.slow
 async def test_writes_that_were_deleted_in_etcd_are_a_problem(tmp_path: Path) -> None:
     with running_etcd(tmp_path / "etcd") as url:
         behind = await join(tmp_path / "behind", url)

@@ -15,7 +15,7 @@ from trunkline.replication import etcd_client
 from trunkline.replication.etcd_client import EtcdClient, EtcdWatch
 from trunkline.replication.etcd_transaction import Transaction
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.fixture(scope="module")

@@ -25,7 +25,7 @@ from trunkline.replication.etcd_log import EtcdLog
 from trunkline.replication.etcd_transaction import Range
 from trunkline.replication.mesh import report_compaction
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 ROOT_ONLY = ("/v3/kv/compaction", "/v3/maintenance/status")
 

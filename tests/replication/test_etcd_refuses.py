@@ -22,14 +22,9 @@ from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog
 from trunkline.store.contract import Edit, Store
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 ACCOUNT: dict[str, Any] = {"by": "ann", "why": "a test", "at": 1.0}
-
-
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
 
 
 @pytest.fixture(autouse=True)

@@ -23,18 +23,13 @@ COUNT = 12
 TEXT = "x" * 1000
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 @pytest.fixture(scope="module")
 def etcd(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     with running_etcd(tmp_path_factory.mktemp("etcd")) as url:
         yield url
 
 
-@pytest.fixture(params=["a primary", "etcd"])
+@pytest.fixture(params=["a primary", pytest.param("etcd", marks=pytest.mark.slow)])
 async def source(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Any]:
     """It has COUNT writes, and a step may have the bytes of two or three."""
     if request.param == "a primary":
@@ -71,6 +66,7 @@ async def test_each_step_is_small_and_makes_progress(source: Any) -> None:
     assert steps >= COUNT / 3
 
 
+@pytest.mark.slow
 async def test_checkpoint_is_copied_if_it_is_shorter_than_the_writes(
     etcd: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

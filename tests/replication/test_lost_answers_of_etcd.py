@@ -21,14 +21,9 @@ from trunkline.replication.source import Copy
 from trunkline.store.contract import Contents, IdempotencyKey, StoredChange, StoredDocument, Write
 from trunkline.store.document_codec import edit_of
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 CHANGES = "request_put"
-
-
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
 
 
 @pytest.fixture(scope="module")

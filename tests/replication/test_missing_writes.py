@@ -16,11 +16,6 @@ from trunkline.replication.unreplicated import saved_writes
 pytestmark = pytest.mark.anyio
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 async def replace_primary(store: ReplicatedStore, name: str, *others: str, force: bool = False) -> set[str]:
     """Promotes the node as `trunkline promote` does; returns who could not be reached."""
     nodes = OtherNodes(store.roles, {one: store.roles.node_at(one) for one in others}, force=force)

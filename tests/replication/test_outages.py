@@ -16,11 +16,6 @@ SERVERS = ("192.0.2.1", "192.0.2.2", "192.0.2.3")
 pytestmark = pytest.mark.anyio
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 async def test_aws_2025_delayed_worker_replaces_nothing_newer_and_clean_up_empties_no_name(tmp_path: Path) -> None:
     harness = NodeHarness(tmp_path)
     (one, two, three) = SERVERS

@@ -25,11 +25,6 @@ pytestmark = pytest.mark.anyio
 NODES = [ClusterNode(name=name, url=name, joined=1.0) for name in ("ns1", "ns2", "ns3")]
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 class Command:
     """`trunkline promote` at the node of a store."""
 

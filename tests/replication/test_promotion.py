@@ -25,11 +25,6 @@ from trunkline.store.contract import Edit, IdempotencyKey, Store
 pytestmark = pytest.mark.anyio
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 async def learned(store: ReplicatedStore, last: Promotion) -> None:
     """Returns when the store has that promotion."""
     async with asyncio.timeout(20):

@@ -20,11 +20,6 @@ from trunkline.results.nodes import NodeRole
 pytestmark = pytest.mark.anyio
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 class Direct:
     """The API of another node in this process."""
 

@@ -21,11 +21,6 @@ from trunkline.store.document_codec import edit_of
 pytestmark = pytest.mark.anyio
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 @pytest.fixture(params=[False, True], ids=["before any promotion", "after one"])
 async def restored(request: pytest.FixtureRequest, join: Callable[..., Any], tmp_path: Path) -> Any:
     """The primary ns1 with the backup that was made after its first write, and the replica ns2, which has three."""

@@ -28,11 +28,6 @@ from trunkline.snapshot.snapshot import Change
 pytestmark = pytest.mark.anyio
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 def member(name: str, published: int, checked: int = 0, *, reachable: bool = True, because: str = "") -> Member:
     last_contact = time.time()
     return Member(name, NodeRole.EQUAL, "", 9, published, last_contact, reachable, "", checked=checked, because=because)

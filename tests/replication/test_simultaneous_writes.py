@@ -32,18 +32,13 @@ pytestmark = pytest.mark.anyio
 ACCOUNT: dict[str, Any] = {"by": given.ANN, "why": "a test"}
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 @pytest.fixture(scope="module")
 def etcd(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     with running_etcd(tmp_path_factory.mktemp("etcd")) as url:
         yield url
 
 
-@pytest.fixture(params=["a replica", "over etcd"])
+@pytest.fixture(params=["a replica", pytest.param("over etcd", marks=pytest.mark.slow)])
 async def writers(request: pytest.FixtureRequest, tmp_path: Path) -> AsyncIterator[Writers]:
     is_replica = request.param == "a replica"
     async with with_primary(tmp_path) if is_replica else over_etcd(tmp_path, request.getfixturevalue("etcd")) as found:
@@ -225,6 +220,7 @@ async def test_change_of_all_documents_includes_earlier_writes_that_have_not_arr
     assert {"left", "right"} == writers.near.config.addresses.keys()
 
 
+@pytest.mark.slow
 async def test_write_ends_though_others_write_during_each_check(
     equal_writers: Writers, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -246,6 +242,7 @@ async def test_write_ends_though_others_write_during_each_check(
     await writers.agree()
 
 
+@pytest.mark.slow
 async def test_large_offer_leaves_nothing_in_etcd(equal_writers: Writers, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(etcd_values, "MAX_OFFERED", 10)
     equal_writers.first.append(puts(OTHER))
@@ -255,6 +252,7 @@ async def test_large_offer_leaves_nothing_in_etcd(equal_writers: Writers, monkey
     assert not (await log._etcd.read(log._values.range("parts/", "parts0")))[0][0]
 
 
+@pytest.mark.slow
 async def test_write_of_a_node_that_is_always_slower_is_made_by_the_faster_one(equal_writers: Writers) -> None:
     """Before each attempt of `far`, `near` writes something else."""
     writers = equal_writers
@@ -276,6 +274,7 @@ async def test_write_of_a_node_that_is_always_slower_is_made_by_the_faster_one(e
     await writers.agree()
 
 
+@pytest.mark.slow
 async def test_closed_store_has_no_offers_any_more(tmp_path: Path, etcd: str) -> None:
     """So that the node goes on with the next store that it opens."""
     store = await join_etcd(tmp_path / "a", EtcdLog(EtcdClient([etcd]), "/closed"))

@@ -11,11 +11,6 @@ from trunkline.runtime.supervise import restart_on_error, uninterrupted
 pytestmark = pytest.mark.anyio
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 async def test_cancelled_task_ends_even_if_its_uninterrupted_work_fails() -> None:
     """A loop that handled the error as its own would continue, and its process would never end."""
     go_on = asyncio.Event()

@@ -13,11 +13,6 @@ from trunkline.runtime.threads import LOWEST_PRIORITY, in_daemon_thread, yield_t
 pytestmark = pytest.mark.anyio
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 async def test_result_or_exception_of_a_call_is_returned_to_the_loop() -> None:
     assert await in_daemon_thread(divmod, 7, 2) == (3, 1)
     assert await in_daemon_thread(int, "11", base=2) == 3

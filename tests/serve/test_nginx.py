@@ -114,6 +114,7 @@ def answers(client: httpx.Client) -> bool:
         return False
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not NGINX, reason="needs nginx: `make tools` installs it")
 def test_only_the_routes_of_agents_reach_the_node(agents: httpx.Client, node: Node) -> None:
     for route in roles_by_route():

@@ -20,11 +20,6 @@ SECOND = "http://127.0.0.1:9300"
 pytestmark = pytest.mark.anyio
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 async def wait_for_url(state: Path, url: str) -> None:
     await wait_until(lambda: running_node_url(state) == url)
 

@@ -24,18 +24,13 @@ OPEN: dict[str, Callable[[Path], Store]] = {
 }
 
 
-@pytest.fixture
-def anyio_backend() -> str:
-    return "asyncio"
-
-
 @pytest.fixture(params=OPEN)
 def open_store(request: pytest.FixtureRequest) -> Callable[[Path], Store]:
     """Makes an empty store in an empty directory."""
     return OPEN[request.param]
 
 
-@pytest.fixture(params=[*OPEN, "primary", "replica", "etcd"])
+@pytest.fixture(params=[*OPEN, "primary", "replica", pytest.param("etcd", marks=pytest.mark.slow)])
 async def store(request: pytest.FixtureRequest, tmp_path: Path) -> AsyncIterator[Store]:
     async with AsyncExitStack() as stack:
         if request.param == "replica":
