@@ -11,7 +11,7 @@ from pydantic import TypeAdapter
 
 from trunkline.api import activity, pagination
 from trunkline.console.line_table import MAX_FILE_SIZE
-from trunkline.control.line_table.jobs import MAX_BYTES
+from trunkline.control.line_table.jobs import MAX_FILE_BYTES
 from trunkline.control.secondary.exchange import MAX_MEGABYTES
 from trunkline.documents.check import MAX_LIST_LENGTH
 from trunkline.documents.document import Name
@@ -86,7 +86,7 @@ def _tables() -> dict[str, dict[str, float | str]]:
             "bytes of a query over TCP": _of_engine("serve/connection.rs", "LONGEST_QUERY"),
         },
         "Files for the line table": {
-            "a file": f"{MAX_BYTES >> 30} GiB",
+            "a file": f"{MAX_FILE_BYTES >> 30} GiB",
             "a file that is imported in the console": f"{MAX_FILE_SIZE >> 30} GiB",
             "a text after decompression": f"{text.MAX_SIZE >> 30} GiB",
             "rows": MAX_ROWS,

@@ -26,8 +26,8 @@ from trunkline.results.status import ChangedStatuses, Changes
 
 router = V1Router("status")
 
-MAX_ROWS = 100
-"""If more rows may have changed, clients read the lists."""
+MAX_CHANGED_ROWS = 100
+"""If more rows may have changed, clients read the whole lists again."""
 
 MAX_WAIT = 60.0
 """Seconds that a request may wait; with more, proxies might consider the server dead."""
@@ -41,7 +41,7 @@ MAX_SERIES = 100
 """Series of each kind in one response."""
 
 _ETAG = re.compile(r'(?:W/)?"(?P<process>[0-9a-f]+)-(?P<count>[0-9]{1,18})"')
-"""An ETag of this route."""
+"""An ETag of GET /changes: the process, and how many changes it has counted."""
 
 
 @router.add("GET /changes", VIEWERS, "Wait for a change", response_model=Changes, responses=UNCHANGED)
@@ -54,9 +54,11 @@ async def read_changes(
     """The ETag covers all objects and their status. With it in `If-None-Match`, the response waits until one of
     them changes, or is 304 after `wait` seconds."""
     count = node.changes
-    etag = _etag(request, node.changes)
-    if matches_etag(request, etag) and not await until_shutdown(request, node.wait_for_change(count, wait)):
-        return not_modified(etag)
+    etag = _etag(request, count)
+    if matches_etag(request, etag):
+        has_changed = await until_shutdown(request, node.wait_for_change(count, wait))
+        if not has_changed:
+            return not_modified(etag)
     touched = _changed_rows(request, node) if rows else None
     return respond(Changes(node.config.revision, node_status(node), touched), etag=_etag(request, node.changes))
 
@@ -105,12 +107,12 @@ async def read_series(
 
 
 def _changed_rows(request: Request, node: Node) -> ChangedStatuses | None:
-    known = _ETAG.fullmatch(request.headers.get("if-none-match", ""))
-    if known is None or known["process"] != request.app.state.process_id:
+    client_etag = _ETAG.fullmatch(request.headers.get("if-none-match", ""))
+    if client_etag is None or client_etag["process"] != request.app.state.process_id:
         return None
-    found = node.changed_since(int(known["count"]))
+    changed_keys = node.changed_since(int(client_etag["count"]))
     try:
-        return None if found is None else changed_statuses(node, found, MAX_ROWS)
+        return None if changed_keys is None else changed_statuses(node, changed_keys, MAX_CHANGED_ROWS)
     except NotReady:
         return None
 

@@ -23,6 +23,9 @@ from trunkline.results.checks import AcceptedReports, LocationStatus
 
 router = V1Router("agents")
 
+MAX_REPORTED_PROBLEMS = 10
+"""Problems in the error for invalid reports. An agent sends thousands of similar reports."""
+
 
 def _body() -> Schemas:
     """The schema of the body for OpenAPI, without references: FastAPI only defines those of responses."""
@@ -47,16 +50,17 @@ async def read_assignments(
     while True:
         note_contact(node, place)
         config = node.applied
-        found = assignments_for(node, place)
-        etag = sha256(await _json(found)).hexdigest()[:32]
+        assignments = assignments_for(node, place)
+        etag = sha256(await _json(assignments)).hexdigest()[:32]
         if not matches_etag(request, etag):
-            return json_response(await _json(with_reports(node, found)), etag)
-        if not await until_shutdown(request, node.wait_for_documents(config, max(0.0, deadline - clock()))):
+            return json_response(await _json(with_reports(node, assignments)), etag)
+        seconds_left = max(0.0, deadline - clock())
+        if not await until_shutdown(request, node.wait_for_documents(config, seconds_left)):
             return not_modified(etag)
 
 
 async def _json(assignments: Assignments) -> bytes:
-    """In a thread: thousands of assignments take a while."""
+    """Encodes in a thread, because thousands of assignments take a while."""
     return (await asyncio.to_thread(assignments.model_dump_json)).encode()
 
 
@@ -64,11 +68,11 @@ async def _json(assignments: Assignments) -> bytes:
 async def take_reports(request: Request, node: ThisNode, caller: Caller) -> AcceptedReports:
     """Each report replaces the previous one on the same check. Reports on checks that the location does not run are
     counted and ignored."""
-    sent = await read_json(request)
+    body = await read_json(request)
     try:
-        reports = await asyncio.to_thread(read_document, Reports, sent, lambda path: "reports")
+        reports = await asyncio.to_thread(read_document, Reports, body, lambda path: "reports")
     except DocumentError as error:
-        raise DocumentError(error.problems[:10]) from None
+        raise DocumentError(error.problems[:MAX_REPORTED_PROBLEMS]) from None
     require_location(caller, reports.place)
     accepted = accept_reports(node, reports)
     node.location_lines.note(reports.place, client_address(request))
@@ -79,5 +83,5 @@ async def take_reports(request: Request, node: ThisNode, caller: Caller) -> Acce
 async def read_places(request: Request, node: ThisNode, selection: Annotated[Page, Depends()]) -> Response:
     """How many checks each location runs, when it last sent anything, and whether it is silent: it has checks, but no
     current report."""
-    found = location_statuses(node)
-    return page(request, selection, sorted(found), lambda name: encode(found[name], LocationStatus))
+    locations = location_statuses(node)
+    return page(request, selection, sorted(locations), lambda name: encode(locations[name], LocationStatus))

@@ -37,7 +37,7 @@ from trunkline.replication.members import Members
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.memory import Latest
 
-ABOUT = """Authoritative DNS that answers each client on its own carrier's line, with health checks and failover.
+DESCRIPTION = """Authoritative DNS that answers each client on its own carrier's line, with health checks and failover.
 
 Every route under `/v1` needs a token (`Authorization: Bearer …`) with one of the roles in `x-roles`. An object's ETag
 is its revision: send it back as `If-Match` to change only the version that you have read, or send `If-None-Match: *`
@@ -74,7 +74,7 @@ ROUTERS = (
 """In the order of the reference. A route such as /zones/{name}/delegation comes before /zones/{name}, because a zone's
 name may contain slashes."""
 
-OPENAPI = "/openapi.json"
+OPENAPI_PATH = "/openapi.json"
 
 
 def create_app(node: Node, process: str = "", destinations: Destinations = DEFAULT) -> FastAPI:
@@ -85,7 +85,7 @@ def create_app(node: Node, process: str = "", destinations: Destinations = DEFAU
     app = FastAPI(
         title="trunkline",
         version=__version__,
-        description=ABOUT,
+        description=DESCRIPTION,
         separate_input_output_schemas=False,
         openapi_url=None,  # FastAPI's route would build the description in the event loop
         license_info={"name": "Apache-2.0", "identifier": "Apache-2.0"},
@@ -105,27 +105,27 @@ def create_app(node: Node, process: str = "", destinations: Destinations = DEFAU
     app.state.incidents = IncidentReader()
     app.state.selected_keys = SelectedKeys()
     app.state.domains_by_zone = Latest()
-    app.add_route(OPENAPI, read_description, include_in_schema=False)
+    app.add_route(OPENAPI_PATH, read_description, include_in_schema=False)
     translate_errors(app)
     return app
 
 
 def create_metrics_app(app: FastAPI) -> FastAPI:
-    """The application for an address of its own: the metrics and health of the same node, without a token.
+    """The application for the separate metrics address: metrics and health of the same node, without a token.
 
-    From now on the other application needs a token for its metrics.
+    From now on `app` needs a token for its metrics.
     """
-    own = FastAPI(title="trunkline", version=__version__, openapi_url=None, routes=health.router.routes)
-    own.add_route(OPENAPI, read_description, include_in_schema=False)
+    metrics_app = FastAPI(title="trunkline", version=__version__, openapi_url=None, routes=health.router.routes)
+    metrics_app.add_route(OPENAPI_PATH, read_description, include_in_schema=False)
     for name in ("node", "metrics", "access_log"):
-        setattr(own.state, name, getattr(app.state, name))
-    own.state.metrics_need_token = False
+        setattr(metrics_app.state, name, getattr(app.state, name))
+    metrics_app.state.metrics_need_token = False
     app.state.metrics_need_token = True
-    translate_errors(own)
-    return own
+    translate_errors(metrics_app)
+    return metrics_app
 
 
 async def read_description(request: Request) -> Response:
-    """It is built in a thread with the first request: that takes seconds, and would delay health checks."""
+    """The OpenAPI document. The first request builds it in a thread, because that takes seconds."""
     app = request.app
     return Response(await asyncio.to_thread(lambda: to_json(app.openapi())), media_type="application/json")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 import re
+from collections import Counter
 from collections.abc import Mapping
 from dataclasses import fields
 from functools import cache
@@ -23,8 +24,8 @@ from trunkline.documents.zones.zone_file import keep_fields, read_zone_file
 from trunkline.errors import BadRequest, Problem
 from trunkline.node.node import Node
 
-SMALL_BODY = 8192
-"""Parsing so many bytes takes less time than starting a thread's work."""
+MAX_BYTES_IN_LOOP = 8192
+"""Parsing a body of this size takes less time than handing it to a thread."""
 
 ZONE_FILE = "text/dns"
 """The media type of a zone file (RFC 4027)."""
@@ -46,8 +47,8 @@ async def read_bytes(request: Request) -> bytes:
 
 
 async def _read(request: Request) -> bytes:
-    announced = request.headers.get("content-length", "")
-    if announced.isdecimal() and int(announced) > MAX_BODY:
+    declared_length = request.headers.get("content-length", "")
+    if declared_length.isdecimal() and int(declared_length) > MAX_BODY:
         raise _too_large()
     chunks: list[bytes] = []
     size = 0
@@ -74,21 +75,22 @@ def _too_large() -> HTTPException:
 async def read_json(request: Request) -> Any:
     """The body as JSON, parsed in a thread if it is large; BadRequest names the line and column of an error."""
     body = await read_bytes(request)
-    return parse_json(body) if len(body) <= SMALL_BODY else await asyncio.to_thread(parse_json, body)
+    return parse_json(body) if len(body) <= MAX_BYTES_IN_LOOP else await asyncio.to_thread(parse_json, body)
 
 
 def is_zone_file(request: Request) -> bool:
     """Whether the body is a zone file instead of JSON."""
-    return request.headers.get("content-type", "").partition(";")[0].strip().lower() == ZONE_FILE
+    media_type, _, _ = request.headers.get("content-type", "").partition(";")
+    return media_type.strip().lower() == ZONE_FILE
 
 
 async def zone_from_file(request: Request, node: Node, name: str) -> tuple[Document, tuple[Problem, ...]]:
     """The zone in the body, and warnings. Fields that a zone file cannot contain keep their current values."""
     text = await asyncio.to_thread(decode_text, await read_bytes(request), keep_bytes=True)
-    found = await asyncio.to_thread(read_zone_file, text, name, "zone file")
+    parsed = await asyncio.to_thread(read_zone_file, text, name, "zone file")
     present = node.config.zones.get(name)
-    zone = await asyncio.to_thread(keep_fields, found.zone, present) if present else found.zone
-    return zone, found.warnings
+    zone = await asyncio.to_thread(keep_fields, parsed.zone, present) if present else parsed.zone
+    return zone, parsed.warnings
 
 
 def parse_json(body: bytes) -> Any:
@@ -97,18 +99,19 @@ def parse_json(body: bytes) -> Any:
     if not text.strip():
         raise BadRequest("the body is empty: send JSON")
     try:
-        found = DECODER.decode(text)
+        value = DECODER.decode(text)
         if has_escaped_surrogate(text):
-            json.dumps(found, ensure_ascii=False).encode()
-        return found
+            json.dumps(value, ensure_ascii=False).encode()  # raises for a surrogate without its pair
+        return value
     except json.JSONDecodeError as error:
         if mistake := json_mistake(text, is_strict=True):
-            raise BadRequest(f"broken JSON in line {mistake[0]}: {mistake[1]}") from None
-        found = text[error.pos : error.pos + 1]
-        there = f", not {found!r}" if found else "; the text ends at this position"
-        raise BadRequest(f"broken JSON in line {error.lineno}, column {error.colno}: {error.msg}{there}") from None
+            line_number, description = mistake
+            raise BadRequest(f"broken JSON in line {line_number}: {description}") from None
+        character = text[error.pos : error.pos + 1]
+        detail = f", not {character!r}" if character else "; the text ends at this position"
+        raise BadRequest(f"broken JSON in line {error.lineno}, column {error.colno}: {error.msg}{detail}") from None
     except UnicodeEncodeError:
-        raise BadRequest("broken JSON: a surrogate without its pair is no character") from None
+        raise BadRequest("broken JSON: a surrogate without its pair is not a character") from None
     except RecursionError:
         raise BadRequest("broken JSON: it is nested too deeply") from None
     except ValueError as error:
@@ -129,13 +132,13 @@ def decode(body: bytes) -> str:
 
 
 def _unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    found = dict(pairs)
-    if len(found) < len(pairs):
-        names = [name for name, _ in pairs]
-        duplicate = next(name for index, name in enumerate(names) if name in names[:index])
-        shown = duplicate.encode(errors="backslashreplace").decode()
-        raise ValueError(f"{shown} occurs twice in one object: keep one")
-    return found
+    members = dict(pairs)
+    if len(members) < len(pairs):
+        counts = Counter(name for name, _ in pairs)
+        duplicate = next(name for name, count in counts.items() if count > 1)
+        printable = duplicate.encode(errors="backslashreplace").decode()
+        raise ValueError(f"{printable} occurs twice in one object: keep one")
+    return members
 
 
 def _refuse_constant(constant: str) -> NoReturn:
@@ -143,7 +146,7 @@ def _refuse_constant(constant: str) -> NoReturn:
 
 
 DECODER = json.JSONDecoder(object_pairs_hook=_unique_keys, parse_constant=_refuse_constant)
-"""Decodes strict JSON, but for surrogates."""
+"""Decodes strict JSON, except that it accepts unpaired surrogates."""
 
 
 def respond(value: Any, *, status: int = 200, etag: int | str | None = None, shape: Any = None) -> Response:
@@ -153,24 +156,27 @@ def respond(value: Any, *, status: int = 200, etag: int | str | None = None, sha
 
 def json_response(body: bytes | memoryview, etag: int | str | None = None, status: int = 200) -> Response:
     """`etag` is without its quotation marks, and usually a revision."""
-    return Response(body, status, {} if etag is None else {"ETag": f'"{etag}"'}, media_type="application/json")
+    headers = {} if etag is None else {"ETag": f'"{etag}"'}
+    return Response(body, status, headers, media_type="application/json")
 
 
 async def respond_in_parts(value: Any, *, etag: int | None = None) -> Response:
-    """As `respond`, for a dataclass with long lists, such as a plan: encodes each of their elements on its own in a
-    thread. Encoding 100,000 at once would stop all other threads, and so delay health checks."""
+    """Responds with a dataclass that has long lists, such as a plan. It encodes each of their elements on its own in a
+    thread: encoding 100,000 at once would stop all other threads, and so delay health checks."""
     return json_response(await asyncio.to_thread(encode_in_parts, value), etag)
 
 
 def encode_in_parts(value: Any) -> bytes:
     """A dataclass as JSON, with each element of its tuples encoded on its own."""
-    found = [(field.name.encode(), getattr(value, field.name)) for field in fields(value)]
-    return b"{%b}" % b",".join(b'"%b":%b' % (name, _encode_elements(content)) for name, content in found)
+    members = [
+        b'"%b":%b' % (field.name.encode(), _encode_elements(getattr(value, field.name))) for field in fields(value)
+    ]
+    return b"{%b}" % b",".join(members)
 
 
 def _encode_elements(value: Any) -> bytes:
     if isinstance(value, tuple):
-        return b"[%b]" % b",".join(encode(one, type(one)) for one in value)
+        return b"[%b]" % b",".join(encode(element, type(element)) for element in value)
     return encode(value, type(value))
 
 
@@ -182,8 +188,9 @@ def encode(value: Any, shape: Any) -> bytes:
 def matches_etag(request: Request, etag: int | str) -> bool:
     """Whether the client already has the version with this ETag (RFC 9110 section 13.1.2), which a proxy may have
     marked as weak."""
-    known = [one.strip().removeprefix("W/") for one in request.headers.get("if-none-match", "").split(",")]
-    return f'"{etag}"' in known or known == ["*"]
+    sent_etags = request.headers.get("if-none-match", "").split(",")
+    strong_etags = [sent.strip().removeprefix("W/") for sent in sent_etags]
+    return f'"{etag}"' in strong_etags or strong_etags == ["*"]
 
 
 def not_modified(etag: int | str) -> Response:

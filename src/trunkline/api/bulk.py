@@ -81,7 +81,7 @@ async def _read_change(
     matching_keys = await selected_keys(request, node, AccessDomain.kind, matching, status, mentions=mentions)
     require_access_domains(node.config, edit.without)
     excluded = set(edit.without)
-    has_filter = bool(mentions) or matching != AccessDomainFilter() or status != StatusFilter()
+    has_filter = bool(mentions) or not matching.is_empty or status != StatusFilter()
     if edit.keys is not None and has_filter:
         excluded |= node.config.access_domains.keys() - set(matching_keys)
     keys = matching_keys if edit.keys is None else dict.fromkeys(edit.keys)

@@ -6,7 +6,7 @@ import asyncio
 import time
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Annotated, Literal
+from typing import Annotated, Literal, NamedTuple
 
 from fastapi import Query, Response
 from pydantic import BaseModel, ConfigDict
@@ -22,8 +22,9 @@ from trunkline.control.diagnostics.simulate import Failing, simulate
 from trunkline.control.line_table.status import table_in_use
 from trunkline.control.lookup import dependencies, find_key, references
 from trunkline.control.object_status import STATUSES
-from trunkline.control.roles import VIEWERS
+from trunkline.control.roles import VIEWERS, Principal
 from trunkline.documents.config import Key
+from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS, SECTION_OF
 from trunkline.documents.line import CustomLine
 from trunkline.errors import DocumentError, NotReady, Problem
@@ -44,6 +45,13 @@ MAX_KEYS = 200
 
 ROWS_AT_ONCE = 50
 """Status rows that are written before other work of the event loop gets its turn."""
+
+
+class Row(NamedTuple):
+    """An object of some kind, or its status, as JSON."""
+
+    kind: str
+    json: bytes
 
 
 class Dependencies(BaseModel):
@@ -121,41 +129,46 @@ async def read_dependencies(
     """The objects, what they refer to, directly or through others, the overrides of addresses, and their status.
     Objects that do not exist are left out. The ETag is the revision of the store."""
     config = node.config
-    found = dependencies(config, [(kind, one) for one in key])
-    documents = [(one, encode(shown_to(caller, config.documents[one]), KINDS[one[0]])) for one in found]
-    body = b'{"documents":%b,"status":%b}' % (_by_section(documents), _by_section(await _rows(node, found)))
+    keys = dependencies(config, [(kind, name) for name in key])
+    documents = [_encode_document(config.documents[object_key], caller) for object_key in keys]
+    statuses = await _encode_statuses(node, keys)
+    body = b'{"documents":%b,"status":%b}' % (_by_section(documents), _by_section(statuses))
     return json_response(body, config.revision)
 
 
 @router.add("GET /catalogue", VIEWERS, "All lines that pools may serve")
 async def read_catalogue(node: ThisNode) -> list[CatalogueLine]:
     """Custom lines first, then the published ones, wider before narrower."""
-    found = [*map(_own, node.config.lines.values()), *map(_published, catalogue().values())]
+    lines = [*map(_custom_line, node.config.lines.values()), *map(_published_line, catalogue().values())]
     matched = await asyncio.to_thread(lambda: table_in_use(node).matched)
-    known = known_shares(matched)
-    return [replace(line, matched=line.code in matched, known=known.get(line.code)) for line in found]
+    shares = known_shares(matched)
+    return [replace(line, matched=line.code in matched, known=shares.get(line.code)) for line in lines]
 
 
-def _own(line: CustomLine) -> CatalogueLine:
+def _custom_line(line: CustomLine) -> CatalogueLine:
     title = line.title or line.name
     return CatalogueLine(line.name, title, title, DEFAULT, Category.CUSTOM.name.lower())
 
 
-def _published(line: Line) -> CatalogueLine:
+def _published_line(line: Line) -> CatalogueLine:
     aliases = tuple(alias for alias, code in ALIASES.items() if code == line.code)
     return CatalogueLine(line.code, line.name, line.zh, line.parent, line.category.name.lower(), aliases)
 
 
-async def _rows(node: Node, keys: Sequence[Key]) -> list[tuple[Key, bytes]]:
-    """The status of those that the node answers with already. Health checks go on in between."""
-    found = []
-    for number, key in enumerate(keys):
-        if number % ROWS_AT_ONCE == ROWS_AT_ONCE - 1:
+def _encode_document(document: Document, caller: Principal) -> Row:
+    return Row(document.kind, encode(shown_to(caller, document), KINDS[document.kind]))
+
+
+async def _encode_statuses(node: Node, keys: Sequence[Key]) -> list[Row]:
+    """The statuses of the objects that the node already answers with. Health checks continue in between."""
+    rows = []
+    for number, (kind, name) in enumerate(keys, start=1):
+        if number % ROWS_AT_ONCE == 0:
             await asyncio.sleep(0)
-        if key[0] in STATUSES and _is_published(node, key):
-            shape, read = STATUSES[key[0]]
-            found.append((key, encode(read(node, key[1]), shape)))
-    return found
+        if kind in STATUSES and _is_published(node, (kind, name)):
+            status_type, read_status = STATUSES[kind]
+            rows.append(Row(kind, encode(read_status(node, name), status_type)))
+    return rows
 
 
 def _is_published(node: Node, key: Key) -> bool:
@@ -165,8 +178,10 @@ def _is_published(node: Node, key: Key) -> bool:
         return False
 
 
-def _by_section(rows: Sequence[tuple[Key, bytes]]) -> bytes:
-    sections = dict[str, list[bytes]]()
-    for (kind, _), row in rows:
-        sections.setdefault(SECTION_OF[kind], []).append(row)
-    return b"{%b}" % b",".join(b'"%b":[%b]' % (name.encode(), b",".join(of)) for name, of in sections.items())
+def _by_section(rows: Sequence[Row]) -> bytes:
+    """A JSON object with a list of rows for each section."""
+    sections: dict[str, list[bytes]] = {}
+    for row in rows:
+        sections.setdefault(SECTION_OF[row.kind], []).append(row.json)
+    members = [b'"%b":[%b]' % (section.encode(), b",".join(texts)) for section, texts in sections.items()]
+    return b"{%b}" % b",".join(members)

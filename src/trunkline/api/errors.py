@@ -83,11 +83,17 @@ async def _known_error(request: Request, error: Exception) -> Response:
     assert isinstance(error, errors.TrunklineError)
     if isinstance(error, errors.Unauthorized | errors.Forbidden):
         request.app.state.access_log.refused(client_address(request), error)
-    status = next((STATUS[cls] for cls in type(error).__mro__ if cls in STATUS), HTTPStatus.INTERNAL_SERVER_ERROR)
     headers = {"WWW-Authenticate": "Bearer"} if isinstance(error, errors.Unauthorized) else None
     problems = error.problems if isinstance(error, errors.DocumentError) else ()
-    reasons = tuple(one.reason for one in problems) or (reason_of(error),)
-    return _response(status, ErrorBody(type(error).__name__, _sentence(error), problems, reasons), headers)
+    reasons = tuple(problem.reason for problem in problems) if problems else (reason_of(error),)
+    return _response(_status_of(error), ErrorBody(type(error).__name__, _sentence(error), problems, reasons), headers)
+
+
+def _status_of(error: errors.TrunklineError) -> HTTPStatus:
+    for error_class in type(error).__mro__:
+        if error_class in STATUS:
+            return STATUS[error_class]
+    return HTTPStatus.INTERNAL_SERVER_ERROR
 
 
 def _sentence(error: errors.TrunklineError) -> str:
@@ -102,9 +108,10 @@ async def _invalid_parameters(request: Request, error: Exception) -> Response:
 
 
 def _problem(error: Any) -> errors.Problem:
-    """One of Pydantic's errors; the first step of its path is the place, such as "query"."""
-    place, *field = [str(step) for step in error["loc"]] or [""]
-    return errors.Problem(place, shown_path(field), value_error(error))
+    """One of Pydantic's errors as a problem. The first step of its path is the source, such as "query"."""
+    path = [str(step) for step in error["loc"]]
+    source = path[0] if path else ""
+    return errors.Problem(source, shown_path(path[1:]), value_error(error))
 
 
 async def _routing_error(request: Request, error: Exception) -> Response:
@@ -125,8 +132,12 @@ async def _routing_error(request: Request, error: Exception) -> Response:
 
 def _methods_at(request: Request) -> list[str]:
     """The methods of all routes with this path: each method is its own route, and the router reports only one."""
-    there = [route for route in request.app.routes if route.matches(request.scope)[0] is not Match.NONE]
-    return sorted({method for route in there for method in route.methods})
+    methods: set[str] = set()
+    for route in request.app.routes:
+        match, _ = route.matches(request.scope)
+        if match is not Match.NONE:
+            methods.update(route.methods)
+    return sorted(methods)
 
 
 async def _client_gone(request: Request, error: Exception) -> Response:
@@ -140,7 +151,7 @@ async def _internal_error(request: Request, error: Exception) -> Response:
 
 
 def error_body(error: str, sentence: str) -> ErrorBody:
-    """For an error whose sentence has no code."""
+    """The body for an error whose sentence has no code."""
     return ErrorBody(error, sentence, reasons=(text(sentence),))
 
 
@@ -149,7 +160,7 @@ def _response(status: HTTPStatus, body: ErrorBody, headers: Mapping[str, str] | 
 
 
 def client_address(request: Request) -> str:
-    """The address that the request comes from; the one behind a proxy or console on this machine. Empty if unknown."""
+    """The IP address of the client, also behind a proxy or console on this machine. Empty if unknown."""
     try:
         return str(unmap_ipv4(ip_address(request.client.host))) if request.client else ""
     except ValueError:
@@ -157,7 +168,7 @@ def client_address(request: Request) -> str:
 
 
 class AccessLog:
-    """`refusals` by reason and `logins` are metrics."""
+    """Logs and counts refused requests and logins. The counts are metrics."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._limit = LogLimit(clock)

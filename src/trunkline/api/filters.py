@@ -1,4 +1,4 @@
-"""Filters for lists of documents, one class per kind."""
+"""Filters for lists of objects, one class per kind."""
 
 from __future__ import annotations
 
@@ -23,8 +23,11 @@ from trunkline.health.availability import Health, Status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.steering.choose import configured_lines
 
-EQUAL = ("protocol", "type", "enabled", "state")
-USED = (Pool.kind, Address.kind, Monitor.kind)
+EQUALITY_FIELDS = ("protocol", "type", "enabled", "state")
+"""Fields of filters that select objects with the same value in their field of that name."""
+
+USAGE_FIELDS = (Pool.kind, Address.kind, Monitor.kind)
+"""Fields of filters that select the users of an object of that kind, direct or indirect."""
 
 Enabled = Annotated[bool | None, Query(description="only those that are enabled, or that are not")]
 OverrideState = Annotated[
@@ -34,22 +37,23 @@ OverrideState = Annotated[
 
 @dataclass(frozen=True, slots=True)
 class Filter:
-    """Filters documents of any kind.
-
-    Further fields are for the value of that field in documents (EQUAL), or for those that use a document of that kind,
-    directly or through others (USED).
-    """
+    """Filters objects of any kind. Subclasses add EQUALITY_FIELDS and USAGE_FIELDS, which `matching_keys` applies."""
 
     contains: Annotated[
         Contains, Query(description="only those with this text in the name, endpoint or remark, in upper or lower case")
     ] = None
 
+    @property
+    def is_empty(self) -> bool:
+        """Whether every object matches, because no field is set."""
+        return self == type(self)()
+
     def matches(self, document: Any, config: Config) -> bool:
-        """Whether the document matches."""
+        """Whether the object matches."""
         if self.contains is None:
             return True
         wanted = self.contains.casefold()
-        if wanted in document.name.casefold() or (document.remark and wanted in document.remark.casefold()):
+        if wanted in document.name.casefold() or wanted in document.remark.casefold():
             return True
         if isinstance(document, Address):
             return wanted in document.endpoint.casefold()
@@ -73,10 +77,12 @@ class AddressFilter(Filter):
     override: OverrideState = None
 
     def matches(self, document: Address, config: Config) -> bool:
-        """Whether the document matches."""
-        present = config.overrides.get(document.name) if self.override else None
-        is_forced = self.override is None or (present is not None and present.state == self.override)
-        return is_forced and Filter.matches(self, document, config)
+        """Whether the object matches."""
+        if self.override is not None:
+            override = config.overrides.get(document.name)
+            if override is None or override.state != self.override:
+                return False
+        return Filter.matches(self, document, config)
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,54 +140,63 @@ FILTERS: Mapping[type[Document], type[Filter]] = {
 
 
 def matching_keys(config: Config, kind: str, matching: Filter) -> Iterator[str]:
-    """The keys of the documents that match, in order."""
+    """The keys of the objects that match, in order."""
     documents = config.documents
     keys = config.sorted_keys(kind)
-    used = {one: name for one in USED if (name := getattr(matching, one, None)) is not None}
-    if used:
-        found = set.intersection(*(_users(config, kind, *one) for one in used.items()))
-        keys = keys if len(found) == len(keys) else sorted(found)
-    wanted = [(field, value) for field in EQUAL if (value := getattr(matching, field, None)) is not None]
-    for field, value in wanted:
-        keys = [key for key in keys if getattr(documents[kind, key], field) == value]
+    for used_kind in USAGE_FIELDS:
+        used_name = getattr(matching, used_kind, None)
+        if used_name is not None:
+            users = _users(config, kind, used_kind, used_name)
+            keys = [key for key in keys if key in users]
+    for field in EQUALITY_FIELDS:
+        value = getattr(matching, field, None)
+        if value is not None:
+            keys = [key for key in keys if getattr(documents[kind, key], field) == value]
     if isinstance(matching, AccessDomainFilter):
         if matching.zone is not None:
             zone = _normal_zone(matching.zone)
             zone_of = zone_finder(config)
-            keys = [key for key in keys if zone_of(key.rpartition("/")[0]) == zone]
+            keys = [key for key in keys if zone_of(config.access_domains[key].name) == zone]
         if matching.line is not None:
             keys = _with_line(config, keys, canonical(code_of_line(matching.line)))
         matching = Filter(matching.contains)
-    if matching == type(matching)():
+    if matching.is_empty:
         return iter(keys)
     return (key for key in keys if matching.matches(documents[kind, key], config))
 
 
 def _with_line(config: Config, keys: Sequence[str], line: str) -> list[str]:
-    """Each line is a part of the default line, so that one counts only where it is named."""
-    domains = config.access_domains
-    known: dict[SharedSettings, bool] = {}
+    """The access domains that use the line or a part of it. Every line is a part of the default line, so that one
+    counts only where it is named."""
 
     def has_line(domain: AccessDomain) -> bool:
-        settings = domain.settings
-        if settings not in known:
-            lines = configured_lines(domain, config)
-            known[settings] = line in lines or (line != DEFAULT and any(line in ancestors(one) for one in lines))
-        return known[settings]
+        lines = configured_lines(domain, config)
+        if line in lines:
+            return True
+        return line != DEFAULT and any(line in ancestors(configured) for configured in lines)
 
-    return [key for key in keys if has_line(domains[key])]
+    result_by_settings: dict[SharedSettings, bool] = {}
+    matching = []
+    for key in keys:
+        domain = config.access_domains[key]
+        if domain.settings not in result_by_settings:
+            result_by_settings[domain.settings] = has_line(domain)
+        if result_by_settings[domain.settings]:
+            matching.append(key)
+    return matching
 
 
-def _users(config: Config, wanted: str, kind: str, name: str) -> set[str]:
-    """The keys of the documents of the kind `wanted` that use this one, directly or through others. An address can be
-    given by its endpoint."""
-    found = {name}
+def _users(config: Config, user_kind: str, used_kind: str, used_name: str) -> set[str]:
+    """The keys of the objects of one kind that use an object, directly or through others. An address can be given by
+    its endpoint."""
+    kind = used_kind
+    names = {used_name}
     if kind == Address.kind:
-        found |= {one.name for one in config.addresses.values() if one.endpoint == name.lower()}
-    while kind != wanted:
-        found = {user for one in found for _, user in config.referrers(kind, one)}
+        names |= {address.name for address in config.addresses.values() if address.endpoint == used_name.lower()}
+    while kind != user_kind:
+        names = {referrer for name in names for _, referrer in config.referrers(kind, name)}
         kind = REFERRER[kind]
-    return found
+    return names
 
 
 def _normal_zone(zone: str) -> str:

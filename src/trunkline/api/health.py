@@ -44,9 +44,8 @@ async def read_answering(node: ThisNode) -> Answering:
 async def read_readiness(node: ThisNode) -> Response:
     """200 if ready, otherwise 503, both with the reason. A node that answers queries is ready even if another part of
     it does not work."""
-    return respond(
-        Ready(node.ready, node.because, problems(node), node.config.revision), status=200 if node.ready else 503
-    )
+    readiness = Ready(node.ready, node.because, problems(node), node.config.revision)
+    return respond(readiness, status=200 if node.ready else 503)
 
 
 @router.get("/metrics", response_class=Response, summary="Metrics for Prometheus")

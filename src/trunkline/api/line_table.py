@@ -47,7 +47,7 @@ TableName = Literal["embedded", "current", "previous"]
 
 @router.add("GET /line_table", VIEWERS, "The layers of the line table")
 async def read_line_table(node: ThisNode) -> TableStatus:
-    """Its layers, the top one first, each with its source, its age and its fields."""
+    """The top layer comes first. Each has its source, its age and its fields."""
     return await asyncio.to_thread(table_status, node, datetime.now(UTC).date())
 
 
@@ -94,7 +94,7 @@ NewJob = Annotated[partial[JobRequest], Depends(_new_job)]
 async def import_file(
     request: Request,
     node: ThisNode,
-    act: NewJob,
+    new_job: NewJob,
     name: Name,
     format: Format = "",
     line: Line = "",
@@ -103,29 +103,28 @@ async def import_file(
 ) -> JobStatus:
     """The body is the file. It becomes a layer above the built-in ones, and is in use once it has passed the safety
     checks."""
-    wanted = act(
-        "import", _valid_name(name), file=file or name, format=format, line=line, only=_valid_fields(only or [])
-    )
-    return status_of(await start_with_file(node, wanted, request.stream()))
+    name = _valid_name(name)
+    job = new_job("import", name, file=file or name, format=format, line=line, only=_valid_fields(only or []))
+    return status_of(await start_with_file(node, job, request.stream()))
 
 
 @router.add("DELETE /line_table/layers/{name}", OPERATORS, "Remove an imported layer", status_code=202)
-async def remove_layer(node: ThisNode, act: NewJob, name: str) -> JobStatus:
+async def remove_layer(node: ThisNode, new_job: NewJob, name: str) -> JobStatus:
     """The layers below it apply again."""
-    return status_of(start(node, act("remove", name)))
+    return status_of(start(node, new_job("remove", name)))
 
 
 @router.add("POST /line_table/compose", OPERATORS, "Rebuild the table", status_code=202)
-async def compose_anew(node: ThisNode, act: NewJob) -> JobStatus:
+async def compose_anew(node: ThisNode, new_job: NewJob) -> JobStatus:
     """Combines the built-in layers of this version with the imported ones, for use after an upgrade."""
-    return status_of(start(node, act("compose")))
+    return status_of(start(node, new_job("compose")))
 
 
 @router.add("POST /line_table/rollback", OPERATORS, "Return to the previous line table")
 async def roll_back(node: ThisNode, caller: Caller, why: Why = "", follows: Follows = None) -> Used:
     """Takes effect at once; a second rollback returns to the current table."""
-    chosen = await roll_back_table(node, by=caller.name, why=why, follows=follows)
-    return Used(chosen.table.version)
+    restored = await roll_back_table(node, by=caller.name, why=why, follows=follows)
+    return Used(restored.table.version)
 
 
 @router.add("POST /line_table/diff", VIEWERS, "Compare two line tables", status_code=202)
@@ -139,14 +138,14 @@ async def agree(
     request: Request, node: ThisNode, caller: Caller, format: Format = "", line: Line = "", file: File = ""
 ) -> JobStatus:
     """Compares the file in the body with the line table; nothing is changed."""
-    act = JobRequest("agreement", "compared", file=file or "the file", format=format, line=line, by=caller.name)
-    return status_of(await start_with_file(node, act, request.stream()))
+    job = JobRequest("agreement", "compared", file=file or "the file", format=format, line=line, by=caller.name)
+    return status_of(await start_with_file(node, job, request.stream()))
 
 
 @router.add("GET /line_table/acts", VIEWERS, "Jobs on the line table")
 async def read_acts(node: ThisNode) -> list[JobStatus]:
     """The newest first, without the clients that they moved."""
-    return [status_of(one) for one in node.line_tables.jobs]
+    return [status_of(job) for job in node.line_tables.jobs]
 
 
 @router.add("GET /line_table/acts/{act}", VIEWERS, "The state and result of a job")

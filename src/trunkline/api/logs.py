@@ -1,4 +1,4 @@
-"""Routes for the history of documents and the logs."""
+"""Routes for the history of the configuration, and for the logs."""
 
 from __future__ import annotations
 
@@ -64,8 +64,8 @@ async def read_history(
 ) -> tuple[HistoryEntry, ...]:
     """Newest first; with `kind` and `key` only changes of such objects. `before` and `after` are empty for objects
     that the token may not read."""
-    wanted = {"kind": kind, "key": key, "by": by, "since": since, "until": until, "limit": limit, "before": before}
-    return await history(node, reader=caller.role, changes=changes, contains=contains, **wanted)
+    filters = {"kind": kind, "key": key, "by": by, "since": since, "until": until, "limit": limit, "before": before}
+    return await history(node, reader=caller.role, changes=changes, contains=contains, **filters)
 
 
 @router.add("GET /logs/moments", VIEWERS, "Changed answers, counted for each time at which some changed")

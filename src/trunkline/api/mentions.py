@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
 from typing import Annotated
 
 from fastapi import Query
@@ -30,7 +31,27 @@ Mentions = Annotated[
     ),
 ]
 
-CODES = ("state:", "policy:", "reason:", "ttl:")
+CODE_PREFIXES = ("state:", "policy:", "reason:", "ttl:")
+
+
+@dataclass(frozen=True)
+class _Term:
+    """One of the `mentions`. A row must have one of its alternatives, which are codes or words."""
+
+    codes: frozenset[str]
+    words: Sequence[str]
+    name_filters: Sequence[Filter]
+    """One filter for each word, which looks for it in the name and the remark."""
+
+    @classmethod
+    def parse(cls, mention: str) -> _Term:
+        alternatives = mention.casefold().split()
+        codes = frozenset(word for word in alternatives if word.startswith(CODE_PREFIXES))
+        words = [word for word in alternatives if word not in codes]
+        return cls(codes, words, [Filter(word) for word in words])
+
+    def is_in_name(self, document: Document, config: Config) -> bool:
+        return any(name_filter.matches(document, config) for name_filter in self.name_filters)
 
 
 class Search:
@@ -38,48 +59,51 @@ class Search:
 
     def __init__(self, compiled: Compiled, mentions: Sequence[str]) -> None:
         self._compiled = compiled
-        split = [one.casefold().split() for one in mentions if one.strip()]
-        self._codes = [{word for word in one if word.startswith(CODES)} for one in split]
-        self._words = [[word for word in one if not word.startswith(CODES)] for one in split]
-        self._filters = [[Filter(word) for word in words] for words in self._words]
-        self._missing: dict[object, list[list[Filter]]] = {}
-        """What the name or the remark must have, for access domains with the same settings and answers."""
+        self._terms = [_Term.parse(mention) for mention in mentions if mention.strip()]
+        self._missing_terms: dict[object, list[_Term]] = {}
+        """The terms that a status lacks. Access domains with the same settings and answers share an entry."""
 
     def matches(self, kind: str, key: str, status: Status) -> bool:
-        """Whether that row does."""
-        if not self._words:
+        """Whether the row of that object has all terms, in its status or in its name."""
+        if not self._terms:
             return True
         config = self._compiled.config
         document = config.documents[kind, key]
-        same = (id(self._compiled.choices.get(key)), document.settings) if isinstance(document, AccessDomain) else key
-        if (missing := self._missing.get(same)) is None:
-            missing = self._missing[same] = [*self._not_in_status(document, status)]
-        return all(any(one.matches(document, config) for one in filters) for filters in missing)
+        cache_key: object = key
+        if isinstance(document, AccessDomain):
+            cache_key = id(self._compiled.choices.get(key)), document.settings
+        if cache_key not in self._missing_terms:
+            self._missing_terms[cache_key] = list(self._terms_not_in_status(document, status))
+        return all(term.is_in_name(document, config) for term in self._missing_terms[cache_key])
 
-    def _not_in_status(self, document: Document, status: Status) -> Iterator[list[Filter]]:
+    def _terms_not_in_status(self, document: Document, status: Status) -> Iterator[_Term]:
         text = " ".join(self._texts(document, status)).casefold()
-        codes = {*_codes(document, status, self._compiled.config)}
-        for words, wanted, filters in zip(self._words, self._codes, self._filters, strict=True):
-            if codes.isdisjoint(wanted) and not any(has_word(text, word) for word in words):
-                yield filters
+        codes = set(_codes(document, status, self._compiled.config))
+        for term in self._terms:
+            if codes.isdisjoint(term.codes) and not any(has_word(text, word) for word in term.words):
+                yield term
 
     def _texts(self, document: Document, status: Status) -> Iterable[str]:
         if isinstance(document, AccessDomain):
             choices = self._compiled.choices.get(document.key, {})
             lines = (name for view in choices if view for name in names_of_line(view[0]))
             answers = (answer for choice in choices.values() for answer in choice.answers)
-            return document.type, status.because, *(one.pool for one in document.pools), *lines, *answers
+            return document.type, status.because, *(ref.pool for ref in document.pools), *lines, *answers
         users = direct_referrers(self._compiled.config, document.kind, document.key).some
         if isinstance(document, Monitor):
             return f"{document.protocol}:{getattr(document, 'port', None) or ''}", *users
         if isinstance(document, Pool):
-            return document.type, status.because, *(one.address for one in document.addresses), *users
+            return document.type, status.because, *(ref.address for ref in document.addresses), *users
         return status.because, *users
 
 
 def _codes(document: Document, status: Status, config: Config) -> Iterator[str]:
-    override = config.overrides.get(document.name) if document.kind == "address" else None
-    yield f"state:{'disabled' if status.is_disabled else override.state if override else status.health}"
+    if status.is_disabled:
+        yield "state:disabled"
+    elif document.kind == "address" and document.name in config.overrides:
+        yield f"state:{config.overrides[document.name].state}"
+    else:
+        yield f"state:{status.health}"
     if isinstance(document, AccessDomain | Pool):
         yield f"policy:{document.policy}"
     if isinstance(document, AccessDomain):

@@ -1,4 +1,4 @@
-"""Metrics for Prometheus. Labels come from documents, never from queries, so their number is limited."""
+"""Metrics for Prometheus. Labels come from the configuration, never from queries, so their number is limited."""
 
 from __future__ import annotations
 
@@ -32,12 +32,12 @@ MAX_DOMAINS = 10_000
 """Up to this many access domains, each has its own series. Of more, only those that are down and those with the most
 queries, unless all are requested: Prometheus waits ten seconds for a response."""
 
-EXACT = 2**53
+FLOAT_EXACT_LIMIT = 2**53
 """Whole numbers below it are exact in a float."""
 
 
 class Metrics:
-    """Writes the metrics of a node, and of those who use its API."""
+    """Writes the metrics of a node, and of the requests to its API."""
 
     def __init__(self, node: Node, members: Members, access_log: AccessLog) -> None:
         self._node = node
@@ -50,12 +50,16 @@ class Metrics:
         published = self._node.publisher.published
         statuses = published.availability
         config = published.compiled.config
-        basis = (
-            *(statuses.addresses, statuses.pools, config.access_domains),
-            *(config.addresses, config.pools, config.overrides or None),
+        status_inputs = (
+            statuses.addresses,
+            statuses.pools,
+            config.access_domains,
+            config.addresses,
+            config.pools,
+            config.overrides or None,
             _is_published(self._node),
         )
-        status = self._status.of(basis, lambda: _status_text(published, self._node))
+        status = self._status.of(status_inputs, lambda: _status_text(published, self._node))
         current = _CurrentMetrics(self._node, self._members, self._access_log, published, status, all_domains)
         return generate_latest(current) + status.text
 
@@ -89,37 +93,39 @@ class _CurrentMetrics(Collector):
         yield counter("console_logins", "Logins to the console.", self.access_log.logins)
 
     def _dns(self) -> Iterator[Metric]:
-        now = self.node.engine.counters()
-        yield counter("dns_queries", "DNS queries received.", now.queries, "transport")
-        yield counter("dns_responses", "DNS responses.", now.by_transport, "transport", "code")
-        yield counter("dns_steered", "Responses with records that depend on the client.", now.steered)
-        yield counter("dns_truncated", "Truncated responses: the client asks again over TCP.", now.truncated)
-        yield counter("dns_dropped", "Messages without a response.", now.dropped)
-        limited = {"dropped": now.limited_dropped, "slipped": now.limited_slipped}
+        counters = self.node.engine.counters()
+        yield counter("dns_queries", "DNS queries received.", counters.queries, "transport")
+        yield counter("dns_responses", "DNS responses.", counters.by_transport, "transport", "code")
+        yield counter("dns_steered", "Responses with records that depend on the client.", counters.steered)
+        yield counter("dns_truncated", "Truncated responses: the client asks again over TCP.", counters.truncated)
+        yield counter("dns_dropped", "Messages without a response.", counters.dropped)
+        limited = {"dropped": counters.limited_dropped, "slipped": counters.limited_slipped}
         help_text = "Responses that were rate-limited: dropped, or slipped, which is truncated."
         yield counter("dns_limited", help_text, limited, "how")
-        overload = {"overflowed": now.socket_overflowed, "shed": now.socket_shed}
+        overload = {"overflowed": counters.socket_overflowed, "shed": counters.socket_shed}
         help_text = "Queries lost to overload: overflowed a full UDP socket, or shed so that others are answered."
         yield counter("dns_overload", help_text, overload, "how")
-        yield gauge("dns_connections_open", "Open TCP connections.", now.connections_open)
-        yield counter("dns_connections", "Accepted TCP connections.", now.connections_taken)
-        closed = {"displaced": now.connections_displaced, "overdue": now.connections_overdue}
+        yield gauge("dns_connections_open", "Open TCP connections.", counters.connections_open)
+        yield counter("dns_connections", "Accepted TCP connections.", counters.connections_taken)
+        closed = {"displaced": counters.connections_displaced, "overdue": counters.connections_overdue}
         help_text = "TCP connections that the node closed: displaced by new ones, or overdue, that is too slow."
         yield counter("dns_connections_closed", help_text, closed, "why")
-        yield counter("dns_failed", "Messages lost to an error in the engine.", now.failed)
+        yield counter("dns_failed", "Messages lost to an error in the engine.", counters.failed)
         help_text = "Queries missing in the query log, because too many were waiting to be written."
-        yield counter("dns_query_log_lost", help_text, now.samples_lost)
+        yield counter("dns_query_log_lost", help_text, counters.samples_lost)
         help_text = "Messages other than queries that were dropped, because too many arrived at once."
-        yield counter("dns_requests_lost", help_text, now.requests_lost)
+        yield counter("dns_requests_lost", help_text, counters.requests_lost)
 
     def _xdp(self) -> Iterator[Metric]:
         states = self.node.engine.xdp_states()
         help_text = "Queues of an interface that are served through AF_XDP; with 0, its queries reach the sockets."
-        queues = {(one.interface, one.mode): one.queues for one in states}
+        queues = {(state.interface, state.mode): state.queues for state in states}
         yield gauge("dns_xdp_queues", help_text, queues, "interface", "mode")
-        queries = {one.interface: one.queries for one in states}
+        queries = {state.interface: state.queries for state in states}
         yield counter("dns_xdp_queries", "The UDP queries that were received through AF_XDP.", queries, "interface")
-        lost = {(one.interface, why): getattr(one, why) for one in states for why in ("damaged", "overflowed")}
+        lost = {
+            (state.interface, cause): getattr(state, cause) for state in states for cause in ("damaged", "overflowed")
+        }
         help_text = "Frames that AF_XDP dropped: damaged, or overflowed because too many were waiting."
         yield counter("dns_xdp_lost", help_text, lost, "interface", "why")
         help_text = "Responses that an overloaded queue of AF_XDP dropped: errors, and names that no zone lists."
@@ -128,7 +134,7 @@ class _CurrentMetrics(Collector):
     def _queries(self, counts: Traffic) -> Iterator[Metric]:
         help_text = "Queries for access domains by the client's line, as far as they use it."
         yield counter("line_queries", help_text, counts.lines, "line")
-        domains = {(one.name, one.type): one.queries for one in counts.access_domains}
+        domains = {(domain.name, domain.type): domain.queries for domain in counts.access_domains}
         others = {("", ""): counts.others} if counts.others else {}
         help_text = (
             f"Queries by access domain, for the {MAX_NAMES} with the most; the others are added up without a name."
@@ -139,8 +145,12 @@ class _CurrentMetrics(Collector):
         """Of very many addresses or pools, only those with queries have a series."""
         loads = present_loads(self.node.recorder.meter, self.published, (), ())
         config = self.published.compiled.config
-        for kind, names, found in (("address", config.addresses, loads.addresses), ("pool", config.pools, loads.pools)):
-            rates = dict.fromkeys(names if len(names) <= MAX_NAMES else (), 0.0) | {one.name: one.now for one in found}
+        for kind, names, kind_loads in (
+            ("address", config.addresses, loads.addresses),
+            ("pool", config.pools, loads.pools),
+        ):
+            rates = dict.fromkeys(names, 0.0) if len(names) <= MAX_NAMES else {}
+            rates.update({load.name: load.now for load in kind_loads})
             help_text = f"Queries per second of the last minute whose answer begins with the {kind}."
             yield gauge(f"{kind}_query_rate", help_text, rates, kind)
 
@@ -149,26 +159,26 @@ class _CurrentMetrics(Collector):
         compiled = self.published.compiled
         yield gauge("ready", "1 if the node answers queries.", node.ready)
         yield gauge("stale", "1 if its answers may be outdated.", node.stale)
-        problems = {one.code: 1.0 for one in node.problems.present}
+        problems = {problem.code: 1.0 for problem in node.problems.present}
         yield gauge("problem", "1 for each part of the node that does not work now.", problems, "code")
         yield gauge("revision", "The revision that the node answers from.", compiled.config.revision)
         yield gauge("store_revision", "The newest revision known.", node.config.revision)
 
     def _nodes(self) -> Iterator[Metric]:
-        """Only if there are several nodes."""
+        """A single node has none of these metrics."""
         nodes = self.members.present()
         if len(nodes) < 2:
             return
-        reachable = {one.name: one.reachable for one in nodes}
+        reachable = {node.name: node.reachable for node in nodes}
         yield gauge("node_reachable", "1 if the node was reachable recently.", reachable, "node")
-        revisions = {one.name: one.published for one in nodes}
+        revisions = {node.name: node.published for node in nodes}
         yield gauge("node_revision", "The revision that each node answers from.", revisions, "node")
-        contacts = {one.name: one.heard for one in nodes if one.heard}
+        contacts = {node.name: node.heard for node in nodes if node.heard}
         help_text = "When it was last reachable, in seconds since the epoch."
         yield gauge("node_last_contact_seconds", help_text, contacts, "node")
-        digests = {one.name: float(int(one.digest, 16) % EXACT) for one in nodes if one.digest}
+        digests = {node.name: float(int(node.digest, 16) % FLOAT_EXACT_LIMIT) for node in nodes if node.digest}
         yield gauge("node_answers", "A digest: nodes with the same value give the same answers.", digests, "node")
-        roles = {(one.name, one.role.value, one.version): 1.0 for one in nodes}
+        roles = {(node.name, node.role.value, node.version): 1.0 for node in nodes}
         yield gauge("node_info", "The role and version of each node.", roles, "node", "role", "version")
 
     def _line_table(self) -> Iterator[Metric]:
@@ -186,13 +196,13 @@ class _CurrentMetrics(Collector):
         statuses = self.status.domains
         keys: Iterable[str] = config.access_domains
         if len(config.access_domains) > MAX_DOMAINS and not self.all_domains:
-            busiest = (f"{one.name}/{one.type}" for one in counts.access_domains if one.queries)
+            busiest = (f"{domain.name}/{domain.type}" for domain in counts.access_domains if domain.queries)
             keys = dict.fromkeys([*busiest, *self.status.down[:MAX_DOMAINS]])
         domains = [config.access_domains[key] for key in keys if key in config.access_domains and key in statuses]
-        enabled = {(one.name, one.type): one.enabled for one in domains}
+        enabled = {(domain.name, domain.type): domain.enabled for domain in domains}
         help_text = "1 if it is enabled, and so replaces the zone's records."
         yield gauge("access_domain_enabled", help_text, enabled, "name", "type")
-        available = {(one.name, one.type): statuses[one.key].available for one in domains}
+        available = {(domain.name, domain.type): statuses[domain.key].available for domain in domains}
         help_text = "1 if it answers from available pools, 0 if it is disabled or uses a fallback."
         yield gauge("access_domain_available", help_text, available, "name", "type")
 
@@ -212,24 +222,28 @@ def counter(name: str, help_text: str, values: Values, *labels: str) -> Metric:
 
 
 def _with_values(family: GaugeMetricFamily | CounterMetricFamily, values: Values) -> Metric:
-    for labels, value in values.items() if isinstance(values, Mapping) else [((), values)]:
-        family.add_metric([labels] if isinstance(labels, str) else labels, value)
+    by_labels = values if isinstance(values, Mapping) else {(): values}
+    for labels, value in by_labels.items():
+        label_values = [labels] if isinstance(labels, str) else labels
+        family.add_metric(label_values, value)
     return family
 
 
 @dataclass(frozen=True, slots=True)
 class StatusText:
-    """The metrics of statuses as text: thousands of lines that seldom change. And what the others need: the status of
-    each access domain by key, and the keys of those that are down although they are enabled."""
+    """The metrics of statuses, and what other metrics need of them."""
 
     text: bytes
+    """Thousands of lines that seldom change."""
     domains: Mapping[str, Status]
+    """The status of each access domain by key."""
     down: Sequence[str]
+    """The keys of the access domains that are enabled, but not available."""
 
 
 def _status_text(published: EngineState, node: Node) -> StatusText:
     domains = published.domain_statuses
-    down = [key for key, one in domains.items() if not one.available and not one.is_disabled]
+    down = [key for key, status in domains.items() if not status.available and not status.is_disabled]
     return StatusText(generate_latest(_StatusMetrics(published, status_counts(node))), domains, down)
 
 
@@ -252,7 +266,9 @@ class _StatusMetrics(Collector):
         up = {name: status.available for name, status in statuses.addresses.items()}
         yield gauge("address_up", "1 if the address is available.", up, "address")
         by_line = {
-            (name, line): one.available for name, status in statuses.addresses.items() for line, one in status.lines
+            (name, line): on_line.available
+            for name, status in statuses.addresses.items()
+            for line, on_line in status.lines
         }
         help_text = "1 if the address is available for clients on the line; only while its health differs by line."
         yield gauge("address_up_for_line", help_text, by_line, "address", "line")
@@ -261,7 +277,7 @@ class _StatusMetrics(Collector):
         yield gauge("address_enabled", help_text, in_service, "address")
         pools = {name: status.available for name, status in statuses.pools.items()}
         yield gauge("pool_available", "1 if the pool is available.", pools, "pool")
-        enabled_pools = {name: one.enabled for name, one in config.pools.items()}
+        enabled_pools = {name: pool.enabled for name, pool in config.pools.items()}
         yield gauge("pool_enabled", "1 if the pool is enabled.", enabled_pools, "pool")
         for section, count in self.counts.items():
             unavailable = count.enabled - count.available

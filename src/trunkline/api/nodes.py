@@ -46,8 +46,8 @@ async def promote_node(
 
 @router.add("DELETE /nodes/{name}", ADMINS, "Forget a node that is gone")
 async def remove_node(request: Request, name: str, caller: Caller) -> RemovedNode:
-    """Its location no longer counts for health checks; 409 if it still runs. Takes up to 15 seconds if the node stopped
-    just now, and its machine does not answer either."""
+    """The node's location no longer counts for health checks; 409 if it still runs. Takes up to 15 seconds if the node
+    has just stopped, and its machine does not answer either."""
     return RemovedNode(name, await members_of(request).remove(name, caller))
 
 

@@ -11,7 +11,7 @@ from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass
 from hashlib import sha256
 from types import GenericAlias
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any, Literal, NamedTuple
 from urllib.parse import urlencode
 from weakref import ref
 
@@ -25,18 +25,18 @@ MAX_LIMIT = 1000
 MAX_SELECTIONS = 8
 """Filters that are remembered: the least recently used is forgotten first."""
 
-MAX_ON_LOOP = 1000
-"""More documents than this are searched in a thread, so that health checks are not delayed."""
+MAX_SEARCHED_IN_LOOP = 1000
+"""More objects than this are searched in a thread, so that health checks are not delayed."""
 
-MAX_ROWS = 10_000
+MAX_CACHED_ROWS = 10_000
 """Rows in the cache, some 10 MB; above that it is cleared."""
 
-TOTAL = "X-Total-Count"
+TOTAL_HEADER = "X-Total-Count"
 
 LIST_RESPONSES: dict[int | str, dict[str, Any]] = {
     200: {
         "headers": {
-            TOTAL: {"description": "the number of entries on all pages", "schema": {"type": "integer"}},
+            TOTAL_HEADER: {"description": "the number of entries on all pages", "schema": {"type": "integer"}},
             "Link": {"description": 'the next page, if there is one: <…>; rel="next"', "schema": {"type": "string"}},
             "ETag": {"description": "sent back as If-None-Match, 304 if nothing changed", "schema": {"type": "string"}},
         }
@@ -56,7 +56,8 @@ class Page:
 
     def first(self, keys: Sequence[str]) -> int:
         """The index of its first entry in these sorted keys."""
-        return (0 if self.after is None else bisect_right(keys, self.after)) + self.skip
+        start = 0 if self.after is None else bisect_right(keys, self.after)
+        return start + self.skip
 
 
 Order = Literal["key", "severity"]
@@ -64,7 +65,7 @@ Order = Literal["key", "severity"]
 
 @dataclass(frozen=True, slots=True)
 class StatusPage(Page):
-    """The same for a list of statuses, which can have another order."""
+    """A page of a list of statuses, which can be in order of severity."""
 
     order: Annotated[
         Order, Query(description="severity: first those that are down, then those that are degraded, then the others")
@@ -74,12 +75,13 @@ class StatusPage(Page):
         """The index of its first entry in these keys, which are in the requested order."""
         if self.order == "key":
             return Page.first(self, keys)
-        return (keys.index(self.after) + 1 if self.after in keys else 0) + self.skip
+        start = keys.index(self.after) + 1 if self.after in keys else 0
+        return start + self.skip
 
 
 @dataclass(frozen=True, slots=True)
 class DomainPage(StatusPage):
-    """The same for access domains."""
+    """A page of the statuses of access domains, which can also be in order of queries."""
 
     order: Annotated[
         Literal[Order, "queries"],
@@ -107,46 +109,56 @@ def page(
     if matches_etag(request, etag):
         return not_modified(etag)
     response = json_response(body, etag)
-    response.headers[TOTAL] = str(len(keys))
+    response.headers[TOTAL_HEADER] = str(len(keys))
     if shown and first + len(shown) < len(keys):
-        given = request.query_params.multi_items()
-        parameters = [(name, value) for name, value in given if name not in ("after", "skip")]
-        response.headers["Link"] = f'<?{urlencode([*parameters, ("after", shown[-1])])}>; rel="next"'
+        parameters = [
+            (name, value) for name, value in request.query_params.multi_items() if name not in ("after", "skip")
+        ]
+        next_query = urlencode([*parameters, ("after", shown[-1])])
+        response.headers["Link"] = f'<?{next_query}>; rel="next"'
     return response
 
 
+class _Selection(NamedTuple):
+    state: ref[object]
+    """What was searched."""
+    keys: Sequence[str]
+
+
 class SelectedKeys:
-    """Keys by filter."""
+    """Remembers the keys that the latest filters have selected."""
 
     def __init__(self) -> None:
-        self._known: dict[Hashable, tuple[ref[object], Sequence[str]]] = {}
+        self._selections: dict[Hashable, _Selection] = {}
 
     async def find(
-        self, state: object, selection: Hashable, search: Callable[[], Sequence[str]], size: int
+        self, state: object, filters: Hashable, search: Callable[[], Sequence[str]], size: int
     ) -> Sequence[str]:
-        """The keys that `search` returns for this selection, at first or if `state` is another object than before.
+        """The keys that `search` returns for these filters. It is called again only if `state` is another object.
 
-        `size` is the number of documents to search.
+        `size` is the number of objects to search.
         """
-        known = self._known.pop(selection, None)
-        if known is None or known[0]() is not state:
-            known = ref(state), search() if size <= MAX_ON_LOOP else await asyncio.to_thread(search)
-        self._known[selection] = known
-        while len(self._known) > MAX_SELECTIONS:
-            del self._known[next(iter(self._known))]
-        return known[1]
+        selection = self._selections.pop(filters, None)
+        if selection is None or selection.state() is not state:
+            keys = search() if size <= MAX_SEARCHED_IN_LOOP else await asyncio.to_thread(search)
+            selection = _Selection(ref(state), keys)
+        self._selections[filters] = selection
+        while len(self._selections) > MAX_SELECTIONS:
+            least_recently_used = next(iter(self._selections))
+            del self._selections[least_recently_used]
+        return selection.keys
 
 
 class RowCache:
-    """Rows by key. A row is written again if one of the objects that it depends on is another."""
+    """Encoded rows by key. A row is encoded again when one of the objects that it depends on has been replaced."""
 
     def __init__(self) -> None:
         self._cached: dict[str, Latest[bytes]] = {}
 
-    def row(self, key: str, dependencies: tuple[object, ...] | None, write: Callable[[], bytes]) -> bytes:
-        """The row that `write` returns. Without `dependencies` it is not kept."""
+    def row(self, key: str, dependencies: tuple[object, ...] | None, encode: Callable[[], bytes]) -> bytes:
+        """The row that `encode` returns. Without `dependencies` it is not cached."""
         if dependencies is None:
-            return write()
-        if len(self._cached) >= MAX_ROWS and key not in self._cached:
+            return encode()
+        if len(self._cached) >= MAX_CACHED_ROWS and key not in self._cached:
             self._cached.clear()
-        return self._cached.setdefault(key, Latest()).of(dependencies, write)
+        return self._cached.setdefault(key, Latest()).of(dependencies, encode)

@@ -158,10 +158,10 @@ def _add_list(section: str, model: type[Document]) -> None:
         selection: Annotated[Page, Depends()],
         matching: Filter = selected_filter,
     ) -> Response:
-        """A page of those that match, in order of key. The ETag is the revision of the store."""
+        """A page of the objects that match, in order of key. The ETag is the revision of the store."""
         config = node.config
         keys = config.sorted_keys(kind)
-        if matching != type(matching)():  # the request has at least one filter
+        if not matching.is_empty:
             selected: SelectedKeys = request.app.state.selected_keys
             keys = await selected.find(
                 config, (kind, matching), lambda: list(matching_keys(config, kind, matching)), len(keys)

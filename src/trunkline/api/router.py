@@ -25,8 +25,8 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 PREFIX = "/v1"
 
-PASSED_ON = frozenset({"POST /nodes/promote"})
-"""Requests of admins that replicas pass on to other nodes. Nobody else needs a replica's token for them."""
+FORWARDED_BY_REPLICAS = frozenset({"POST /nodes/promote"})
+"""Requests of admins that replicas forward to other nodes. A refusal does not suggest a replica's token for them."""
 
 JSON = "application/json"
 
@@ -34,7 +34,7 @@ Schemas = Mapping[str, Any]
 """The JSON schema of a request body, by media type."""
 
 Body = Schemas | Callable[[], Schemas]
-"""A function if they take time to build: it is called only when OpenAPI is requested."""
+"""The schemas of a request body, or a function that builds them when the OpenAPI document is requested."""
 
 MAX_TIME = 253_402_300_799.0
 """The end of the year 9999, in seconds since the epoch."""
@@ -61,16 +61,17 @@ class V1Router(APIRouter):
     ) -> Callable[[F], F]:
         """The decorator for a route such as "GET /status". `options` are those of FastAPI.
 
-        The `roles` are checked before the body is read; `submit` checks which objects they may
-        write. `body` describes the request for OpenAPI.
+        The `roles` are checked before the body is read; `submit` checks which objects they may write. `body` describes
+        the request for OpenAPI.
         """
 
         async def require_role(caller: Caller) -> None:
             if caller.role not in roles:
-                raise refusal(caller, ADMINS if route in PASSED_ON else roles)
+                raise refusal(caller, ADMINS if route in FORWARDED_BY_REPLICAS else roles)
 
         method, path = route.split()
-        extra = options.pop("openapi_extra", {}) | {"x-roles": [role for role in Role if role in roles]}
+        role_names = [role for role in Role if role in roles]
+        extra = options.pop("openapi_extra", {}) | {"x-roles": role_names}
         if body:
             extra["requestBody"] = lambda: _request_body(body() if callable(body) else body)
         guards = [Depends(require_role), Depends(refuse_unknown)]
@@ -95,7 +96,7 @@ def schema_reference(model: type) -> dict[str, str]:
 
 
 def _request_body(schemas: Schemas) -> dict[str, Any]:
-    return {"required": True, "content": {media_type: {"schema": one} for media_type, one in schemas.items()}}
+    return {"required": True, "content": {media_type: {"schema": schema} for media_type, schema in schemas.items()}}
 
 
 class LateRoute(APIRoute):
@@ -109,7 +110,7 @@ class LateRoute(APIRoute):
 
     def __init__(self, path: str, endpoint: Callable[..., Any], **options: Any) -> None:
         self._options = options
-        # What lists of routes and `matches` read. `__getattr__` finds everything else.
+        # Only what lists of routes and `matches` read. `__getattr__` builds the route for everything else.
         self.path = path
         self.endpoint = endpoint
         self.methods = set(options["methods"] or ["GET"])

@@ -78,29 +78,29 @@ async def read_loads(
 async def read_zones(
     request: Request, node: ThisNode, selection: Annotated[Page, Depends()], matching: Annotated[Filter, Depends()]
 ) -> Response:
-    """A page of those that match, in order of name, with the numbers of their record sets and access domains."""
+    """A page of the zones that match, in order of name, with the numbers of their record sets and access domains."""
     config = node.config
-    zones: Latest[Mapping[str, int]] = request.app.state.domains_by_zone
-    basis = config.access_domains, config.zones
-    counts = await asyncio.to_thread(zones.of, basis, lambda: domains_by_zone(config))
+    latest_counts: Latest[Mapping[str, int]] = request.app.state.domains_by_zone
+    inputs = config.access_domains, config.zones
+    counts = await asyncio.to_thread(latest_counts.of, inputs, lambda: domains_by_zone(config))
     keys = [*matching_keys(config, Zone.kind, matching)]
     announcements: Announcements = request.app.state.announcements
 
-    def write(key: str) -> bytes:
+    def row(key: str) -> bytes:
         return encode(zone_status(config, key, counts, announcements.failures(config.zones[key])), ZoneStatus)
 
-    return page(request, selection, keys, write)
+    return page(request, selection, keys, row)
 
 
 def _add_list(model: type[Document]) -> None:
-    """Adds the list of statuses of one kind of documents."""
+    """Adds the list of statuses of one kind of objects."""
     kind = model.kind
     selected_filter = Depends(FILTERS[model])
-    shape, read_one = STATUSES[kind]
+    status_type, read_status = STATUSES[kind]
     summary = f"The status of every {kind.replace('_', ' ')}"
     selected_page = Depends(DomainPage if model is AccessDomain else StatusPage)
 
-    @router.add(f"GET /status/{SECTION_OF[kind]}", VIEWERS, summary, **list_of(shape))
+    @router.add(f"GET /status/{SECTION_OF[kind]}", VIEWERS, summary, **list_of(status_type))
     async def read_statuses(
         request: Request,
         node: ThisNode,
@@ -109,13 +109,13 @@ def _add_list(model: type[Document]) -> None:
         document_filter: Filter = selected_filter,
         mentions: Mentions = (),
     ) -> Response:
-        """A page of those that match, in order of key: health, availability, and why. The ETag covers the whole
+        """A page of the objects that match, in order of key: health, availability, and why. The ETag covers the whole
         response."""
         rows: RowCache = request.app.state.rows
 
         def row(key: str) -> bytes:
-            basis = domain_dependencies(node, key) if model is AccessDomain else None
-            return rows.row(key, basis, lambda: encode(read_one(node, key), shape))
+            dependencies = domain_dependencies(node, key) if model is AccessDomain else None
+            return rows.row(key, dependencies, lambda: encode(read_status(node, key), status_type))
 
         order: Order = "severity" if selection.order == "severity" else "key"
         keys = await selected_keys(request, node, kind, document_filter, status_filter, order, tuple(mentions))
@@ -129,22 +129,26 @@ for _model in (Monitor, Address, Pool, AccessDomain):
 
 
 async def _page_with_rates(request: Request, node: Node, selection: DomainPage, keys: Sequence[str]) -> Response:
-    """Rates change all the time, so neither their order nor these rows are kept."""
+    """Rates change all the time, so neither their order nor these rows are cached."""
     config = node.compiled_config
     counted = await asyncio.to_thread(node.recorder.meter.read)
+    queries: Counter[str] = Counter()
 
-    def count() -> tuple[Mapping[str, int], Sequence[str]]:
-        queries = Counter[str]()
+    def count_and_order() -> Sequence[str]:
         for (key, _), by_line in counted.counts.items():
             queries[key] += sum(by_line)
-        return queries, sorted(keys, key=lambda key: -queries.get(key, 0)) if selection.order == "queries" else keys
+        if selection.order == "queries":
+            return sorted(keys, key=lambda key: -queries[key])
+        return keys
 
-    queries, ordered = await asyncio.to_thread(count)
-    if (present := node.compiled_config) is not config:
+    ordered = await asyncio.to_thread(count_and_order)
+    present = node.compiled_config
+    if present is not config:
         ordered = [key for key in ordered if key in present.access_domains]
 
     def row(key: str) -> bytes:
-        rate = counted.rate(queries.get(key, 0)) if key in queries or not counted.left_out else None
+        is_unknown = key not in queries and counted.left_out > 0
+        rate = None if is_unknown else counted.rate(queries[key])
         return encode(replace(access_domain(node, key), queries_per_second=rate), DomainStatus)
 
     return page(request, selection, ordered, row)
@@ -162,21 +166,24 @@ async def selected_keys(
     """The keys of the rows that match."""
     compiled = node.published.compiled
     config = compiled.config
-    every = compiled.config.sorted_keys(kind)
-    filters = document_filter, status_filter, mentions
-    if order == "key" and filters == (type(document_filter)(), StatusFilter(), ()):
-        return every
+    all_keys = config.sorted_keys(kind)
+    if order == "key" and document_filter.is_empty and status_filter == StatusFilter() and not mentions:
+        return all_keys
 
     def search() -> Sequence[str]:
         statuses = status.statuses(node, kind)
-        matching = matching_keys(config, kind, document_filter)
-        found = {key: one for key in matching if (one := statuses.get(key)) and status_filter.matches(one)}
-        if mentions:
-            words = Search(compiled, mentions)
-            found = {key: one for key, one in found.items() if words.matches(kind, key, one)}
-        return status.by_severity(found) if order == "severity" else [*found]
+        words = Search(compiled, mentions)
+        matching = {}
+        for key in matching_keys(config, kind, document_filter):
+            row_status = statuses.get(key)
+            if row_status and status_filter.matches(row_status) and words.matches(kind, key, row_status):
+                matching[key] = row_status
+        return status.by_severity(matching) if order == "severity" else list(matching)
 
     selected: SelectedKeys = request.app.state.selected_keys
-    found = await selected.find(compiled, (kind, *filters, order), search, len(every))
+    filters = kind, document_filter, status_filter, mentions, order
+    keys = await selected.find(compiled, filters, search, len(all_keys))
     present = node.compiled_config
-    return found if present is config else [key for key in found if (kind, key) in present.documents]
+    if present is config:
+        return keys
+    return [key for key in keys if (kind, key) in present.documents]

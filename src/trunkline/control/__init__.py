@@ -1,1 +1,1 @@
-"""What an operator can do with a running node: change documents, ask for status, diagnose."""
+"""What an operator can do with a running node: change the configuration, ask for status, diagnose."""

@@ -19,60 +19,63 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.checks import AcceptedReports, CheckedTask, LocationStatus
 
 
-def assignments_for(node: Node, place: str) -> Assignments:
-    """The checks for the agent at that location; raises NotFound, or DocumentError if the node itself checks from
-    there."""
-    _require_agent(node, place)
-    return encode_assignments(place, assignments_of(node.applied, place))
+def assignments_for(node: Node, location: str) -> Assignments:
+    """The checks for the agent at that location. Raises NotFound, or DocumentError for the node's own location."""
+    _require_agent(node, location)
+    return encode_assignments(location, assignments_of(node.applied, location))
 
 
 def with_reports(node: Node, assignments: Assignments) -> Assignments:
     """The assignments with the last reports of the location: an agent that restarts continues from them."""
-    last = [(one, node.health.reports.get(one.task, {}).get(assignments.place)) for one in assignments.tasks]
-    reports = tuple(CheckReport.of(report, one.endpoint, time.time()) for one, report in last if report)
-    return assignments.model_copy(update={"reports": reports})
+    now = time.time()
+    reports = []
+    for assignment in assignments.tasks:
+        last_report = node.health.reports.get(assignment.task, {}).get(assignments.place)
+        if last_report:
+            reports.append(CheckReport.of(last_report, assignment.endpoint, now))
+    return assignments.model_copy(update={"reports": tuple(reports)})
 
 
 def accept_reports(node: Node, sent: Reports, *, pass_on: bool = True) -> AcceptedReports:
-    """Accepts the reports of an agent. Those on checks that its location does not run, or on a former endpoint, are
-    ignored.
+    """Accepts the reports of an agent, and raises as `assignments_for` does.
 
-    Raises as `assignments_for` does.
+    Reports on checks that its location does not run, or on a former endpoint, are ignored.
     """
     _require_agent(node, sent.place)
     reports = list(_reports(node, sent, time.time()))
     node.take_reports(reports, pass_on=pass_on)
-    if pass_on:  # the others come from a node, which may have had them for long
+    if pass_on:  # otherwise they come from another node, which may have had them for a long time
         note_contact(node, sent.place)
     return AcceptedReports(len(reports), len(sent.reports) - len(reports))
 
 
-def note_contact(node: Node, place: str) -> None:
+def note_contact(node: Node, location: str) -> None:
     """Records that the location has sent something."""
-    node.health.last_contact[place] = time.time()
+    node.health.last_contact[location] = time.time()
 
 
 def location_statuses(node: Node) -> dict[str, LocationStatus]:
-    """Every location by name: those of the documents, and those of all nodes, which need no document."""
+    """Every location by name: the configured ones, and those of all nodes, which need no object."""
     config = node.config
-    known = {name: Location(name=name) for name in (node.place, *config.nodes)} | {**config.location_documents}
+    locations = {name: Location(name=name) for name in (node.place, *config.nodes)}
+    locations.update(config.location_documents)
     monitors = [config.monitors[ref.monitor] for address in config.addresses.values() for ref in address.monitors]
-    runs = Counter(place for place in known for monitor in monitors if runs_at(monitor, place))
-    speaking = node.health.reporting_locations(time.time())
+    check_counts = Counter(name for name in locations for monitor in monitors if runs_at(monitor, name))
+    reporting = node.health.reporting_locations(time.time())
     return {
         name: LocationStatus(
             name,
-            one.city,
-            one.carrier,
-            one.remark,
+            location.city,
+            location.carrier,
+            location.remark,
             here=name == node.place,
-            tasks=runs[name],
+            tasks=check_counts[name],
             heard=node.health.last_contact.get(name),
-            silent=runs[name] > 0 and name not in speaking,
+            silent=check_counts[name] > 0 and name not in reporting,
             node=name == node.place or name in config.nodes,
             lines=lines_of_location(name, config),
         )
-        for name, one in known.items()
+        for name, location in locations.items()
     }
 
 
@@ -84,11 +87,11 @@ def checks(node: Node, addresses: Sequence[str], last: int) -> tuple[CheckedTask
     return tuple(task for name in addresses for task in _results(node, name, last))
 
 
-def _require_agent(node: Node, place: str) -> None:
-    if place == node.place:
-        raise DocumentError([Problem(f"place {place}", "", Reason("checked_by_node"))])
-    if place not in node.config.locations:
-        raise NotFound(f"there is no location {place}: add it to `places` in the configuration first")
+def _require_agent(node: Node, location: str) -> None:
+    if location == node.place:
+        raise DocumentError([Problem(f"place {location}", "", Reason("checked_by_node"))])
+    if location not in node.config.locations:
+        raise NotFound(f"there is no location {location}: add it to `places` in the configuration first")
 
 
 def _reports(node: Node, sent: Reports, now: float) -> Iterable[Report]:
@@ -100,5 +103,5 @@ def _reports(node: Node, sent: Reports, now: float) -> Iterable[Report]:
 
 def _results(node: Node, name: str, last: int) -> Iterator[CheckedTask]:
     for task in tasks_of(node.config.addresses[name], node.config):
-        for place, found in node.health.recent.of(task, last).items():
-            yield CheckedTask(name, task.monitor, task.port, place, found)
+        for location, results in node.health.recent.of(task, last).items():
+            yield CheckedTask(name, task.monitor, task.port, location, results)

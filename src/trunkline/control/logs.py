@@ -1,12 +1,12 @@
-"""Reads the history of documents, and the logs: alerts, their delivery, changed answers, health, line tables."""
+"""Reads the history of the configuration, and the logs: alerts, deliveries, changed answers, health, line tables."""
 
 from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from pydantic import TypeAdapter
 
@@ -30,112 +30,144 @@ from trunkline.results.logs import (
     LoggedSwitch,
     LoggedTable,
 )
-from trunkline.store.contract import ALERT, DELIVERY, MOMENT, STATUS, SWITCH, TABLE, LogEntry, StoredChange, Write
+from trunkline.store.contract import ALERT, DELIVERY, MOMENT, STATUS, SWITCH, TABLE, Body, LogEntry, StoredChange, Write
 from trunkline.store.json_object import fields_of
 
 T = TypeVar("T", bound=Logged)
 
-MAX_NAMES = 500
-"""Access domains that are listed for a moment, in equal parts for its changes."""
+MAX_NAMES_PER_MOMENT = 500
+"""Access domains that are listed for a moment. Each of its changes gets an equal share."""
 
-_LOGS: Mapping[type[Logged], tuple[str, TypeAdapter[Any], Mapping[str, str]]] = {
-    LoggedAlert: (ALERT, TypeAdapter(tuple[LoggedAlert, ...]), {"title_reason": "title", "reason": "body"}),
-    LoggedDelivery: (DELIVERY, TypeAdapter(tuple[LoggedDelivery, ...]), {}),
-    LoggedSwitch: (SWITCH, TypeAdapter(tuple[LoggedSwitch, ...]), {"reason": "because"}),
-    LoggedStatus: (STATUS, TypeAdapter(tuple[LoggedStatus, ...]), {"reason": "because"}),
-    LoggedTable: (TABLE, TypeAdapter(tuple[LoggedTable, ...]), {}),
+
+class _Log(NamedTuple):
+    name: str
+    adapter: TypeAdapter[Any]
+    sentence_fields: Mapping[str, str]
+    """For each field with a reason, the field that has it as a sentence. Earlier releases logged only the sentence."""
+
+
+_LOGS: Mapping[type[Logged], _Log] = {
+    LoggedAlert: _Log(ALERT, TypeAdapter(tuple[LoggedAlert, ...]), {"title_reason": "title", "reason": "body"}),
+    LoggedDelivery: _Log(DELIVERY, TypeAdapter(tuple[LoggedDelivery, ...]), {}),
+    LoggedSwitch: _Log(SWITCH, TypeAdapter(tuple[LoggedSwitch, ...]), {"reason": "because"}),
+    LoggedStatus: _Log(STATUS, TypeAdapter(tuple[LoggedStatus, ...]), {"reason": "because"}),
+    LoggedTable: _Log(TABLE, TypeAdapter(tuple[LoggedTable, ...]), {}),
 }
-"""The log with these entries, what reads them, and their reasons with the fields that have the same as a sentence:
-entries of earlier releases have only the sentences."""
 
 
-async def read_log(node: Node, entry: type[T], **wanted: Any) -> tuple[T, ...]:
-    """The entries of this type, newest first; `wanted` says which, see `Store.read_log`."""
-    log, reader, sentences = _LOGS[entry]
-    rows = []
-    for one in await node.store.read_log(log, **wanted):
-        reasons = {name: read_reason(one.body.get(name), one.body[sentence]) for name, sentence in sentences.items()}
-        if not_sent := one.body.get("not_sent"):
-            reasons["not_sent"] = read_reason(not_sent, not_sent["code"])
-        rows.append({**one.body, **reasons, "number": one.number, "at": one.at, "kind": one.kind, "key": one.key})
-    found: tuple[T, ...] = reader.validate_python(rows)
-    return found
+async def read_log(node: Node, entry_type: type[T], **filters: Any) -> tuple[T, ...]:
+    """The entries of this type, newest first. The `filters` are those of `Store.read_log`."""
+    log = _LOGS[entry_type]
+    stored_entries = await node.store.read_log(log.name, **filters)
+    entries: tuple[T, ...] = log.adapter.validate_python([_fields(log, entry) for entry in stored_entries])
+    return entries
 
 
-async def read_moments(node: Node, *, first: str | None, limit: int, **wanted: Any) -> tuple[LoggedMoment, ...]:
+def _fields(log: _Log, entry: LogEntry) -> dict[str, Any]:
+    fields = {**entry.body, "number": entry.number, "at": entry.at, "kind": entry.kind, "key": entry.key}
+    for reason_field, sentence_field in log.sentence_fields.items():
+        fields[reason_field] = read_reason(entry.body.get(reason_field), entry.body[sentence_field])
+    if not_sent := entry.body.get("not_sent"):
+        fields["not_sent"] = read_reason(not_sent, not_sent["code"])
+    return fields
+
+
+async def read_moments(node: Node, *, first: str | None, limit: int, **filters: Any) -> tuple[LoggedMoment, ...]:
     """The changed answers by time, newest first. Access domains with the text `first` in their name are listed first.
 
-    What earlier releases logged has no such entries, so these are made from the single changes.
+    Earlier releases logged no moments, so theirs are made from the single changes.
     """
     store = node.store
-    found = list(await store.read_log(MOMENT, limit=limit, **wanted))
-    earlier: dict[str, Any] = wanted | ({"until": math.nextafter(found[-1].at, 0)} if found else {})
-    while len(found) < limit and (last := await store.read_log(SWITCH, limit=1, **earlier)):
-        at = last[0].at
-        earlier["until"] = math.nextafter(at, 0)
-        if not await store.read_log(MOMENT, since=at, until=at, limit=1):  # otherwise it was on the previous page
-            entries = await store.read_log(SWITCH, since=at, until=at, limit=MAX_CHANGES)
-            found.append(replace(await asyncio.to_thread(_summed_up, entries), number=entries[-1].number))
-    return await asyncio.to_thread(lambda: tuple(_moment(one, (first or "").casefold()) for one in found))
+    moments = list(await store.read_log(MOMENT, limit=limit, **filters))
+    if moments:
+        filters["until"] = _just_before(moments[-1].at)
+    while len(moments) < limit:
+        latest_switches = await store.read_log(SWITCH, limit=1, **filters)
+        if not latest_switches:
+            break
+        at = latest_switches[0].at
+        filters["until"] = _just_before(at)
+        if await store.read_log(MOMENT, since=at, until=at, limit=1):
+            continue  # it was on the previous page
+        switches = await store.read_log(SWITCH, since=at, until=at, limit=MAX_CHANGES)
+        moment = await asyncio.to_thread(_moment_of_switches, switches)
+        moments.append(replace(moment, number=switches[-1].number))
+    preferred_text = (first or "").casefold()
+    return await asyncio.to_thread(lambda: tuple(_logged_moment(moment, preferred_text) for moment in moments))
 
 
-def _summed_up(switches: Sequence[LogEntry]) -> LogEntry:
+def _just_before(at: float) -> float:
+    return math.nextafter(at, 0)
+
+
+def _moment_of_switches(switches: Sequence[LogEntry]) -> LogEntry:
     def change(key: str, body: Mapping[str, Any]) -> AnswerChange:
         reason = read_reason(body.get("reason"), body["because"])
         return AnswerChange(key, body["line"], tuple(body["before"]), tuple(body["after"]), body["because"], reason)
 
-    return moment_entry(switches[0].at, [change(one.key, one.body) for one in switches])
+    return moment_entry(switches[0].at, [change(switch.key, switch.body) for switch in switches])
 
 
-def _moment(entry: LogEntry, first: str) -> LoggedMoment:
-    def changed(group: Mapping[str, Any]) -> ChangedAnswers:
-        names = group["access_domains"]
-        reason = read_reason(group["reason"], group["because"])
-        listed = sorted(names, key=lambda name: first not in name) if first else names
-        answers = group["line"], tuple(group["before"]), tuple(group["after"])
-        return ChangedAnswers(*answers, group["because"], reason, len(names), tuple(listed[:most]))
-
+def _logged_moment(entry: LogEntry, preferred_text: str) -> LoggedMoment:
     body = entry.body
-    most = MAX_NAMES // len(body["changes"])
-    counted = body["count"], body["is_complete"], tuple(map(changed, body["changes"])), body["left_out"]
-    return LoggedMoment(entry.number, entry.at, entry.kind, entry.key, *counted)
+    max_names = MAX_NAMES_PER_MOMENT // len(body["changes"])
+    changes = tuple(_changed_answers(group, preferred_text, max_names) for group in body["changes"])
+    return LoggedMoment(
+        entry.number, entry.at, entry.kind, entry.key, body["count"], body["is_complete"], changes, body["left_out"]
+    )
 
 
-async def history(node: Node, *, reader: Role, changes: int | None = None, **wanted: Any) -> tuple[HistoryEntry, ...]:
-    """The last writes, newest first; `wanted` says which, see `Store.history`.
+def _changed_answers(group: Mapping[str, Any], preferred_text: str, max_names: int) -> ChangedAnswers:
+    names = group["access_domains"]
+    if preferred_text:
+        names = sorted(names, key=lambda name: preferred_text not in name)
+    before = tuple(group["before"])
+    after = tuple(group["after"])
+    reason = read_reason(group["reason"], group["because"])
+    return ChangedAnswers(group["line"], before, after, group["because"], reason, len(names), tuple(names[:max_names]))
 
-    The contents of tokens, of internal documents and of documents that the `reader` may not read are left out, and
-    secrets that it may not read are hidden. With `changes` only the first so many of each write, and of these only the
+
+async def history(node: Node, *, reader: Role, changes: int | None = None, **filters: Any) -> tuple[HistoryEntry, ...]:
+    """The last writes, newest first. The `filters` are those of `Store.history`.
+
+    The contents of tokens, of internal objects and of objects that the `reader` may not read are left out, and secrets
+    that it may not read are hidden. With `changes`, each write has at most that many changes, and these have only the
     fields that differ.
     """
-    found = await node.store.history(changes=changes, **wanted)
 
-    def entry(one: Write) -> HistoryEntry:
-        shown: Iterable[RecordedChange] = (_change(change, reader) for change in one.changes)
-        shown = shown if changes is None else map(_shortened, shown)
-        return HistoryEntry(one.revision, one.at, one.by, one.why, tuple(shown), one.left_out)
+    def history_entry(write: Write) -> HistoryEntry:
+        visible_changes = [_visible_change(change, reader) for change in write.changes]
+        if changes is not None:
+            visible_changes = [_without_equal_fields(change) for change in visible_changes]
+        return HistoryEntry(write.revision, write.at, write.by, write.why, tuple(visible_changes), write.left_out)
 
-    return tuple(map(entry, found))
+    writes = await node.store.history(changes=changes, **filters)
+    return tuple(map(history_entry, writes))
 
 
-def _shortened(change: RecordedChange) -> RecordedChange:
-    """The change without the fields that are the same before and after. Required ones stay, so that the documents are
-    valid, and the defaults of missing fields are known."""
-    before = change.before
-    after = change.after
-    if before is None or after is None:
+def _without_equal_fields(change: RecordedChange) -> RecordedChange:
+    """Required fields stay, so that the objects are valid, and the defaults of missing fields are known."""
+    if change.before is None or change.after is None:
         return change
-    kept = {name for name in {**before, **after} if before.get(name) != after.get(name)}
+    all_names = change.before.keys() | change.after.keys()
+    shown_names = {name for name in all_names if change.before.get(name) != change.after.get(name)}
     if model := KINDS.get(change.kind):
-        kept |= {name for name, field in model.model_fields.items() if field.is_required()}
-    bodies = ({name: value for name, value in body.items() if name in kept} for body in (before, after))
-    return RecordedChange(change.kind, change.key, *bodies)
-
-
-def _change(change: StoredChange, reader: Role) -> RecordedChange:
-    before, after = (None if body is None else fields_of(body) for body in (change.before, change.after))
-    if change.kind not in SECTION_OF or reader not in readers(change.kind):
-        before, after = (None if body is None else {} for body in (before, after))
-    elif not reads_secrets(reader, change.kind):
-        before, after = (body and body_without_secrets(change.kind, body) for body in (before, after))
+        shown_names |= {name for name, field in model.model_fields.items() if field.is_required()}
+    before = {name: value for name, value in change.before.items() if name in shown_names}
+    after = {name: value for name, value in change.after.items() if name in shown_names}
     return RecordedChange(change.kind, change.key, before, after)
+
+
+def _visible_change(change: StoredChange, reader: Role) -> RecordedChange:
+    before = _visible_body(change.kind, change.before, reader)
+    after = _visible_body(change.kind, change.after, reader)
+    return RecordedChange(change.kind, change.key, before, after)
+
+
+def _visible_body(kind: str, body: Body | None, reader: Role) -> Body | None:
+    if body is None:
+        return None
+    if kind not in SECTION_OF or reader not in readers(kind):
+        return {}
+    fields = fields_of(body)
+    return fields if reads_secrets(reader, kind) else body_without_secrets(kind, fields)

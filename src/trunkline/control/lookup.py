@@ -1,8 +1,8 @@
-"""Finds the document or line that an operator means, by its key or another common name, the documents that refer to a
-document, and those that it uses."""
+"""Finds the object or line that an operator means by a common name, and follows references between objects."""
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from difflib import get_close_matches
 from typing import TypeVar
@@ -29,46 +29,50 @@ def read_parameter(name: str, read: Callable[[str], T], text: str) -> T:
 
 
 def find_key(config: Config, kind: str, text: str) -> str:
-    """The key of a document: a domain name in any spelling, an access domain without its type, an address by its
+    """The key of an object: a domain name in any spelling, an access domain without its type, an address by its
     endpoint. If nothing matches, the text itself; raises DocumentError if several match."""
     if (kind, text) in config.documents:
         return text
     try:
-        found = list(_keys(config, kind, text))
+        matches = _matching_keys(config, kind, text)
     except ValueError:  # not a valid domain name
         return text
-    if len(found) > 1:
-        raise DocumentError([Problem(f"{kind} {text}", "", Reason("ambiguous", given=text, names=tuple(found)))])
-    return found[0] if found else text
+    if len(matches) > 1:
+        raise DocumentError([Problem(f"{kind} {text}", "", Reason("ambiguous", given=text, names=tuple(matches)))])
+    return matches[0] if matches else text
 
 
-def _keys(config: Config, kind: str, text: str) -> Iterator[str]:
+def _matching_keys(config: Config, kind: str, text: str) -> list[str]:
     match kind:
         case "zone":
-            yield from (key for key in [normalize_name(text)] if key in config.zones)
+            name = normalize_name(text)
+            return [name] if name in config.zones else []
         case "access_domain":
-            name, _, type_ = text.rpartition("/")
-            with_type = type_.upper() in ANSWERS_WITH
-            types = [type_.upper()] if with_type else [*ANSWERS_WITH]
-            keys = (f"{normalize_name(name if with_type else text)}/{one}" for one in types)
-            yield from (key for key in keys if key in config.access_domains)
+            return [key for key in _possible_domain_keys(text) if key in config.access_domains]
         case "address":
             endpoint = normalize_endpoint(text)
-            yield from (name for name, one in config.addresses.items() if one.endpoint == endpoint)
+            return [name for name, address in config.addresses.items() if address.endpoint == endpoint]
+    return []
+
+
+def _possible_domain_keys(text: str) -> list[str]:
+    name, _, suffix = text.rpartition("/")
+    if suffix.upper() in ANSWERS_WITH:
+        return [f"{normalize_name(name)}/{suffix.upper()}"]
+    return [f"{normalize_name(text)}/{record_type}" for record_type in ANSWERS_WITH]
 
 
 def find_line_code(config: Config, text: str) -> str | None:
     """The code of a line, from its code or name, or the title of a custom line; None if there is none."""
-    if text in config.lines or text in published_codes():
-        return text
-    if (code := canonical(text)) in config.lines or code in published_codes():
-        return code
+    for code in (text, canonical(text)):
+        if code in config.lines or code in published_codes():
+            return code
     titles = {line.title.casefold(): code for code, line in config.lines.items() if line.title}
     return titles.get(text.strip().casefold())
 
 
 def line_code(config: Config, text: str) -> str:
-    """The same; raises NotFound with the most similar line."""
+    """The code of a line, from its code, name or title. Raises NotFound, which suggests the most similar line."""
     if code := find_line_code(config, text):
         return code
     raise NotFound(Reason("line_not_found", name=text, close=nearest_line(config, text)))
@@ -76,73 +80,86 @@ def line_code(config: Config, text: str) -> str:
 
 def nearest_line(config: Config, text: str) -> str | None:
     """The code of the line with the most similar code or name."""
-    names = {code: code for code in (*config.lines, *published_codes())}
-    names |= {name: line.code for line in catalogue().values() for name in (line.name, line.zh)}
-    close = get_close_matches(text, names, n=1)
-    return names[close[0]] if close else None
+    code_by_name = {code: code for code in (*config.lines, *published_codes())}
+    code_by_name |= {name: line.code for line in catalogue().values() for name in (line.name, line.zh)}
+    similar_names = get_close_matches(text, code_by_name, n=1)
+    return code_by_name[similar_names[0]] if similar_names else None
 
 
-def references(config: Config, kind: str, key: str) -> References:
-    """All documents that depend on this one; raises NotFound if it does not exist."""
-    if (kind, key) not in config.documents:
-        raise NotFound(Reason("not_found", kind=kind, name=key))
-    found = _reached([(kind, key)], lambda present: sorted(_direct_referrers(config, *present)))
-    referrers = (Referrer(*one, "" if by == (kind, key) else " ".join(by)) for one, by in found.items() if by)
-    return References(kind, key, tuple(referrers))
+def references(config: Config, kind: str, name: str) -> References:
+    """All objects that depend on this one; raises NotFound if it does not exist."""
+    start = kind, name
+    if start not in config.documents:
+        raise NotFound(Reason("not_found", kind=kind, name=name))
+    reached_from = _walk([start], lambda key: sorted(_direct_referrers(config, *key)))
+    referrers = []
+    for key, previous in reached_from.items():
+        if previous is not None:
+            through = "" if previous == start else " ".join(previous)
+            referrers.append(Referrer(*key, through))
+    return References(kind, name, tuple(referrers))
 
 
-def dependencies(config: Config, wanted: Iterable[Key]) -> list[Key]:
-    """Those of these documents that exist, then everything that they use, directly or not, and the overrides of
-    addresses."""
-    exists = config.documents.__contains__
-    return [*_reached(filter(exists, wanted), lambda present: filter(exists, _used(config, *present)))]
+def dependencies(config: Config, keys: Iterable[Key]) -> list[Key]:
+    """The objects with these keys, then everything that they use, directly or not, and the overrides of addresses.
+    Objects that do not exist are left out."""
+
+    def existing(keys: Iterable[Key]) -> list[Key]:
+        return [key for key in keys if key in config.documents]
+
+    return list(_walk(existing(keys), lambda key: existing(_used_objects(config, key))))
 
 
-def _reached(first: Iterable[Key], following: Callable[[Key], Iterable[Key]]) -> dict[Key, Key | None]:
-    """These documents, those that follow them directly, and so on; each with the one that it was reached from."""
-    found: dict[Key, Key | None] = dict.fromkeys(first)
-    waiting = [*found]
-    for present in waiting:  # grows during the loop
-        for one in following(present):
-            if one not in found:
-                found[one] = present
-                waiting.append(one)
-    return found
+def _walk(starts: Iterable[Key], neighbours: Callable[[Key], Iterable[Key]]) -> dict[Key, Key | None]:
+    """All objects that a breadth-first search reaches, each with the object that it was reached from."""
+    reached_from: dict[Key, Key | None] = dict.fromkeys(starts)
+    queue = deque(reached_from)
+    while queue:
+        key = queue.popleft()
+        for neighbour in neighbours(key):
+            if neighbour not in reached_from:
+                reached_from[neighbour] = key
+                queue.append(neighbour)
+    return reached_from
 
 
-def _direct_referrers(config: Config, kind: str, key: str) -> Iterator[Key]:
-    """The documents with a direct reference to this one."""
+def _direct_referrers(config: Config, kind: str, name: str) -> Iterator[Key]:
+    """The objects with a direct reference to this one."""
+    domains = config.access_domains.values()
     match kind:
         case "monitor" | "pool":
-            yield from config.referrers(kind, key)
+            yield from config.referrers(kind, name)
         case "address":
-            yield from config.referrers(kind, key)
-            yield from (("override", name) for name in config.overrides if name == key)
+            yield from config.referrers(kind, name)
+            if name in config.overrides:
+                yield "override", name
         case "zone":
-            domains = config.access_domains.values()
-            yield from (("access_domain", one.key) for one in domains if config.zone_of(one.name) is config.zones[key])
+            zone = config.zones[name]
+            yield from (("access_domain", domain.key) for domain in domains if config.zone_of(domain.name) is zone)
         case "line":
-            yield from _on_line(config, canonical(key))
+            yield from _users_of_line(config, canonical(name))
         case "place":
-            yield from (("monitor", one.name) for one in config.monitors.values() if key in one.places)
+            yield from (("monitor", monitor.name) for monitor in config.monitors.values() if name in monitor.places)
         case "contact_group":
-            domains = config.access_domains.values()
-            yield from (("access_domain", one.key) for one in domains if key in one.alert_groups)
-            yield from (("settings", config.settings.key) for _ in [0] if key in config.settings.alert_groups)
+            yield from (("access_domain", domain.key) for domain in domains if name in domain.alert_groups)
+            if name in config.settings.alert_groups:
+                yield "settings", config.settings.key
 
 
-def _on_line(config: Config, line: str) -> Iterator[Key]:
+def _users_of_line(config: Config, line: str) -> Iterator[Key]:
     for pool in config.pools.values():
         if any(line in map(canonical, ref.lines) for ref in pool.addresses):
             yield "pool", pool.name
     for domain in config.access_domains.values():
         if any(line in map(canonical, ref.lines) for ref in domain.pools):
             yield "access_domain", domain.key
-    yield from (("place", one.name) for one in config.location_documents.values() if line in map(canonical, one.lines))
+    for location in config.location_documents.values():
+        if line in map(canonical, location.lines):
+            yield "place", location.name
 
 
-def _used(config: Config, kind: str, key: str) -> Iterator[Key]:
-    document = config.documents[kind, key]
+def _used_objects(config: Config, key: Key) -> Iterator[Key]:
+    document = config.documents[key]
     if isinstance(document, AccessDomain):
         yield from (("pool", ref.pool) for ref in document.pools)
     elif isinstance(document, Pool):

@@ -1,6 +1,6 @@
 """The current status of single monitors, addresses, pools and access domains.
 
-It describes the documents that answers are based on, so most functions raise NotReady before there are any.
+It describes the configuration that answers are based on, so most functions raise NotReady before there are answers.
 """
 
 from __future__ import annotations
@@ -8,6 +8,7 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Set
+from dataclasses import replace
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config, Key
@@ -36,27 +37,27 @@ from trunkline.results.status import (
 )
 from trunkline.steering.choose import active_member
 
-REFERRERS = 3
+MAX_NAMED_REFERRERS = 3
 """Direct references that a status names."""
 
-_REASON = Reason("not_checked")
-"""Monitors are sorted and filtered by their health alone."""
+_PLACEHOLDER_REASON = Reason("not_checked")
+"""Monitors are sorted and filtered by their health alone, so their statuses need no real reason."""
 
 
 def monitor(node: Node, name: str) -> MonitorStatus:
     """A monitor with the results of its checks."""
     config = node.published.compiled.config
-    one = config.monitors[name]
-    results = _results(node, config, name)
+    document = config.monitors[name]
+    states = _count_states(node, config, name)
     return MonitorStatus(
         name=name,
-        protocol=one.protocol,
-        port=getattr(one, "port", None),
-        interval=one.interval,
-        health=str(_health(results)),
-        checks=results.total(),
-        succeeding=results[TaskState.OK],
-        failing=results[TaskState.ALERT],
+        protocol=document.protocol,
+        port=getattr(document, "port", None),
+        interval=document.interval,
+        health=str(_health(states)),
+        checks=states.total(),
+        succeeding=states[TaskState.OK],
+        failing=states[TaskState.ALERT],
         referrers=direct_referrers(config, "monitor", name),
     )
 
@@ -66,20 +67,20 @@ def address(node: Node, name: str) -> AddressStatus:
     published = node.published
     config = published.compiled.config
     status = published.dead_ends.addresses.get(name) or published.availability.addresses[name]
-    one = config.addresses[name]
-    held = _held(node, name)
-    reason = several([status.reason, held]) if held else status.reason
-    tasks = tuple(_task(node, task) for task in tasks_of(one, config))
+    document = config.addresses[name]
+    held_reason = _held_reason(node, name)
+    reason = several([status.reason, held_reason]) if held_reason else status.reason
+    tasks = tuple(_task(node, task) for task in tasks_of(document, config))
     return AddressStatus(
         name=name,
-        endpoint=one.endpoint,
-        enabled=one.enabled,
+        endpoint=document.endpoint,
+        enabled=document.enabled,
         health=str(status.health),
         available=status.available,
         because=str(reason),
         reason=reason,
         tasks=tasks,
-        held=held is not None,
+        held=held_reason is not None,
         override=override(published, name),
         referrers=direct_referrers(config, "address", name),
         lines=_lines(status),
@@ -92,18 +93,18 @@ def pool(node: Node, name: str) -> PoolStatus:
     published = node.published
     config = published.compiled.config
     status = published.dead_ends.pools.get(name) or published.availability.pools[name]
-    one = config.pools[name]
+    document = config.pools[name]
     return PoolStatus(
         name=name,
-        type=one.type,
-        enabled=one.enabled,
-        policy=one.policy,
+        type=document.type,
+        enabled=document.enabled,
+        policy=document.policy,
         health=str(status.health),
         available=status.available,
         because=status.because,
         reason=status.reason,
-        addresses=tuple(ref.address for ref in one.addresses),
-        on_duty=active_member(one, config),
+        addresses=tuple(ref.address for ref in document.addresses),
+        on_duty=active_member(document, config),
         referrers=direct_referrers(config, "pool", name),
         lines=_lines(status),
     )
@@ -129,12 +130,11 @@ def access_domain(node: Node, key: str) -> DomainStatus:
     config = published.compiled.config
     domain = config.access_domains[key]
     status = published.domain_statuses[key]
-    answers = dict.fromkeys(
-        LineStatus(
-            view[0] if view else "any", choice.answers, choice.rule, choice.rule_name, str(choice.reason), choice.reason
-        )
-        for view, choice in published.compiled.choices.get(key, {}).items()
-    )
+    answers: dict[LineStatus, None] = {}  # several views can give the same row
+    for view, choice in published.compiled.choices.get(key, {}).items():
+        line = view[0] if view else "any"
+        row = LineStatus(line, choice.answers, choice.rule, choice.rule_name, str(choice.reason), choice.reason)
+        answers[row] = None
     return DomainStatus(
         name=domain.name,
         type=domain.type,
@@ -152,21 +152,21 @@ def access_domain(node: Node, key: str) -> DomainStatus:
     )
 
 
-def changed_statuses(node: Node, among: Set[Key], most: int) -> ChangedStatuses | None:
-    """The status of these documents, as far as they exist, in order of key; None if there are more than `most`.
+def changed_statuses(node: Node, changed_keys: Set[Key], max_rows: int) -> ChangedStatuses | None:
+    """The status of these objects, as far as they exist, in order of key; None if there are more than `max_rows`.
 
     Addresses with overrides are always included: whether access domains still answer with them depends on other
     addresses.
     """
     config = node.published.compiled.config
     overridden = {(Address.kind, name) for name in config.overrides}
-    there = sorted((among | overridden) & config.documents.keys())
-    if len(there) > most:
+    keys = sorted((changed_keys | overridden) & config.documents.keys())
+    if len(keys) > max_rows:
         return None
     return ChangedStatuses(
-        addresses=tuple(address(node, key) for kind, key in there if kind == Address.kind),
-        pools=tuple(pool(node, key) for kind, key in there if kind == Pool.kind),
-        access_domains=tuple(access_domain(node, key) for kind, key in there if kind == AccessDomain.kind),
+        addresses=tuple(address(node, name) for kind, name in keys if kind == Address.kind),
+        pools=tuple(pool(node, name) for kind, name in keys if kind == Pool.kind),
+        access_domains=tuple(access_domain(node, name) for kind, name in keys if kind == AccessDomain.kind),
     )
 
 
@@ -182,15 +182,14 @@ STATUSES: Mapping[str, tuple[type, Callable[[Node, str], object]]] = {
 def monitor_statuses(node: Node) -> Mapping[str, Status]:
     """The health of every monitor. Thread-safe."""
     config = node.published.compiled.config
-    by_health = {one: Status(one, True, _REASON) for one in Health}
-    by_health[Health.EXCEPTIONAL] = Status(Health.EXCEPTIONAL, False, _REASON)
-    return {name: by_health[_health(_results(node, config, name))] for name in config.monitors}
+    by_health = {health: Status(health, health is not Health.EXCEPTIONAL, _PLACEHOLDER_REASON) for health in Health}
+    return {name: by_health[_health(_count_states(node, config, name))] for name in config.monitors}
 
 
 def direct_referrers(config: Config, kind: str, key: str) -> DirectReferrers:
-    """The documents that refer directly to a monitor, an address or a pool."""
-    found = tuple(name for _, name in config.referrers(kind, key))
-    return DirectReferrers(len(found), found[:REFERRERS])
+    """The objects that refer directly to a monitor, an address or a pool."""
+    names = tuple(name for _, name in config.referrers(kind, key))
+    return DirectReferrers(len(names), names[:MAX_NAMED_REFERRERS])
 
 
 def override(published: EngineState, name: str) -> OverrideStatus | None:
@@ -199,17 +198,18 @@ def override(published: EngineState, name: str) -> OverrideStatus | None:
     A drained address can be shut down when the largest TTL of the access domains that use it has passed.
     """
     config = published.compiled.config
-    found = config.overrides.get(name)
-    if found is None:
+    document = config.overrides.get(name)
+    if document is None:
         return None
-    fields = (found.state, found.reason, found.by, found.since, found.expires)
-    if found.state == "up":
-        return OverrideStatus(*fields)
-    keys = sorted(key for kind, key in config.dependents([("address", name)]) if kind == "access_domain")
-    still = tuple(key for key in keys if name in _answered_with(published, key))
-    longest = max((config.access_domains[key].ttl for key in keys), default=0)
-    gone = found.since + longest if found.state == "drain" and not still else None
-    return OverrideStatus(*fields, still_answered=still, drained_at=gone)
+    status = OverrideStatus(document.state, document.reason, document.by, document.since, document.expires)
+    if document.state == "up":
+        return status
+    domain_keys = sorted(key for kind, key in config.dependents([("address", name)]) if kind == "access_domain")
+    still_answered = tuple(key for key in domain_keys if name in _answered_with(published, key))
+    if still_answered or document.state != "drain":
+        return replace(status, still_answered=still_answered)
+    longest_ttl = max((config.access_domains[key].ttl for key in domain_keys), default=0)
+    return replace(status, drained_at=document.since + longest_ttl)
 
 
 def _answered_with(published: EngineState, key: str) -> Iterator[str]:
@@ -220,17 +220,18 @@ def _answered_with(published: EngineState, key: str) -> Iterator[str]:
 
 def _lines(status: Status) -> tuple[LineHealth, ...]:
     return tuple(
-        LineHealth(line, str(one.health), one.available, one.because, one.reason) for line, one in status.lines
+        LineHealth(line, str(on_line.health), on_line.available, on_line.because, on_line.reason)
+        for line, on_line in status.lines
     )
 
 
-def _held(node: Node, name: str) -> Reason | None:
+def _held_reason(node: Node, name: str) -> Reason | None:
     """What the checks of an address find now, if the brake keeps its earlier status in answers; otherwise None."""
     held = node.publisher.held
-    judged = node.publisher.current.addresses.get(name)
-    if held is None or judged is None or name not in held.statuses:
+    checked = node.publisher.current.addresses.get(name)
+    if held is None or checked is None or name not in held.statuses:
         return None
-    return Reason("held_failing" if judged.health is Health.EXCEPTIONAL else "held_passing", cause=judged.reason)
+    return Reason("held_failing" if checked.health is Health.EXCEPTIONAL else "held_passing", cause=checked.reason)
 
 
 def _task(node: Node, task: Task) -> TaskStatus:
@@ -240,24 +241,25 @@ def _task(node: Node, task: Task) -> TaskStatus:
         LocationReport(report.place, str(report.state), report.detail, report.reason, report.since or None, counts)
         for report, counts in node.health.reports_on(task, now)
     )
-    since = max((one.since for one in reports if one.since), default=None)
+    since = max((report.since for report in reports if report.since), default=None)
     return TaskStatus(
         task.monitor, task.port, str(verdict.state), verdict.detail, verdict.reason, since, verdict.stale, reports
     )
 
 
-def _results(node: Node, config: Config, name: str) -> Counter[TaskState]:
+def _count_states(node: Node, config: Config, monitor_name: str) -> Counter[TaskState]:
+    """How many checks of a monitor are in each state."""
     verdicts = node.health.verdicts
-    one = config.monitors[name]
+    document = config.monitors[monitor_name]
     return Counter(
-        verdicts.get(Task(address, name, one.port_for(ref.port)), UNKNOWN).state
-        for address in config.addresses_of_monitor.get(name, ())
+        verdicts.get(Task(address, monitor_name, document.port_for(ref.port)), UNKNOWN).state
+        for address in config.addresses_of_monitor.get(monitor_name, ())
         for ref in config.addresses[address].monitors
-        if ref.monitor == name
+        if ref.monitor == monitor_name
     )
 
 
-def _health(results: Mapping[TaskState, int]) -> Health:
-    if results[TaskState.ALERT]:
-        return Health.OK_ALERT if results[TaskState.OK] else Health.EXCEPTIONAL
-    return Health.OK if results[TaskState.OK] else Health.OK_NO_MONITOR
+def _health(states: Mapping[TaskState, int]) -> Health:
+    if states[TaskState.ALERT]:
+        return Health.OK_ALERT if states[TaskState.OK] else Health.EXCEPTIONAL
+    return Health.OK if states[TaskState.OK] else Health.OK_NO_MONITOR

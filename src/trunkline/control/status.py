@@ -1,7 +1,6 @@
-"""The current status of the node and its zones, the number of objects by status, and incidents: what is wrong now, by
-cause.
+"""The current status of the node and its zones, the number of objects by status, and incidents.
 
-It describes the documents that answers are based on, so most functions raise NotReady before there are any.
+It describes the configuration that answers are based on, so most functions raise NotReady before there are answers.
 """
 
 from __future__ import annotations
@@ -40,10 +39,15 @@ from trunkline.results.status import (
 from trunkline.runtime.memory import Latest
 from trunkline.snapshot.incidents import find_incidents
 
+_NO_ADDRESSES: Collection[str] = frozenset()
+
+_UNHEALTHY_WORST_FIRST = Health.EXCEPTIONAL, Health.OK_ALERT
+
 
 def node_status(node: Node) -> NodeStatus:
     """Whether the node is ready, and what it answers from."""
     held = node.publisher.held
+    xdp_interfaces = [state for state in node.engine.xdp_states() if state.queues]
     return NodeStatus(
         ready=node.ready,
         because=node.because,
@@ -51,18 +55,20 @@ def node_status(node: Node) -> NodeStatus:
         stale=node.stale,
         revision=node.publisher.compiled.config.revision,
         line_table=node.line_tables.current.table.version,
-        documents=_counts(node),
+        documents=_count_objects(node),
         dns=tuple(join_host_port(host, port) for host, port in node.dns),
         held=str(held.reason) if held else "",
         held_reason=held.reason if held else None,
         problems=problems(node),
-        dns_xdp=tuple(XdpStatus(one.interface, one.mode, one.queues) for one in node.engine.xdp_states() if one.queues),
+        dns_xdp=tuple(XdpStatus(state.interface, state.mode, state.queues) for state in xdp_interfaces),
     )
 
 
 def problems(node: Node) -> tuple[ProblemStatus, ...]:
     """What does not work now, the oldest problem first."""
-    return tuple(ProblemStatus(one.code, one.message, one.reason, one.since) for one in node.problems.present)
+    return tuple(
+        ProblemStatus(problem.code, problem.message, problem.reason, problem.since) for problem in node.problems.present
+    )
 
 
 def brake_status(node: Node) -> BrakeStatus:
@@ -77,13 +83,16 @@ def brake_status(node: Node) -> BrakeStatus:
 
 
 def summary(node: Node) -> Summary:
-    """Counts of the newest documents, and of the status of those that the node answers with."""
+    """Counts the objects of the newest configuration, and the statuses of the configuration that is answered from."""
     config = node.config
-    everywhere = {node.place, *config.locations}
-    runs = {name: sum(runs_at(one, place) for place in everywhere) for name, one in config.monitors.items()}
-    tasks = [task for one in config.addresses.values() for task in tasks_of(one, config)]
-    probe_tasks = sum(runs[task.monitor] for task in tasks)
-    return Summary(config.revision, _counts(node), len(tasks), probe_tasks, status_counts(node))
+    locations = {node.place, *config.locations}
+    location_counts = {
+        name: len([location for location in locations if runs_at(monitor, location)])
+        for name, monitor in config.monitors.items()
+    }
+    tasks = [task for address in config.addresses.values() for task in tasks_of(address, config)]
+    probe_tasks = sum(location_counts[task.monitor] for task in tasks)
+    return Summary(config.revision, _count_objects(node), len(tasks), probe_tasks, status_counts(node))
 
 
 def statuses(node: Node, kind: str) -> Mapping[str, Status]:
@@ -99,17 +108,16 @@ def statuses(node: Node, kind: str) -> Mapping[str, Status]:
     return published.domain_statuses
 
 
-def by_severity(found: Mapping[str, Status]) -> list[str]:
-    """First those that are down, then those that are degraded, then the others; otherwise in the given order."""
+def by_severity(status_by_key: Mapping[str, Status]) -> list[str]:
+    """The keys of objects that are down, then of degraded ones, then of the others; otherwise in the given order."""
 
     def rank(key: str) -> int:
-        status = found[key]
-        return _WORST.index(status.health) if status.health in _WORST and not status.is_disabled else len(_WORST)
+        status = status_by_key[key]
+        if status.is_disabled or status.health not in _UNHEALTHY_WORST_FIRST:
+            return len(_UNHEALTHY_WORST_FIRST)
+        return _UNHEALTHY_WORST_FIRST.index(status.health)
 
-    return sorted(found, key=rank)
-
-
-_WORST = Health.EXCEPTIONAL, Health.OK_ALERT
+    return sorted(status_by_key, key=rank)
 
 
 def status_counts(node: Node) -> dict[str, StatusCount]:
@@ -122,24 +130,26 @@ def status_counts(node: Node) -> dict[str, StatusCount]:
     addresses = published.availability.addresses
     pools = published.availability.pools
     return {
-        SECTION_OF[Address.kind]: _status_count((one, 1) for one in addresses.values()),
-        SECTION_OF[Pool.kind]: _status_count((one, 1) for one in pools.values()),
+        SECTION_OF[Address.kind]: _status_count((status, 1) for status in addresses.values()),
+        SECTION_OF[Pool.kind]: _status_count((status, 1) for status in pools.values()),
         SECTION_OF[AccessDomain.kind]: _status_count(published.domain_statuses.counted()),
     }
 
 
-def _status_count(found: Iterable[tuple[Status, int]]) -> StatusCount:
-    """For statuses with the numbers of documents that have them."""
+def _status_count(object_counts: Iterable[tuple[Status, int]]) -> StatusCount:
+    """Adds up statuses, each given with the number of objects that have it."""
     total = enabled = available = 0
-    for status, count in found:
+    for status, count in object_counts:
         total += count
-        if not status.is_disabled:
-            enabled += count
-            available += count if status.available else 0
+        if status.is_disabled:
+            continue
+        enabled += count
+        if status.available:
+            available += count
     return StatusCount(total, enabled, available)
 
 
-def _counts(node: Node) -> dict[str, int]:
+def _count_objects(node: Node) -> dict[str, int]:
     return {section: node.config.count(kind) for kind, section in SECTION_OF.items()}
 
 
@@ -154,7 +164,8 @@ def zone_status(
 
 def domains_by_zone(config: Config) -> Mapping[str, int]:
     """Zone → number of its access domains."""
-    return Counter(map(zone_finder(config), (domain.name for domain in config.access_domains.values())))
+    zone_name_of = zone_finder(config)
+    return Counter(zone_name_of(domain.name) for domain in config.access_domains.values())
 
 
 def zone_finder(config: Config) -> Callable[[str], str]:
@@ -162,11 +173,17 @@ def zone_finder(config: Config) -> Callable[[str], str]:
     zones = config.zones
 
     @cache
-    def zone_name(name: str) -> str:
+    def look_up(name: str) -> str:
         zone = config.zone_of(name)
         return zone.name if zone else ""
 
-    return lambda name: zone_name(name if name in zones or "\\" in name else name.partition(".")[2])
+    def zone_name_of(name: str) -> str:
+        if name in zones or "\\" in name:  # with an escape, the first dot may not end a label
+            return look_up(name)
+        _, _, parent = name.partition(".")
+        return look_up(parent)
+
+    return zone_name_of
 
 
 class IncidentReader:
@@ -174,18 +191,17 @@ class IncidentReader:
 
     def __init__(self) -> None:
         self._lock = asyncio.Lock()
-        self._found = Latest[tuple[Incident, ...]]()
+        self._latest = Latest[tuple[Incident, ...]]()
 
-    async def read(self, node: Node, most: int) -> Incidents:
-        """The worst incidents, at most so many. Raises NotReady before the first publication."""
+    async def read(self, node: Node, limit: int) -> Incidents:
+        """The worst incidents, at most `limit`. Raises NotReady before the first publication."""
         async with self._lock:
             held = node.publisher.held
-            basis = node.published, node.publisher.current, held.statuses if held else NONE_HELD
-            found = await asyncio.to_thread(self._found.of, basis, partial(_find, *basis))
-        return Incidents(len(found), tuple(replace(one, since=_since(node, one)) for one in found[:most]))
-
-
-NONE_HELD: Collection[str] = frozenset()
+            held_addresses = held.statuses if held else _NO_ADDRESSES
+            inputs = node.published, node.publisher.current, held_addresses
+            incidents = await asyncio.to_thread(self._latest.of, inputs, partial(_find, *inputs))
+        worst = tuple(replace(incident, since=_since(node, incident)) for incident in incidents[:limit])
+        return Incidents(len(incidents), worst)
 
 
 def _find(published: EngineState, current: Availability, held: Collection[str]) -> tuple[Incident, ...]:
@@ -205,4 +221,4 @@ def _since(node: Node, incident: Incident) -> float | None:
         return None
     now = time.time()
     reports = (report for task in tasks_of(address, config) for report, _ in node.health.reports_on(task, now))
-    return max((one.since for one in reports if one.state is TaskState.ALERT), default=None)
+    return max((report.since for report in reports if report.state is TaskState.ALERT), default=None)

@@ -13,56 +13,68 @@ from trunkline.results.traffic import Load, Loads
 from trunkline.snapshot.compile import Compiled, Compiler
 from trunkline.snapshot.traffic import divide
 
+ROUNDING_ERROR = 0.0015
+"""Queries per second by which two rounded rates can differ although the load is the same."""
+
 
 def present_loads(
     meter: QueryMeter, published: EngineState, addresses: Collection[str], pools: Collection[str]
 ) -> Loads:
-    """Of these addresses, of these pools and their addresses; without any, of all that get queries. Raises NotFound."""
+    """The load of these addresses, and of these pools and their addresses. If both are empty, the load of all that get
+    queries. Raises NotFound."""
+    config = published.compiled.config
     for kind, names in (("address", addresses), ("pool", pools)):
         for name in names:
-            if (kind, name) not in published.compiled.config.documents:
+            if (kind, name) not in config.documents:
                 raise NotFound(Reason("not_found", kind=kind, name=name))
     counted = meter.read()
-    config = published.compiled.config
-    now = divide(counted.counts, published.compiled, published.compiler.table)
+    queries = divide(counted.counts, published.compiled, published.compiler.table)
     if addresses or pools:
-        addresses = [*addresses, *(ref.address for pool in pools for ref in config.pools[pool].addresses)]
+        members = [ref.address for pool in pools for ref in config.pools[pool].addresses]
+        addresses = [*addresses, *members]
     else:
-        addresses = now.addresses
-        pools = now.pools
+        addresses = queries.addresses
+        pools = queries.pools
+    address_loads = [
+        Load(name, counted.rate(queries.addresses.get(name, 0)), None, _capacity(config, name))
+        for name in set(addresses)
+    ]
+    pool_loads = [Load(name, counted.rate(queries.pools.get(name, 0))) for name in set(pools)]
     return Loads(
         round(counted.seconds, 1),
-        _largest_first(
-            Load(one, counted.rate(now.addresses.get(one, 0)), None, _capacity(config, one)) for one in {*addresses}
-        ),
-        _largest_first(Load(one, counted.rate(now.pools.get(one, 0))) for one in {*pools}),
-        counted.rate(now.estimated),
+        _largest_first(address_loads),
+        _largest_first(pool_loads),
+        counted.rate(queries.estimated),
         counted.rate(counted.left_out),
     )
 
 
 def changed_loads(counted: Counted, published: EngineState, compiler: Compiler, compiled: Compiled) -> Loads:
     """The addresses and pools that get more or fewer queries with other answers, or have another capacity then."""
-    now = divide(counted.counts, published.compiled, published.compiler.table)
-    then = divide(counted.counts, compiled, compiler.table)
-
-    def rates(before: Mapping[str, float], after: Mapping[str, float]) -> Iterable[tuple[str, float, float]]:
-        return ((one, counted.rate(before.get(one, 0)), counted.rate(after.get(one, 0))) for one in {*before, *after})
-
-    addresses = (Load(*one, _capacity(compiled.config, one[0])) for one in rates(now.addresses, then.addresses))
-    before = published.compiled.config
+    before = divide(counted.counts, published.compiled, published.compiler.table)
+    after = divide(counted.counts, compiled, compiler.table)
+    address_loads = []
+    for load in _compare(counted, before.addresses, after.addresses):
+        capacity = _capacity(compiled.config, load.name)
+        if _has_changed(load) or capacity != _capacity(published.compiled.config, load.name):
+            address_loads.append(Load(load.name, load.now, load.rate, capacity))
+    pool_loads = [load for load in _compare(counted, before.pools, after.pools) if _has_changed(load)]
     return Loads(
         round(counted.seconds, 1),
-        _largest_first(one for one in addresses if _moves(one) or one.capacity != _capacity(before, one.name)),
-        _largest_first(filter(_moves, (Load(*one) for one in rates(now.pools, then.pools)))),
-        counted.rate(max(now.estimated, then.estimated)),
+        _largest_first(address_loads),
+        _largest_first(pool_loads),
+        counted.rate(max(before.estimated, after.estimated)),
         counted.rate(counted.left_out),
     )
 
 
-def _moves(load: Load) -> bool:
-    """By more than rounding does."""
-    return abs(load.rate - load.now) > 0.0015
+def _compare(counted: Counted, before: Mapping[str, float], after: Mapping[str, float]) -> Iterable[Load]:
+    for name in before.keys() | after.keys():
+        yield Load(name, counted.rate(before.get(name, 0)), counted.rate(after.get(name, 0)))
+
+
+def _has_changed(load: Load) -> bool:
+    return abs(load.rate - load.now) > ROUNDING_ERROR
 
 
 def _capacity(config: Config, name: str) -> int | None:
@@ -70,5 +82,5 @@ def _capacity(config: Config, name: str) -> int | None:
 
 
 def _largest_first(loads: Iterable[Load]) -> tuple[Load, ...]:
-    """Those with a warning, then by what they gain, then by what they get."""
-    return tuple(sorted(loads, key=lambda one: (not one.warning, one.now - one.rate, -one.rate, one.name)))
+    """Loads with a warning come first. Then they are ordered by their increase, and then by their rate."""
+    return tuple(sorted(loads, key=lambda load: (not load.warning, load.now - load.rate, -load.rate, load.name)))

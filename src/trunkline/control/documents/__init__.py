@@ -1,1 +1,1 @@
-"""Changes documents: apply, plan, rename, roll back."""
+"""Changes the configuration: one path for all changes (`submit`), and the operations that use it."""

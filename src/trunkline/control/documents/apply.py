@@ -92,7 +92,7 @@ def draft_of(documents: Iterable[Document], present: Config, warnings: Sequence[
 
 
 async def parse_large_zones(documents: Sequence[Document], present: Config) -> Sequence[Document]:
-    """The same objects, with the records of large zones parsed and encoded for the store.
+    """Returns the objects with the records of large zones parsed, and encoded for the store.
 
     This takes many seconds. In `derive`, all other changes would wait for it.
     """

@@ -1,4 +1,4 @@
-"""The differences between two versions of all documents: their fields, and for a zone the record sets."""
+"""The differences between two versions of the configuration: their fields, and for a zone the record sets."""
 
 from __future__ import annotations
 
@@ -27,9 +27,9 @@ from trunkline.store.contract import Write
 from trunkline.store.document_codec import body_of, document_of
 
 MAX_DIFFERENCES = 1000
-"""Differences listed for one document: a zone may have a hundred thousand records."""
+"""Differences listed for one object: a zone may have a hundred thousand records."""
 
-MAX_SHOWN = 20
+MAX_NAMED_SETS = 20
 """Record sets of one zone that are named; of the others the number is given."""
 
 
@@ -39,19 +39,23 @@ def document_changes(before: Config, after: Config) -> tuple[DocumentChange, ...
 
 
 def written_changes(written: Write) -> tuple[DocumentChange, ...]:
-    """The same for one write of the store. Raises StoreUnreadable with the document that this version cannot read."""
-    changes = [change for change in written.changes if change.kind in SECTION_OF]
-    before = {
-        (one.kind, one.key): document_of(one.kind, one.key, one.before) for one in changes if one.before is not None
-    }
-    after = {(one.kind, one.key): document_of(one.kind, one.key, one.after) for one in changes if one.after is not None}
+    """What one write of the store did to each object. Raises StoreUnreadable if this release cannot read one."""
+    before: dict[Key, Document] = {}
+    after: dict[Key, Document] = {}
+    for change in written.changes:
+        if change.kind not in SECTION_OF:
+            continue
+        if change.before is not None:
+            before[change.kind, change.key] = document_of(change.kind, change.key, change.before)
+        if change.after is not None:
+            after[change.kind, change.key] = document_of(change.kind, change.key, change.after)
     return _between(before.keys() | after.keys(), before, after)
 
 
 def _between(
     keys: Iterable[Key], before: Mapping[Key, Document], after: Mapping[Key, Document]
 ) -> tuple[DocumentChange, ...]:
-    declared = in_order(key for key in keys if key[0] in SECTION_OF)
+    declared = in_order((kind, name) for kind, name in keys if kind in SECTION_OF)
     changes = (_change(key, before.get(key), after.get(key)) for key in declared)
     return tuple(change for change in changes if change.what is not ChangeKind.UNCHANGED)
 
@@ -61,8 +65,8 @@ def _change(key: Key, before: Document | None, after: Document | None) -> Docume
     if before == after:
         return DocumentChange(kind, name, ChangeKind.UNCHANGED)
     if before is None or after is None:
-        what = ChangeKind.CREATED if before is None else ChangeKind.DELETED
-        return DocumentChange(kind, name, what, timing=_timing(after))
+        change_kind = ChangeKind.CREATED if before is None else ChangeKind.DELETED
+        return DocumentChange(kind, name, change_kind, timing=_timing(after))
     fields = changed_fields(before, after)
     timing = _timing(after)
     changed_timing = timing if timing != _timing(before) else None
@@ -107,26 +111,38 @@ def changed_fields(before: Document, after: Document) -> tuple[str, ...]:
         new = body_of(after)
         return tuple(sorted(field for field in old.keys() | new.keys() if old.get(field) != new.get(field)))
     fields = sorted(field for field in Zone.model_fields if getattr(before, field) != getattr(after, field))
-    if RECORD_FIELDS.keys() & fields:
-        found = list(_changed_sets(before, after))
-        more = [f"… and {len(found) - MAX_SHOWN:,} more"] if len(found) > MAX_SHOWN else []
-        fields = [field for field in fields if field not in RECORD_FIELDS or not found] + found[:MAX_SHOWN] + more
-    return tuple(fields)
+    if RECORD_FIELDS.keys().isdisjoint(fields):
+        return tuple(fields)
+    changed_sets = list(_changed_sets(before, after))
+    if not changed_sets:
+        return tuple(fields)
+    named_sets = changed_sets[:MAX_NAMED_SETS]
+    if len(changed_sets) > MAX_NAMED_SETS:
+        named_sets.append(f"… and {len(changed_sets) - MAX_NAMED_SETS:,} more")
+    other_fields = [field for field in fields if field not in RECORD_FIELDS]
+    return (*other_fields, *named_sets)
 
 
 def _changed_sets(before: Zone, after: Zone) -> Iterator[str]:
     names = changed_names(before, after)
     old = _record_sets(before, names)
     new = _record_sets(after, names)
-    for name, type_ in sorted(key for key in old.keys() | new.keys() if old.get(key) != new.get(key)):
-        sign = "+" if (name, type_) not in old else "-" if (name, type_) not in new else "~"
-        yield f"{sign} {to_text(name)} {type_.name}"
+    for key in sorted(key for key in old.keys() | new.keys() if old.get(key) != new.get(key)):
+        name, record_type = key
+        if key not in old:
+            sign = "+"
+        elif key not in new:
+            sign = "-"
+        else:
+            sign = "~"
+        yield f"{sign} {to_text(name)} {record_type.name}"
 
 
 def _record_sets(zone: Zone, names: Iterable[Name]) -> dict[tuple[Name, RdataType], object]:
     """Each record set at these names with its TTL, unless that is the zone's default, which is the field `ttl`."""
-    return {
-        (name, type_): (None if found.ttl == zone.ttl else found.ttl, found.rdatas)
-        for name in names
-        for type_, found in zone.contents.sets.get(name, {}).items()
-    }
+    record_sets: dict[tuple[Name, RdataType], object] = {}
+    for name in names:
+        for record_type, record_set in zone.contents.sets.get(name, {}).items():
+            own_ttl = None if record_set.ttl == zone.ttl else record_set.ttl
+            record_sets[name, record_type] = own_ttl, record_set.rdatas
+    return record_sets

@@ -65,7 +65,7 @@ def _plan(node: Node, published: EngineState, prepared: PreparedChange) -> Plan:
     before = prepared.before
     changes = document_changes(before, prepared.after)
     forecast = _forecast(node, published, prepared.after)
-    zones = zone_changes(before.zones, changes, (published.compiled, forecast.compiled))
+    zones = zone_changes(before.zones, changes, published.compiled, forecast.compiled)
     traffic = changed_loads(node.recorder.meter.read(), published, forecast.compiler, forecast.compiled)
     warnings = (
         *prepared.draft.warnings,

@@ -16,7 +16,7 @@ from trunkline.documents.zones.zone import Zone, changed_names
 from trunkline.results.documents import ChangeKind, DocumentChange, RecordChange, ZoneChange
 from trunkline.snapshot.compile import Compiled
 
-MAX_LISTED = 1000
+MAX_LISTED_SETS = 1000
 """Record sets that are listed, of all zones together."""
 
 _HARMFUL_FIRST = {ChangeKind.DELETED: 0, ChangeKind.CHANGED: 1, ChangeKind.CREATED: 2}
@@ -29,58 +29,91 @@ class _Difference(NamedTuple):
     new: ParsedRecordSet | None
 
     @property
-    def what(self) -> ChangeKind:
-        return ChangeKind.CREATED if not self.old else ChangeKind.CHANGED if self.new else ChangeKind.DELETED
+    def change_kind(self) -> ChangeKind:
+        if self.old is None:
+            return ChangeKind.CREATED
+        return ChangeKind.DELETED if self.new is None else ChangeKind.CHANGED
 
 
 def zone_changes(
-    before: Mapping[str, Zone], changes: Iterable[DocumentChange], sides: tuple[Compiled, Compiled]
+    old_zones: Mapping[str, Zone], changes: Iterable[DocumentChange], before: Compiled, after: Compiled
 ) -> tuple[ZoneChange, ...]:
-    """The zones among the changes whose answers differ. `sides` are the answers now and after the change."""
-    found: list[ZoneChange] = []
-    room = MAX_LISTED
-    for name in (one.key for one in changes if one.kind == Zone.kind):
-        old = before.get(name)
-        new = sides[1].config.zones.get(name)
-        differences = [*_differences(old, new)]
-        dnssec = new.dnssec if new and new.dnssec != bool(old and old.dnssec) else None
-        transferred = bool(new and new.primaries and new.primaries != (old.primaries if old else ()))
-        if differences or transferred or dnssec is not None:
-            counts = Counter(one.what for one in differences)
-            listed = tuple(_record_change(one, sides) for one in nsmallest(room, differences, key=_order))
-            room -= len(listed)
-            deleted, changed, added = (counts[what] for what in _HARMFUL_FIRST)
-            total = sum(map(len, _sets(new).values())) if dnssec is not None else None
-            found.append(ZoneChange(name, deleted, added, changed, listed, dnssec, total, transferred))
-    return tuple(found)
+    """The zones among the changes whose answers differ. `before` and `after` have the answers of access domains."""
+    results: list[ZoneChange] = []
+    room_left = MAX_LISTED_SETS
+    for name in (change.key for change in changes if change.kind == Zone.kind):
+        old = old_zones.get(name)
+        new = after.config.zones.get(name)
+        differences = list(_differences(old, new))
+        dnssec = _switched_dnssec(old, new)
+        is_transferred = _has_new_primaries(old, new)
+        if not differences and not is_transferred and dnssec is None:
+            continue
+        most_harmful = nsmallest(room_left, differences, key=_order)
+        room_left -= len(most_harmful)
+        listed = tuple(_record_change(difference, before, after) for difference in most_harmful)
+        counts = Counter(difference.change_kind for difference in differences)
+        deleted = counts[ChangeKind.DELETED]
+        added = counts[ChangeKind.CREATED]
+        changed = counts[ChangeKind.CHANGED]
+        total = None if dnssec is None else sum(len(by_type) for by_type in _sets(new).values())
+        results.append(ZoneChange(name, deleted, added, changed, listed, dnssec, total, is_transferred))
+    return tuple(results)
+
+
+def _switched_dnssec(old: Zone | None, new: Zone | None) -> bool | None:
+    """True if signing begins, False if it ends, None if it stays as it is."""
+    was_signed = old is not None and old.dnssec
+    return None if new is None or new.dnssec == was_signed else new.dnssec
+
+
+def _has_new_primaries(old: Zone | None, new: Zone | None) -> bool:
+    if new is None or not new.primaries:
+        return False
+    return old is None or old.primaries != new.primaries
 
 
 def _sets(zone: Zone | None) -> NamedSets:
     return zone.contents.sets if zone else {}
 
 
-def _differences(before: Zone | None, after: Zone | None) -> Iterator[_Difference]:
+def _differences(old_zone: Zone | None, new_zone: Zone | None) -> Iterator[_Difference]:
     """Notation does not count, but the TTL does, also if it is the zone's default."""
-    old = _sets(before)
-    new = _sets(after)
-    for name in changed_names(before, after) if before and after else old or new:
-        types = old.get(name, {})
-        new_types = new.get(name, {})
-        for type_ in types.keys() | new_types.keys():
-            one = types.get(type_)
-            other = new_types.get(type_)
-            if not (one and other and (one.ttl, one.rdatas) == (other.ttl, other.rdatas)):
-                yield _Difference(name, type_, one, other)
+    old_sets = _sets(old_zone)
+    new_sets = _sets(new_zone)
+    names = changed_names(old_zone, new_zone) if old_zone and new_zone else [*old_sets, *new_sets]
+    for name in names:
+        old_by_type = old_sets.get(name, {})
+        new_by_type = new_sets.get(name, {})
+        for record_type in old_by_type.keys() | new_by_type.keys():
+            old = old_by_type.get(record_type)
+            new = new_by_type.get(record_type)
+            if old is None or new is None or (old.ttl, old.rdatas) != (new.ttl, new.rdatas):
+                yield _Difference(name, record_type, old, new)
 
 
-def _order(one: _Difference) -> tuple[int, tuple[bytes, ...], int]:
-    return _HARMFUL_FIRST[one.what], one.name.labels[::-1], one.type
+def _order(difference: _Difference) -> tuple[int, tuple[bytes, ...], int]:
+    labels_from_root = difference.name.labels[::-1]
+    return _HARMFUL_FIRST[difference.change_kind], labels_from_root, difference.type
 
 
-def _record_change(one: _Difference, sides: tuple[Compiled, Compiled]) -> RecordChange:
-    name = to_text(one.name)
-    type_ = one.type.name
-    before, after = (tuple(rdata.to_text() for rdata in side.rdatas) if side else () for side in (one.old, one.new))
-    ttl, new_ttl = (side.ttl if side else None for side in (one.old, one.new))
-    is_steered = all(side.choices.get(f"{name}/{type_}") or side.choices.get(f"{name}/CNAME") for side in sides)
-    return RecordChange(name, type_, one.what, before, after, ttl, new_ttl, is_steered)
+def _record_change(difference: _Difference, before: Compiled, after: Compiled) -> RecordChange:
+    name = to_text(difference.name)
+    record_type = difference.type.name
+    old = difference.old
+    new = difference.new
+    old_ttl = old.ttl if old else None
+    new_ttl = new.ttl if new else None
+    is_steered = _is_steered(before, name, record_type) and _is_steered(after, name, record_type)
+    return RecordChange(
+        name, record_type, difference.change_kind, _texts(old), _texts(new), old_ttl, new_ttl, is_steered
+    )
+
+
+def _texts(record_set: ParsedRecordSet | None) -> tuple[str, ...]:
+    return tuple(rdata.to_text() for rdata in record_set.rdatas) if record_set else ()
+
+
+def _is_steered(compiled: Compiled, name: str, record_type: str) -> bool:
+    """Whether an access domain answers in place of the zone's records."""
+    return any(compiled.choices.get(f"{name}/{answered_type}") for answered_type in (record_type, "CNAME"))

@@ -1,4 +1,4 @@
-"""The one path by which a request changes the configuration.
+"""Every request changes the configuration by this path.
 
     derive ──► validate ──► authorise ──► write ──► wait until the engine answers from it
       ▲                                     │

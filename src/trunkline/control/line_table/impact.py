@@ -17,77 +17,84 @@ Answer = tuple[str, ...]
 Amount = tuple[int, int]
 """IPv4 addresses, and IPv6 /48 networks."""
 
+Moves = Mapping[tuple[Answer, Answer], Amount]
+"""How many clients move from one answer to another, or from one view to another."""
 
-def impact_on_answers(diff: LineTableDiff, answered: EngineState) -> TableImpact:
+
+def impact_on_answers(diff: LineTableDiff, published: EngineState) -> TableImpact:
     """The impact of these changes on these answers. Both tables must include the custom lines.
 
     Takes 0.4 s for a thousand different access domains and as many changes: not for the event loop.
     """
-    lines = (
-        LineImpact(line, one.gained_v4, one.lost_v4, one.gained_v6, one.lost_v6) for line, one in diff.by_line().items()
-    )
-    domains = sorted(_domain_impacts(diff, answered), key=lambda one: (-one.v4_share - one.v6_share, one.access_domain))
+    lines = [
+        LineImpact(line, change.gained_v4, change.lost_v4, change.gained_v6, change.lost_v6)
+        for line, change in diff.by_line().items()
+    ]
+    domains = list(_domain_impacts(diff, published))
+    domains.sort(key=lambda impact: (-impact.v4_share - impact.v6_share, impact.access_domain))
     return TableImpact(*diff.share(), tuple(lines), tuple(domains))
 
 
-def _domain_impacts(diff: LineTableDiff, answered: EngineState) -> Iterator[DomainImpact]:
+def _domain_impacts(diff: LineTableDiff, published: EngineState) -> Iterator[DomainImpact]:
     """Access domains with the same settings have the same answers, so these are compared only once."""
-    views: dict[frozenset[str], Mapping[tuple[View, View], Amount]] = {}
-    compared: dict[AnswerKey, Mapping[tuple[Answer, Answer], Amount]] = {}
-    config = answered.compiled.config
-    for key in answered.compiled.choices:
+    view_changes: dict[frozenset[str], Moves] = {}
+    answer_changes: dict[AnswerKey, Moves] = {}
+    config = published.compiled.config
+    for key in published.compiled.choices:
         domain = config.access_domains[key]
-        if (settings := answer_key(domain, config)) not in compared:
-            configured = deciding_lines(domain, config, answered.availability)
-            if configured not in views:
-                views[configured] = _changes_by_view(diff, configured)
-            compared[settings] = _changed_answers(views[configured], domain, answered)
-        if changes := compared[settings]:
+        settings = answer_key(domain, config)
+        if settings not in answer_changes:
+            lines = deciding_lines(domain, config, published.availability)
+            if lines not in view_changes:
+                view_changes[lines] = _changes_by_view(diff, lines)
+            answer_changes[settings] = _changed_answers(view_changes[lines], domain, published)
+        if changes := answer_changes[settings]:
             yield _domain_impact(key, changes, diff)
 
 
-def _changes_by_view(diff: LineTableDiff, configured: frozenset[str]) -> Mapping[tuple[View, View], Amount]:
+def _changes_by_view(diff: LineTableDiff, used_lines: frozenset[str]) -> Moves:
     """The changes as seen by an access domain that uses only these lines."""
 
     def view(lines: Iterable[str]) -> View:
-        return tuple(filter(configured.__contains__, lines))
+        return tuple(line for line in lines if line in used_lines)
 
-    return _added_up((view(one.before), view(one.after), (one.v4, one.v6)) for one in diff.changes)
+    return _add_up((view(change.before), view(change.after), (change.v4, change.v6)) for change in diff.changes)
 
 
-def _changed_answers(
-    views: Mapping[tuple[View, View], Amount], domain: AccessDomain, answered: EngineState
-) -> Mapping[tuple[Answer, Answer], Amount]:
+def _changed_answers(view_changes: Moves, domain: AccessDomain, published: EngineState) -> Moves:
     """The answers before and after, where they differ."""
-    views_to_choose = dict.fromkeys(view for both in views for view in both)
-    choices = choose_for_each(domain, views_to_choose, answered.compiled.config, answered.availability)
-    changes = ((choices[old].answers, choices[new].answers, amount) for (old, new), amount in views.items())
-    return _added_up(changes) if choices else {}
+    views = dict.fromkeys(view for before_and_after in view_changes for view in before_and_after)
+    choices = choose_for_each(domain, views, published.compiled.config, published.availability)
+    if not choices:
+        return {}
+    return _add_up((choices[old].answers, choices[new].answers, amount) for (old, new), amount in view_changes.items())
 
 
-def _added_up(changes: Iterable[tuple[Answer, Answer, Amount]]) -> Mapping[tuple[Answer, Answer], Amount]:
-    """The clients of each pair of views or answers, before and after, that differ."""
-    found: dict[tuple[Answer, Answer], Amount] = {}
+def _add_up(changes: Iterable[tuple[Answer, Answer, Amount]]) -> Moves:
+    """Adds up the clients of equal changes, and leaves out those for whom nothing changes."""
+    moves: dict[tuple[Answer, Answer], Amount] = {}
     for before, after, (v4, v6) in changes:
         if before != after:
-            known_v4, known_v6 = found.get((before, after), (0, 0))
-            found[before, after] = known_v4 + v4, known_v6 + v6
-    return found
+            total_v4, total_v6 = moves.get((before, after), (0, 0))
+            moves[before, after] = total_v4 + v4, total_v6 + v6
+    return moves
 
 
-def _domain_impact(key: str, changes: Mapping[tuple[Answer, Answer], Amount], diff: LineTableDiff) -> DomainImpact:
-    v4, v6 = (sum(amounts) for amounts in zip(*changes.values(), strict=True))
-    shares = v4 / max(diff.v4, 1), v6 / max(diff.v6, 1)
+def _domain_impact(key: str, changes: Moves, diff: LineTableDiff) -> DomainImpact:
+    v4 = sum(addresses for addresses, _ in changes.values())
+    v6 = sum(networks for _, networks in changes.values())
+    v4_share = v4 / max(diff.v4, 1)
+    v6_share = v6 / max(diff.v6, 1)
     before, after = max(changes, key=lambda change: changes[change])
     reason = Reason(
         "other_answers" if len(changes) == 1 else "other_answers_mostly",
         access_domain=key,
-        v4=_percent(shares[0]),
-        v6=_percent(shares[1]),
+        v4=_percent(v4_share),
+        v6=_percent(v6_share),
         before=before,
         after=after,
     )
-    return DomainImpact(key, v4, v6, *shares, str(reason), reason)
+    return DomainImpact(key, v4, v6, v4_share, v6_share, str(reason), reason)
 
 
 def _percent(share: float) -> str:

@@ -21,7 +21,7 @@ from trunkline.runtime.logs import log
 from trunkline.steering.choose import configured_lines
 from trunkline.store.contract import TABLE, LogEntry
 
-MAX_BYTES = 4 << 30
+MAX_FILE_BYTES = 4 << 30
 """The maximum size of a file."""
 
 _running: set[asyncio.Task[None]] = set()
@@ -53,12 +53,12 @@ def start(node: Node, request: JobRequest, folder: Path | None = None) -> Job:
     try:
         _require_settled(node)
         _require_in_use(node, request.follows)
-        own = tuple(config.lines.values())
+        custom_lines = tuple(config.lines.values())
         configured = {line for domain in config.access_domains.values() for line in configured_lines(domain, config)}
         folder = folder or _new_folder(node, request)
         follows = node.line_tables.current.number
         complete = replace(
-            request, custom_lines=own, used_lines=tuple(sorted(configured)), at=time.time(), follows=follows
+            request, custom_lines=custom_lines, used_lines=tuple(sorted(configured)), at=time.time(), follows=follows
         )
         job = node.line_tables.jobs.start(complete)
     except BaseException:
@@ -137,7 +137,7 @@ async def status_with_impact(node: Node, job: Job) -> JobStatus:
 
 
 async def _run(node: Node, job: Job, folder: Path) -> None:
-    """Runs the job. It is marked as finished last, so that whoever sees that can start the next one."""
+    """Runs the job. It is marked as finished last, so that a client that sees this can start the next one."""
     tables = node.line_tables
     request = job.request
     state: State = "failed"
@@ -146,9 +146,11 @@ async def _run(node: Node, job: Job, folder: Path) -> None:
     try:
         result = await tables.run(request, folder, lambda progress: tables.jobs.set_progress(job.id, progress))
         if result.generation is not None:
-            result = replace(result, waits=not await use_table(node, await tables.load(result.generation)))
+            is_in_use = await use_table(node, await tables.load(result.generation))
+            result = replace(result, waits=not is_in_use)
             await _log_change(node, f"{request.kind} {request.name}".rstrip(), result.version, request.by, request.why)
-        state = "refused" if result.violations and result.generation is None and not request.dry_run else "done"
+        is_refused = bool(result.violations) and result.generation is None and not request.dry_run
+        state = "refused" if is_refused else "done"
     except TrunklineError as error:
         result = None
         error_text = str(error)
@@ -173,8 +175,8 @@ def _clean_up(node: Node, folder: Path) -> None:
 
 
 async def use_table(node: Node, loaded: LoadedTable, since: float | None = None) -> bool:
-    """Answers by the table, which was chosen at that time, by default now. False if other nodes use it first: then this
-    one only keeps it.
+    """Answers from the table, which was chosen at the time `since`, by default now. Returns False if other nodes
+    have to use it first: then this node only keeps it.
 
     Raises StoreUnreadable while the store takes no writes, LayerRefused if the disk does not.
     """
@@ -246,8 +248,8 @@ async def _store(content: AsyncIterable[bytes], path: Path, name: str) -> str:
         with path.open("wb") as file:
             async for chunk in content:
                 size += len(chunk)
-                if size > MAX_BYTES:
-                    raise LayerRefused(name, f"more than {MAX_BYTES >> 30} GiB", "import a smaller file")
+                if size > MAX_FILE_BYTES:
+                    raise LayerRefused(name, f"more than {MAX_FILE_BYTES >> 30} GiB", "import a smaller file")
                 digest.update(chunk)
                 await asyncio.to_thread(file.write, chunk)
     except OSError as error:
@@ -255,10 +257,10 @@ async def _store(content: AsyncIterable[bytes], path: Path, name: str) -> str:
     return digest.hexdigest()
 
 
-async def _log_change(node: Node, what: str, version: str, by: str, why: str) -> None:
+async def _log_change(node: Node, action: str, version: str, by: str, why: str) -> None:
     """Logs who changed the table, also in the store. The table is in use already, even if the store takes no entry."""
-    log.info(f"the line table is now {version} ({what}); by {by}" + (f": {why}" if why else ""))
-    entry = LogEntry(TABLE, time.time(), "line_table", what, {"version": version, "by": by, "why": why})
+    log.info(f"the line table is now {version} ({action}); by {by}" + (f": {why}" if why else ""))
+    entry = LogEntry(TABLE, time.time(), "line_table", action, {"version": version, "by": by, "why": why})
     try:
         await node.store.record([entry])
     except StoreUnreadable as error:

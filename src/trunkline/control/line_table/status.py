@@ -3,6 +3,7 @@ covers, and whether known resolvers are on the right lines."""
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 
@@ -42,11 +43,12 @@ def table_status(node: Node, today: date) -> TableStatus:
     current = node.line_tables.current
     imported = current.info.layers if current.info else ()
     layers = [_status(layer, layer.name in imported, today) for layer in reversed(current.layers)]
-    if own := _own_status(current.layers, node.publisher.compiled.config):
-        layers.insert(0, own)
+    if custom_layer := _custom_layer_status(current.layers, node.publisher.compiled.config):
+        layers.insert(0, custom_layer)
     clients = table.client_classes
     sizes = len(table.classes), len(clients.v4.classes), len(clients.v6.classes)
-    return TableStatus(table.version, *sizes, tuple(layers), current.info, node.line_tables.previous is not None)
+    has_previous = node.line_tables.previous is not None
+    return TableStatus(table.version, *sizes, tuple(layers), current.info, has_previous)
 
 
 def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
@@ -56,13 +58,15 @@ def table_coverage(node: Node, line: str | None = None) -> TableCoverage:
     """
     compiler = node.publisher.compiler
     config = node.publisher.compiled.config
-    wanted = DEFAULT if line is None else canonical(line_code(config, line))
-    found = compiler.coverage
-    rows = [_covered(code, one) for code, one in found.lines.items() if wanted in (code, *ancestors(code))]
-    if line and not any(row.line == wanted for row in rows):
-        rows.append(_covered(wanted, AddressCount()))
-    rows.sort(key=lambda row: (row.line != wanted, -row.v4, -row.v6, row.line))
-    return TableCoverage(compiler.table.version, found.v4, found.v6, found.unknown_v4, found.unknown_v6, tuple(rows))
+    top_line = DEFAULT if line is None else canonical(line_code(config, line))
+    coverage = compiler.coverage
+    rows = [_covered(code, count) for code, count in coverage.lines.items() if top_line in (code, *ancestors(code))]
+    if line and not any(row.line == top_line for row in rows):
+        rows.append(_covered(top_line, AddressCount()))
+    rows.sort(key=lambda row: (row.line != top_line, -row.v4, -row.v6, row.line))
+    return TableCoverage(
+        compiler.table.version, coverage.v4, coverage.v6, coverage.unknown_v4, coverage.unknown_v6, tuple(rows)
+    )
 
 
 def find_client_lines(node: Node, address: str) -> ClientLines:
@@ -70,21 +74,27 @@ def find_client_lines(node: Node, address: str) -> ClientLines:
     client = read_parameter("address", parse_address, address)
     match = table_in_use(node).find(client)
     layers = node.line_tables.current.layers
-    matches, facts = explain_layers(layers, client)
-    known = _fields(facts)
+    layer_matches, facts = explain_layers(layers, client)
+    resulting_fields = _fields(facts)
     config = node.publisher.compiled.config
-    own = (*_by_network(config, client), *_by_asn(config, layers, client))
-    words = (*own, *(_layer_value(one, known) for one in matches))
-    return ClientLines(str(client), match.lines, str(match.first), str(match.last), known, words)
+    values = (
+        *_by_network(config, client),
+        *_by_asn(config, layers, client),
+        *(_layer_value(layer_match, resulting_fields) for layer_match in layer_matches),
+    )
+    return ClientLines(str(client), match.lines, str(match.first), str(match.last), resulting_fields, values)
 
 
 def compare_resolvers(node: Node, resolvers: Sequence[KnownResolver]) -> tuple[TestedResolver, ...]:
     """Compares the expected lines of these resolvers with those in the table."""
-    results = ((one.resolver, one) for one in check_resolvers(table_in_use(node), resolvers))
-    return tuple(
-        TestedResolver(known.address, known.line, known.name, one.lines, one.right, str(one.reason), one.reason)
-        for known, one in results
-    )
+    rows = []
+    for check in check_resolvers(table_in_use(node), resolvers):
+        known = check.resolver
+        reason = check.reason
+        rows.append(
+            TestedResolver(known.address, known.line, known.name, check.lines, check.right, str(reason), reason)
+        )
+    return tuple(rows)
 
 
 def age_in_days(source: Source, today: date) -> int | None:
@@ -97,7 +107,7 @@ def age_in_days(source: Source, today: date) -> int | None:
 
 def _status(layer: Layer, imported: bool, today: date) -> LayerStatus:
     source = layer.source
-    speaks_of = tuple(field for field in LINE_FIELDS if any(getattr(facts, field) for facts in layer.facts))
+    filled_fields = tuple(field for field in LINE_FIELDS if any(getattr(facts, field) for facts in layer.facts))
     return LayerStatus(
         layer.name,
         imported,
@@ -108,63 +118,68 @@ def _status(layer: Layer, imported: bool, today: date) -> LayerStatus:
         age_in_days(source, today),
         source.licence,
         source.attribution,
-        speaks_of,
+        filled_fields,
         len(layer.v4),
         len(layer.v6),
     )
 
 
-def _own_status(layers: Sequence[Layer], config: Config) -> LayerStatus | None:
+def _custom_layer_status(layers: Sequence[Layer], config: Config) -> LayerStatus | None:
     lines = config.lines.values()
     if not lines:
         return None
-    by_number = networks_of(layers, {asn for line in lines for asn in line.asns})
-    networks = [parse_network(network)[0] for line in lines for network in line.networks]
-    networks += [bits for pieces in by_number.values() for bits, _, _ in pieces]
+    networks_by_asn = networks_of(layers, {asn for line in lines for asn in line.asns})
+    networks = [parse_network(network) for line in lines for network in line.networks]
+    for asn_networks in networks_by_asn.values():
+        networks += asn_networks
+    count_by_bits = Counter(bits for bits, _, _ in networks)
     return LayerStatus(
-        CUSTOM_LINES, True, "documents", "", "", "", None, "", (), ("line",), networks.count(32), networks.count(128)
+        CUSTOM_LINES, True, "documents", "", "", "", None, "", (), ("line",), count_by_bits[32], count_by_bits[128]
     )
 
 
-def _covered(code: str, one: AddressCount) -> LineCoverage:
+def _covered(code: str, count: AddressCount) -> LineCoverage:
     line = find_line(code)
-    return LineCoverage(code, line.parent if line else DEFAULT, one.v4, one.v6, one.v4_prefixes, one.v6_prefixes)
+    return LineCoverage(
+        code, line.parent if line else DEFAULT, count.v4, count.v6, count.v4_prefixes, count.v6_prefixes
+    )
 
 
 def _by_network(config: Config, client: IPAddress) -> Iterator[LayerValue]:
     """Custom lines that match by network, in the order of precedence: the longest prefix first, then by code."""
-    found = [
-        (bits, last - first, line.name, first, last, network)
-        for line in config.lines.values()
-        for network in line.networks
-        for bits, first, last in (parse_network(network),)
-    ]
-    for bits, _, code, first, last, network in sorted(found):
-        if bits == client.max_prefixlen and first <= int(client) <= last:
-            ends = (str(to_address(bits, end)) for end in (first, last))
-            yield LayerValue(CUSTOM_LINES, network, {"line": code}, ("line",), *ends)
+    matches = []
+    for line in config.lines.values():
+        for network in line.networks:
+            bits, first, last = parse_network(network)
+            if bits == client.max_prefixlen and first <= int(client) <= last:
+                matches.append((last - first, line.name, to_address(bits, first), to_address(bits, last), network))
+    for _, code, first_address, last_address, network in sorted(matches):
+        yield LayerValue(CUSTOM_LINES, network, {"line": code}, ("line",), str(first_address), str(last_address))
 
 
 def _by_asn(config: Config, layers: Sequence[Layer], client: IPAddress) -> Iterator[LayerValue]:
     """Custom lines that match by AS number, which come after those by network."""
-    if not (layer := top_layer_with_asns(layers)):
+    layer = top_layer_with_asns(layers)
+    if not layer:
         return
-    found = layer.find(client)
+    entry = layer.find(client)
     for code, line in sorted(config.lines.items()):
-        if found.facts.asn in map(str, line.asns):
-            words = f"AS{found.facts.asn}"
-            yield LayerValue(CUSTOM_LINES, words, {"line": code}, ("line",), str(found.first), str(found.last))
+        if entry.facts.asn in map(str, line.asns):
+            evidence = f"AS{entry.facts.asn}"
+            yield LayerValue(CUSTOM_LINES, evidence, {"line": code}, ("line",), str(entry.first), str(entry.last))
 
 
-def _layer_value(matches: LayerMatch, known: Mapping[str, str]) -> LayerValue:
+def _layer_value(match: LayerMatch, resulting_fields: Mapping[str, str]) -> LayerValue:
     """Special-purpose networks have no values, and so clear all fields. A supernet has, besides its carrier, the
     country that follows from it."""
-    statement = matches.found
-    says = _fields(statement.facts) | {field: known[field] for field in matches.fields}
-    holds = LINE_FIELDS if matches.layer == SPECIAL else matches.fields
-    words = statement.facts.evidence or (statement.facts.asn and f"AS{statement.facts.asn}")
-    return LayerValue(matches.layer, words, says, holds, str(statement.first), str(statement.last))
+    entry = match.found
+    values = _fields(entry.facts) | {field: resulting_fields[field] for field in match.fields}
+    deciding_fields = LINE_FIELDS if match.layer == SPECIAL else match.fields
+    evidence = entry.facts.evidence
+    if not evidence and entry.facts.asn:
+        evidence = f"AS{entry.facts.asn}"
+    return LayerValue(match.layer, evidence, values, deciding_fields, str(entry.first), str(entry.last))
 
 
 def _fields(facts: Facts) -> dict[str, str]:
-    return {field: found for field in LINE_FIELDS if (found := getattr(facts, field))}
+    return {field: getattr(facts, field) for field in LINE_FIELDS if getattr(facts, field)}
