@@ -35,8 +35,8 @@ from trunkline.results.checks import TaskState
 from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import LogEntry
 from trunkline.store.json_object import encode
+from trunkline.store.log_search import search_text
 from trunkline.store.sqlite import SqliteStore
-from trunkline.store.sqlite_groups import search_text
 from trunkline.store.sqlite_tables import TABLES
 
 DOMAINS = 100

@@ -203,7 +203,7 @@ def backup(
 
     For example: trunkline backup /var/backups/trunkline.sqlite --state /var/lib/trunkline
     """
-    from trunkline.store.sqlite_file import back_up
+    from trunkline.store.sqlite_backup import back_up
 
     with exit_codes():
         revision = back_up(state / "store.sqlite", file, replace=force)

@@ -138,7 +138,20 @@ def test_the_file_of_an_earlier_version_is_read_and_fills_the_long_ranges(tmp_pa
     assert newest(recorder.tables["24h"], count=7) == {"mobile": (1.0, *[3.0] * 6)}
     assert newest(recorder.tables["7d"], count=25) == {"mobile": (None, *[1.0] * 23, 2.0)}
     assert newest(recorder.tables["30d"], count=7) == {"mobile": (None, *[1.0] * 5, 1.25)}
-    assert json.loads(recorder.tables["24h"].encode().split(b"\n")[1])["names"] == names  # what that version reads
+
+
+def test_the_kinds_that_format_2_lists_separately_are_read_and_saved_with_the_others() -> None:
+    header = {"step": 300, "steps": 288, "last": int(NOON) // 300, "names": {"line_queries": ["mobile"]}}
+    header["later"] = {"pool_queries": ["web"], "seconds": ["seconds"]}
+    numbers = array("f", [value for value in (300.0, 300.0, 600.0, 300.0, 0.0, 300.0) for _ in range(288)])
+    content = json.dumps(header).encode() + b"\n" + numbers.tobytes()
+    table = SeriesTable()
+    table.load(b"%08x\n%b" % (zlib.crc32(content), content))
+    saved = table.encode()
+    assert json.loads(saved.split(b"\n")[1]).keys() == {"step", "steps", "last", "names"}
+    table.load(saved)
+    series = table.read([LINES, SeriesKind.POOL_QUERIES]).series
+    assert [(row.key, row.values[-1]) for row in series] == [("mobile", 1.0), ("web", 2.0)]
 
 
 def test_after_a_kill_the_long_ranges_keep_their_past_and_get_what_was_not_saved() -> None:

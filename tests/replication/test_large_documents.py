@@ -14,8 +14,8 @@ from trunkline.replication.history import MAX_BYTES, earlier_writes, next_writes
 from trunkline.replication.source import digest_of
 from trunkline.store.contract import Edit, StoredChange, Write
 from trunkline.store.json_object import JsonObject, encode
-from trunkline.store.large_texts import LARGE
 from trunkline.store.sqlite import SqliteStore
+from trunkline.store.text_parts import LARGE_TEXT_LENGTH
 
 VALUES = st.recursive(
     st.none() | st.booleans() | st.integers() | st.floats(allow_nan=False, allow_infinity=False) | st.text(),
@@ -40,7 +40,7 @@ def test_the_digest_is_that_of_all_releases_without_parsing_the_documents(change
 @pytest.mark.anyio
 async def test_a_replica_does_not_get_the_former_version_of_a_large_document(tmp_path: Path) -> None:
     store = SqliteStore.open(tmp_path / "store.db")
-    many = [f"text {number}" for number in range(LARGE // 10)]
+    many = [f"text {number}" for number in range(LARGE_TEXT_LENGTH // 10)]
     for version in (1, 2):
         edits = [Edit("large", "a", {"many": many, "version": version}), Edit("small", "b", {"version": version})]
         await store.write(edits, by="ann", why="", at=1.0)

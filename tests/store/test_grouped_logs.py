@@ -91,7 +91,8 @@ async def store(tmp_path: Path) -> AsyncIterator[SqliteStore]:
 
 def rows(path: Path) -> int:
     with closing(sqlite3.connect(path / "store.sqlite")) as connection:
-        return int(connection.execute("SELECT count(*) FROM entries").fetchone()[0])
+        tables = ("entries", "entry_groups", "group_contents")
+        return sum(connection.execute(f"SELECT count(*) FROM {table}").fetchone()[0] for table in tables)
 
 
 async def test_equal_changes_of_many_names_are_stored_once(store: SqliteStore, tmp_path: Path) -> None:
@@ -126,7 +127,7 @@ async def test_a_name_is_found_with_few_and_with_many_groups(
         await store.record(switches(at, 3))
     found = []
     for few in (100, 1):
-        monkeypatch.setattr(sqlite_groups, "_MAX_SORTED", few)
+        monkeypatch.setattr(sqlite_groups, "MAX_SORTED_GROUPS", few)
         found.append([one.number for one in await store.read_log(SWITCH, key="n1.example.com/A", limit=3)])
     assert found == [[59, 56, 53]] * 2
 
@@ -135,6 +136,7 @@ async def test_entries_of_the_first_release_are_found_too(store: SqliteStore, tm
     row = "switch", 1, "access_domain", "old/A", "{}", "old/a"
     with closing(sqlite3.connect(tmp_path / "store.sqlite")) as connection, connection:
         connection.execute("INSERT INTO entries (log, at, kind, key, body, words) VALUES (?, ?, ?, ?, ?, ?)", row)
+        connection.execute("UPDATE entry_counter SET last_number = 1")
     assert await store.record(switches(2, 2)) == (2, 3)
     assert [one.number for one in await store.read_log(SWITCH)] == [3, 2, 1]
     assert [one.key for one in await store.read_log(SWITCH, contains="OLD")] == ["old/A"]

@@ -1,22 +1,26 @@
 """Large documents are stored in another way than others, and read the same."""
 
-import json
 import random
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from tests.support.memory_store import MemoryStore
-from trunkline.store import large_texts
-from trunkline.store.contract import Edit, Store
-from trunkline.store.json_object import encode
-from trunkline.store.large_texts import LargeText
+from trunkline.errors import EntryUnreadable
+from trunkline.store import text_parts
+from trunkline.store.contract import Edit, Store, StoredChange
+from trunkline.store.json_object import JsonObject
 from trunkline.store.sqlite import SqliteStore
+from trunkline.store.text_diff import Replacement, apply_diff, diff_between, diff_of, encode_diff
+from trunkline.store.text_parts import changed_ranges, cut, parts_after
 
 pytestmark = pytest.mark.anyio
 
@@ -28,7 +32,7 @@ TEXTS = ("192.0.2.1", "a.example.com.", '"quoted", text', "移动", "\\", '",', 
 @pytest.fixture
 def _small_sizes() -> Iterator[None]:
     """With these, documents of some hundred characters are large."""
-    with patch.multiple(large_texts, LARGE=300, PART=60, ROOM=5, MORE_ROOM=80, REACH=200):
+    with patch.multiple(text_parts, LARGE_TEXT_LENGTH=300, PART_LENGTH=60, MAX_INSERTION_LENGTH=200):
         yield
 
 
@@ -85,23 +89,70 @@ async def test_a_store_reads_large_documents_as_a_simple_one_does(seed: int, tmp
         is_deleted = chance.random() < 0.03
         body = None if is_deleted else changed(present[0] if present else {"name": "z", "records": []}, chance)
     await store.close()
-    with sqlite3.connect(path) as connection:  # as older releases do
-        found = dict(connection.execute("SELECT key, body FROM documents"))
-    assert {key: json.loads(text) for key, text in found.items()} == {
-        one.key: one.body for one in (await simple.read()).documents
-    }
+    with closing(sqlite3.connect(path)) as connection:
+        listed = connection.execute("SELECT DISTINCT value FROM documents, json_each(parts) ORDER BY 1").fetchall()
+        assert connection.execute("SELECT id FROM document_parts ORDER BY 1").fetchall() == listed
 
 
 @pytest.mark.usefixtures("_small_sizes")
-def test_room_is_only_between_fields_and_items() -> None:
-    """Others than this release read the text with the room."""
-    items = [f"item{number}" for number in range(60)]
-    for number, item in enumerate(items):
-        large = LargeText()
-        for changed in (items, [*items[:number], f'"{item}', *items[number + 1 :]]):
-            text = encode({"items": changed})
-            large.change(text)
-            assert (str(large), json.loads(large.stored)) == (text, {"items": changed})
+@given(st.text("ab移", min_size=300, max_size=900), st.lists(st.tuples(*[st.integers(0, 900)] * 2, st.text("abc"))))
+def test_a_difference_turns_one_text_into_the_other(before: str, edits: list[tuple[int, int, str]]) -> None:
+    after = before
+    for at, length, inserted in edits:
+        after = after[:at] + inserted + after[at + length % 20 :]
+    parts = cut(before)
+    assert "".join(parts_after(parts, list(changed_ranges(parts, after)))) == after
+    diff = diff_between(before, after)
+    assert diff is None or apply_diff(before, diff) == after
+
+
+@pytest.mark.parametrize("replacement", [Replacement(0, "x", ""), Replacement(9, "", "x"), Replacement(-1, "", "x")])
+def test_a_difference_that_does_not_fit_is_refused(replacement: Replacement) -> None:
+    with pytest.raises(EntryUnreadable, match="does not fit"):
+        apply_diff("text", [replacement])
+
+
+async def test_a_copy_follows_a_large_document_by_its_differences(tmp_path: Path) -> None:
+    original = SqliteStore.open(tmp_path / "original")
+    copy = SqliteStore.open(tmp_path / "copy")
+    records = [{"name": f"h{number}"} for number in range(20_000)]
+    for store in (original, copy):
+        await store.write([Edit("zone", "z", {"records": records})], by="ann", why="", at=1.0)
+    for at in (0, 9000, 20_002):
+        records.insert(at, {"name": "new"})
+        await original.write([Edit("zone", "z", {"records": records})], by="ann", why="", at=1.0)
+    for write in reversed(await original.history(limit=3)):
+        diff = diff_of(write.changes[0])
+        assert diff is not None
+        assert len(encode_diff(diff)) < 50
+        after = JsonObject(apply_diff(await copy.text_of("zone", "z") or "", diff))
+        await copy.copy_write(replace(write, changes=(StoredChange("zone", "z", {}, after),)), ())
+    assert await everything(copy) == await everything(original)
+    assert await copy.text_of("zone", "other") is None
+    await original.close()
+    await copy.close()
+
+
+@pytest.mark.parametrize(
+    ("damage", "message"),
+    [
+        ("DELETE FROM document_parts WHERE id = 5", "a part of zone z in .* is missing .*backup"),
+        ("UPDATE documents SET parts = '[\"x\"]'", "a part of zone z in .* is missing .*backup"),
+        ("UPDATE changes SET diff = '[[1]]' WHERE revision = 2", "a change of zone z .* cannot be read.*backup"),
+    ],
+)
+async def test_a_damaged_large_document_is_named(damage: str, message: str, tmp_path: Path) -> None:
+    store = SqliteStore.open(tmp_path / "store")
+    for ttl in (1, 2):
+        await store.write([Edit("zone", "z", {"records": list(range(50_000)), "ttl": ttl})], by="", why="", at=1.0)
+    await store.close()
+    with closing(sqlite3.connect(tmp_path / "store")) as connection, connection:
+        connection.execute(damage)
+    store = SqliteStore.open(tmp_path / "store")
+    with pytest.raises(EntryUnreadable, match=message):
+        await store.history()
+    await store.check()
+    await store.close()
 
 
 async def test_a_small_change_of_a_large_document_writes_little(tmp_path: Path) -> None:

@@ -8,7 +8,7 @@ from tests.support import given
 from trunkline.errors import Conflict, StoreUnreadable
 from trunkline.store.document_codec import edit_of
 from trunkline.store.sqlite import SqliteStore
-from trunkline.store.sqlite_file import back_up
+from trunkline.store.sqlite_backup import back_up
 
 pytestmark = pytest.mark.anyio
 

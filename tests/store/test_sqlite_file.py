@@ -51,8 +51,8 @@ SPOILED: dict[str, tuple[Callable[[Path], object], str]] = {
     ),
     "another program's": (lambda path: sql(path, "PRAGMA application_id = 7"), "another program's database (name"),
     "a newer one": (
-        lambda path: sql(path, "PRAGMA user_version = 3"),
-        "version 3, this trunkline knows version 2 (run",
+        lambda path: sql(path, "PRAGMA user_version = 4"),
+        "version 4, this trunkline knows version 3 (run",
     ),
     "cut short": (lambda path: os.truncate(path, path.stat().st_size // 2), "damaged"),
     "cut to nothing": (lambda path: os.truncate(path, 0), "is empty: it was cut short (restore it from a backup"),
@@ -106,7 +106,7 @@ def test_a_file_without_permission_is_refused(closed: str) -> None:
 
 def test_a_second_process_is_refused_and_the_first_one_named(path: Path) -> None:
     program = "import sys; from trunkline.store.sqlite import SqliteStore; SqliteStore.open(sys.argv[1])"
-    with closing(SqliteStore.open(path)._lock):
+    with closing(SqliteStore.open(path)._thread._lock):
         second = subprocess.run([sys.executable, "-c", program, path], capture_output=True, text=True)
     assert f"{path} is in use by another process, {os.getpid()} (stop that process" in second.stderr
 

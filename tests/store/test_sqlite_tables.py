@@ -9,9 +9,9 @@ def test_more_rows_than_a_statement_takes_are_written_found_and_deleted() -> Non
     connection = sqlite3.connect(":memory:")
     for table in TABLES:
         connection.execute(table)
-    rows = [("pool", f"p{number}", "{}", number) for number in range(MAX_VALUES)]
+    rows = [("pool", f"p{number}", "{}", number, None) for number in range(MAX_VALUES)]
     keys = [row[:2] for row in rows]
-    insert(connection, "INSERT INTO documents", iter(rows))
+    insert(connection, "documents", iter(rows))
     assert sorted(find_documents(connection, [*keys, ("pool", "none"), ("address", "p1")])) == sorted(rows)
     delete_documents(connection, keys[1:])
     delete_documents(connection, [])

@@ -15,7 +15,7 @@ pytestmark = pytest.mark.anyio
 
 @pytest.fixture
 async def store(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[SqliteStore]:
-    monkeypatch.setattr(sqlite, "SLICE", 3)
+    monkeypatch.setattr(sqlite, "MAX_PRUNED_ROWS", 3)
     store = SqliteStore.open(tmp_path / "store.sqlite")
     yield store
     await store.close()

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import random
+from unittest.mock import patch
 
 import pytest
 
@@ -10,10 +12,10 @@ from tests.support import given
 from trunkline.documents.config import Config
 from trunkline.documents.zones.secondary_zone import with_records
 from trunkline.documents.zones.zone import MANY_RECORDS, RecordSet, Zone, changed_records
-from trunkline.errors import StoreUnreadable
+from trunkline.errors import EntryUnreadable, StoreUnreadable
 from trunkline.store import zone_text
 from trunkline.store.document_codec import body_of, document_of
-from trunkline.store.json_object import encode
+from trunkline.store.json_object import JsonObject, encode
 
 
 @pytest.mark.parametrize(
@@ -32,10 +34,10 @@ def test_the_text_is_that_of_the_body(zone: Zone) -> None:
 
 
 def test_after_changes_in_a_row_only_these_are_written(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(zone_text, "PIECE", 10)
+    monkeypatch.setattr(zone_text, "CHUNK_SIZE", 10)
     written: list[int] = []
-    write = zone_text._text
-    monkeypatch.setattr(zone_text, "_text", lambda sets: (written.append(len(sets)), write(sets))[1])
+    write = zone_text._records_text
+    monkeypatch.setattr(zone_text, "_records_text", lambda sets: (written.append(len(sets)), write(sets))[1])
     rng = random.Random(1)
     zone = given.zone("example.com", *(given.records(f"h{n}", "A", "x") for n in range(300)))
     assert zone_text.zone_text(zone) == encode(body_of(zone))
@@ -68,3 +70,30 @@ def test_an_unknown_field_of_a_known_record_is_refused() -> None:
     body["records"][-1]["of_a_later_release"] = True
     with pytest.raises(StoreUnreadable, match="of_a_later_release"):
         document_of(Zone.kind, known.key, body, Config.of([known]))
+
+
+def test_of_a_stored_text_only_the_changed_chunks_are_parsed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(zone_text, "CHUNK_SIZE", 10)
+    rng = random.Random(2)
+    zone = given.zone("example.com", *(given.records(f"h{n}", "A", "x") for n in range(2 * MANY_RECORDS)))
+    for number in range(30):
+        records = [*zone.records]
+        for _ in range(2):
+            at = rng.randrange(len(records) + 1)
+            added = [RecordSet(name=f"n{number}", type="TXT", data=('NaN {"data":[',))] * rng.randrange(2)
+            records[at : at + rng.randrange(2)] = added
+        dynamic = (RecordSet(type="TXT", data=("x",)), zone.records[0])[: number % 3]
+        wanted = zone.model_copy(update={"records": tuple(records), "dynamic_records": dynamic, "ttl": number + 1})
+        text = encode(body_of(wanted))
+        with patch.object(json, "loads", wraps=json.loads) as parse:
+            parsed = zone_text.zone_of(JsonObject(text), zone)
+        assert parsed == wanted
+        assert sum(len(call.args[0]) for call in parse.call_args_list) < len(text) / 10
+        zone = parsed
+
+
+def test_a_damaged_text_of_a_large_zone_is_named() -> None:
+    zone = given.zone("example.com", *(given.records(f"h{n}", "A", "x") for n in range(MANY_RECORDS)))
+    body = JsonObject(zone_text.zone_text(zone).replace('"records":', '"records"'), ("zone", "example.com"))
+    with pytest.raises(EntryUnreadable, match=r"zone example\.com is not JSON"):
+        zone_text.zone_of(body, zone)

@@ -21,15 +21,15 @@ from trunkline.store.contract import (
     Write,
 )
 from trunkline.store.edits import (
-    Difference,
     StoredText,
-    changed,
-    differences,
+    TextChange,
     require_known_revision,
     require_store_revision,
+    stored_change,
+    text_changes,
 )
 from trunkline.store.json_object import JsonObject, decode, encode
-from trunkline.store.sqlite_groups import fold, search_text
+from trunkline.store.log_search import fold, search_text
 from trunkline.store.watch import Notifier, follow
 
 
@@ -41,11 +41,11 @@ class _Write:
     at: float
     by: str
     why: str
-    differences: tuple[Difference, ...]
+    differences: tuple[TextChange, ...]
 
     def written(self, kind: str | None = None, key: str | None = None) -> Write:
         wanted = (d for d in self.differences if kind in (None, d.kind) and key in (None, d.key))
-        changes = tuple(changed(difference, self.revision) for difference in wanted)
+        changes = tuple(stored_change(difference, self.revision) for difference in wanted)
         return Write(self.revision, self.at, self.by, self.why, changes)
 
 
@@ -117,7 +117,7 @@ class MemoryStore:
             return first.revision
         self._refuse_if_closed()
         require_store_revision(expected, self._last)
-        found = differences(edits, lambda kind, key: self._documents.get((kind, key)))
+        found = text_changes(edits, lambda kind, key: self._documents.get((kind, key)))
         write = _Write(self._last + bool(found), at, by, why, found)
         if token:
             self._used[token.value] = (token.digest, write)

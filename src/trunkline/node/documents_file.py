@@ -23,7 +23,7 @@ from trunkline.runtime.threads import MAX_OBJECTS_IN_LOOP, in_background
 from trunkline.store.contract import Contents, Revision, Store, StoredChange, StoredDocument, Write
 from trunkline.store.document_codec import body_of
 from trunkline.store.json_object import JsonObject, encode
-from trunkline.store.large_texts import EarlierObject, Replaced, replace_in
+from trunkline.store.text_diff import Replacement, apply_diff, diff_of
 
 DOCUMENTS = "documents.jsonl"
 """The name of the file, next to the saved snapshot."""
@@ -110,24 +110,25 @@ class DocumentsFile:
 
 
 def _row(change: StoredChange, revision: Revision) -> Row:
-    if not isinstance(change.before, EarlierObject):
+    diff = diff_of(change)
+    if diff is None:
         return change.kind, change.key, revision, change.after
-    body = {"kind": change.kind, "key": change.key, "replaced": change.before.next_change}
+    body = {"kind": change.kind, "key": change.key, "replaced": diff}
     return REPLACED, f"{revision} {change.kind} {change.key}", revision, body
 
 
 def _documents(rows: Iterable[Row]) -> Iterator[StoredDocument]:
     """The documents in these rows. Those with the kind REPLACED are in the order in which they were written."""
     documents: list[StoredDocument] = []
-    replaced = defaultdict[Key, list[tuple[Revision, list[Replaced]]]](list)
+    replaced = defaultdict[Key, list[tuple[Revision, list[Replacement]]]](list)
     for kind, key, at, body in rows:
         if kind == REPLACED and body:
-            replaced[body["kind"], body["key"]].append((at, [Replaced(*one) for one in body["replaced"]]))
+            replaced[body["kind"], body["key"]].append((at, [Replacement(*one) for one in body["replaced"]]))
         elif body is not None:
             documents.append(StoredDocument(kind, key, body, at))
     for one in documents:
         later = [(at, change) for at, change in replaced.get((one.kind, one.key), ()) if at > one.revision]
         if later:
-            text = replace_in(encode(one.body), chain.from_iterable(change for _, change in later))
+            text = apply_diff(encode(one.body), chain.from_iterable(change for _, change in later))
             one = replace(one, body=JsonObject(text), revision=later[-1][0])
         yield one

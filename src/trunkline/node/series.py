@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterator, Mapping
 from threading import Lock
 
 from trunkline.results.series import RANGES, Day, Series, SeriesKind
+from trunkline.store.migration import series_keys
 
 STEP, STEPS = RANGES["24h"]
 
@@ -29,11 +30,6 @@ SECONDS = "seconds"
 
 Sums = Mapping[str, tuple[float, float]]
 """For each key an amount, and what to divide it by."""
-
-_LATER = (*SPARSE, SECONDS)
-"""Kinds that earlier versions refuse. A file has them at its end, under a name that those versions ignore."""
-
-_FIRST = tuple(kind for kind in SeriesKind if kind not in _LATER)
 
 
 class _Steps:
@@ -61,7 +57,7 @@ class SeriesTable:
         self._steps = steps
         self._last = 0
         """The number of the newest step: seconds since the epoch divided by `step`."""
-        self._kinds: dict[str, dict[str, _Steps]] = {kind: {} for kind in (*_FIRST, *_LATER)}
+        self._kinds: dict[str, dict[str, _Steps]] = {kind: {} for kind in (*SeriesKind, SECONDS)}
 
     def add(self, at: float, sums: Mapping[SeriesKind, Sums], seconds: float = 0.0) -> bool:
         """Adds what was counted within `seconds` to the step of this time. Returns True if it is a new one."""
@@ -134,8 +130,8 @@ class SeriesTable:
     def encode(self) -> bytes:
         """Everything as bytes: a checksum, a line of JSON with the names, and the numbers."""
         with self._lock:
-            names, later = ({kind: [*self._kinds[kind]] for kind in kinds} for kinds in (_FIRST, _LATER))
-            head = {"step": self._step, "steps": self._steps, "last": self._last, "names": names, "later": later}
+            names = {kind: list(series) for kind, series in self._kinds.items()}
+            head = {"step": self._step, "steps": self._steps, "last": self._last, "names": names}
             content = b"\n".join([json.dumps(head).encode(), b"".join(self._numbers())])
         return b"%08x\n%b" % (zlib.crc32(content), content)
 
@@ -157,8 +153,7 @@ class SeriesTable:
         size = 4 * self._steps
         parts = (numbers[first : first + size] for first in range(0, len(numbers), size))
         kinds = {
-            kind: {key: _Steps(next(parts), next(parts)) for key in keys}
-            for kind, keys in (head["names"] | head.get("later", {})).items()
+            kind: {key: _Steps(next(parts), next(parts)) for key in keys} for kind, keys in series_keys(head).items()
         }
         with self._lock:
             self._last = head["last"]

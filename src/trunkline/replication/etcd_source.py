@@ -263,7 +263,7 @@ def move_store(path: Path, url: EtcdUrl, *, dry_run: bool) -> Copy:
 
 async def _move(path: Path, url: EtcdUrl, *, dry_run: bool) -> Copy:
     is_restored = await asyncio.to_thread(is_backup, path)
-    store = await asyncio.to_thread(SqliteStore.open, path, create=False)
+    store = await asyncio.to_thread(SqliteStore.open, path, create=False, read_only=dry_run)
     log = url.log()
     try:
         if revision := (await log.head()).revision:

@@ -16,8 +16,9 @@ from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import Copy, WriteRequest, digest_of
 from trunkline.store.contract import Body, Revision, Store, StoredChange, UsedToken, Write
 from trunkline.store.json_object import JsonObject
-from trunkline.store.large_texts import LARGE, EarlierObject
 from trunkline.store.sqlite import SqliteStore
+from trunkline.store.text_diff import diff_of
+from trunkline.store.text_parts import LARGE_TEXT_LENGTH
 
 MAX_PROMOTIONS = 100
 
@@ -105,7 +106,7 @@ async def next_writes(store: Store, after: Revision) -> tuple[Write, ...]:
 
 def _without_large_before(change: StoredChange) -> StoredChange:
     """A replica has the former version itself."""
-    is_large = isinstance(change.before, EarlierObject) or _size(change.before) >= LARGE
+    is_large = diff_of(change) is not None or _size(change.before) >= LARGE_TEXT_LENGTH
     return replace(change, before={}) if is_large else change
 
 

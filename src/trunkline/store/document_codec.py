@@ -96,7 +96,7 @@ def document_of(kind: str, key: str, body: Body, before: Config | None = None) -
         return known
     try:
         if kind == Zone.kind and before and (zone := before.zones.get(key)) and zone.is_large:
-            return zone_of(fields_of(body), zone)
+            return zone_of(body, zone)
         return KINDS[kind].model_validate(fields_of(body)).compact()
     except ValidationError as error:
         raise StoreUnreadable(f"the store holds a {kind} {key} that this version cannot read: {error}") from None

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from trunkline.errors import Conflict, NotFound
@@ -18,7 +18,7 @@ class StoredText(NamedTuple):
     revision: Revision
 
 
-class Difference(NamedTuple):
+class TextChange(NamedTuple):
     """A StoredChange with JSON texts instead of objects."""
 
     kind: str
@@ -28,28 +28,26 @@ class Difference(NamedTuple):
 
     @property
     def document(self) -> tuple[str, str]:
-        """Its kind and key."""
+        """The kind and the key of the document."""
         return self.kind, self.key
 
 
-def differences(edits: Sequence[Edit], stored: Callable[[str, str], StoredText | None]) -> tuple[Difference, ...]:
+def text_changes(edits: Sequence[Edit], stored_text: Callable[[str, str], StoredText | None]) -> tuple[TextChange, ...]:
     """The changes that these edits make, in their order; edits without an effect are left out.
 
     Raises Conflict if a document is not at the revision that its edit expects, ValueError for two edits of the same
     document.
     """
     require_distinct(edits)
-    return tuple(_differences(edits, stored))
-
-
-def _differences(edits: Sequence[Edit], stored: Callable[[str, str], StoredText | None]) -> Iterator[Difference]:
+    changes = []
     for edit in edits:
-        present = stored(edit.kind, edit.key)
+        present = stored_text(edit.kind, edit.key)
         require_document_revision(edit, present.revision if present else 0)
         before = present.text if present else None
         after = None if edit.body is None else encode(edit.body)
         if before != after:
-            yield Difference(edit.kind, edit.key, before, after)
+            changes.append(TextChange(edit.kind, edit.key, before, after))
+    return tuple(changes)
 
 
 def require_distinct(edits: Sequence[Edit]) -> None:
@@ -86,11 +84,9 @@ def require_known_revision(revision: Revision, first: Revision, last: Revision) 
         raise NotFound(Reason("revision_forgotten", revision=revision, first=first))
 
 
-def changed(difference: Difference, revision: Revision) -> StoredChange:
-    """A difference as a StoredChange."""
-    kind = difference.kind
-    key = difference.key
-    of = kind, key, "in the history at revision", revision
-    before = None if difference.before is None else JsonObject(difference.before, of)
-    after = None if difference.after is None else JsonObject(difference.after, of)
-    return StoredChange(kind, key, before, after)
+def stored_change(change: TextChange, revision: Revision) -> StoredChange:
+    """The change with objects instead of texts. The revision is named if a text cannot be read."""
+    source = (change.kind, change.key, "in the history at revision", revision)
+    before = None if change.before is None else JsonObject(change.before, source)
+    after = None if change.after is None else JsonObject(change.after, source)
+    return StoredChange(change.kind, change.key, before, after)

@@ -8,27 +8,33 @@ from typing import Any
 
 from trunkline.errors import EntryUnreadable
 
+Source = tuple[object, ...]
+"""Words that say in an error where a text comes from, such as `("pool", "web", "in", path)`."""
+
+_ENCODER = json.JSONEncoder(sort_keys=True, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+
 
 class JsonObject(Mapping[str, Any]):
-    """A JSON object with its text. `of` names its owner in errors.
+    """A JSON object that is parsed when a field is first read.
 
-    Raises EntryUnreadable if the text is not a JSON object, for errors inside of it when a field is read.
+    Raises EntryUnreadable, which names the `source`: at once if the text is not in braces, otherwise when it is parsed.
     """
 
-    __slots__ = ("_fields", "_of", "text")
+    __slots__ = ("_fields", "_source", "text")
 
-    def __init__(self, text: str, of: tuple[object, ...] = ()) -> None:
+    def __init__(self, text: str, source: Source = ()) -> None:
         self.text = text
-        self._of = of
+        self._source = source
         self._fields: dict[str, Any] | None = None
-        if text.__class__ is not str or text[:1] != "{" or text[-1:] != "}":
-            _ = self.fields
+        is_in_braces = type(text) is str and text[:1] == "{" and text[-1:] == "}"
+        if not is_in_braces:
+            self._fields = decode(text, describe(source))
 
     @property
     def fields(self) -> dict[str, Any]:
         """The object as a dictionary."""
         if self._fields is None:
-            self._fields = decode(self.text, " ".join(map(str, self._of)))
+            self._fields = decode(self.text, describe(self._source))
         return self._fields
 
     def __getitem__(self, name: str) -> Any:
@@ -51,18 +57,20 @@ class JsonObject(Mapping[str, Any]):
         return f"JsonObject({self.text!r})"
 
 
-def decode(text: object, of: str) -> dict[str, Any]:
-    """The object in a JSON text; raises EntryUnreadable, naming its owner (`of`), if it is not a JSON object."""
+def decode(text: object, source: str) -> dict[str, Any]:
+    """The object in a JSON text. Raises EntryUnreadable, which names the `source`, if there is none."""
     try:
         body = json.loads(text)  # type: ignore[arg-type]  # whatever the column holds
     except (ValueError, TypeError) as error:
-        raise EntryUnreadable(f"the body of {of} is not JSON: {error} (restore the store from a backup)") from error
+        raise EntryUnreadable(f"the body of {source} is not JSON: {error} (restore the store from a backup)") from error
     if not isinstance(body, dict):
-        raise EntryUnreadable(f"the body of {of} is not a JSON object (restore the store from a backup)")
+        raise EntryUnreadable(f"the body of {source} is not a JSON object (restore the store from a backup)")
     return body
 
 
-_ENCODER = json.JSONEncoder(sort_keys=True, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+def describe(source: Source) -> str:
+    """The words of a source as one text."""
+    return " ".join(map(str, source))
 
 
 def encode(body: Mapping[str, Any]) -> str:
@@ -81,8 +89,10 @@ def fields_of(body: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 class AsDictionary:
-    """An annotation with which Pydantic can write a body. A node answers DNS before it imports Pydantic, but after it
-    has imported this module."""
+    """An annotation with which Pydantic can write a body.
+
+    Pydantic is imported late, because a starting node needs this module to answer DNS, and Pydantic loads slowly.
+    """
 
     def __get_pydantic_core_schema__(self, source: Any, handler: Any) -> Any:
         from pydantic import PlainSerializer

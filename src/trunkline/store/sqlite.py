@@ -1,47 +1,48 @@
-"""A store in one SQLite file, for one node. Acknowledged writes survive a crash.
-
-All SQL runs on one connection in one thread, one operation after the other; the event loop only waits. Only one process
-may use the file.
-"""
+"""A store in one SQLite file, for one node. Acknowledged writes survive a crash. Only one process may use the file."""
 
 from __future__ import annotations
 
 import asyncio
-import math
 import sqlite3
-import time
-from collections.abc import AsyncIterator, Callable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, contextmanager, suppress
+from collections.abc import AsyncIterator, Callable, Sequence
 from functools import partial
 from io import TextIOWrapper
 from pathlib import Path
 from typing import Self, TypeVar
 from weakref import WeakValueDictionary
 
-from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreReplaced, StoreUnreadable
+from trunkline.errors import StoreReplaced
 from trunkline.reasons.reason import Reason
-from trunkline.store import contract, sqlite_groups, sqlite_history, sqlite_log
-from trunkline.store.edits import changed, require_store_revision
-from trunkline.store.large_texts import COMPLETE_LAST
-from trunkline.store.sqlite_damage import DamageSearch
+from trunkline.store import sqlite_groups, sqlite_log
+from trunkline.store.contract import (
+    LIMITED,
+    Contents,
+    Edit,
+    IdempotencyKey,
+    LogEntry,
+    Recheck,
+    Revision,
+    StoredChange,
+    UsedToken,
+    Write,
+)
+from trunkline.store.edits import require_store_revision, stored_change
+from trunkline.store.log_search import Expiry, LogQuery
 from trunkline.store.sqlite_documents import Documents
-from trunkline.store.sqlite_file import Identity, open_file, transaction, translated
-from trunkline.store.sqlite_groups import Expiry, LogQuery
+from trunkline.store.sqlite_file import open_file
+from trunkline.store.sqlite_history import History, WriteInfo, last_revision
+from trunkline.store.sqlite_idempotency import UsedKeys
 from trunkline.store.sqlite_log import LogSize, used_bytes
-from trunkline.store.sqlite_tables import VERSION
+from trunkline.store.sqlite_thread import StoreThread
 from trunkline.store.watch import Notifier, follow
 
-_T = TypeVar("_T")
+T = TypeVar("T")
 
-STALLED_AFTER = 0.3
-"""Seconds after which one operation counts as waiting for the disk or for another program."""
-
-SLICE = 2000
-"""Rows that are deleted at once, so that other operations need not wait for long."""
+MAX_PRUNED_ROWS = 2000
+"""Rows that are deleted or measured in one operation, so that other operations need not wait for long."""
 
 
-class KnownWrites(list[contract.Write]):
+class KnownWrites(list[Write]):
     """A list that weak references can point to."""
 
 
@@ -51,202 +52,207 @@ class SqliteStore:
     def __init__(self, path: Path, connection: sqlite3.Connection, lock: TextIOWrapper) -> None:
         self.path = path
         self._connection = connection
-        self._lock = lock
-        self._identity = Identity(path)
         self._documents = Documents(connection, path)
-        self._damage = DamageSearch(path)
-        self._failure: StoreUnreadable | None = None
-        self._thread = ThreadPoolExecutor(1, thread_name_prefix="store")
+        self._history = History(connection, self._documents)
+        self._used_keys = UsedKeys(connection)
+        self._thread = StoreThread(path, connection, lock, on_rollback=self._documents.clear_cache)
         self._notifier = Notifier()
-        self._replaced = 0
-        self._watched = WeakValueDictionary[contract.Revision, KnownWrites]()
-        self._newest: KnownWrites | None = None
-        self._requested = 0
-        """Number of requested writes. What was found after the last one is still true, because no other process writes
-        to the file."""
-        self._last: tuple[int, contract.Revision] = -1, 0
-        self._unused: tuple[int, contract.IdempotencyKey | None] = -1, None
-        self._work_began = math.inf
-        """When the thread began its present work, in monotonic time; infinite while it is idle."""
+        self._replacements = 0
+        """How often `replace` has replaced all documents."""
+        self._writes_in_use = WeakValueDictionary[Revision, KnownWrites]()
+        """The writes that follow each revision, as long as a watch uses them. All watches get the same objects."""
+        self._newest_write: KnownWrites | None = None
+        """Keeps the last write in memory until the watches have fetched it."""
+        self._requested_writes = 0
+        """The number of writes requested so far. No other process writes to the file, so what was read stays true while
+        this number is the same."""
+        self._cached_revision: tuple[int, Revision] = (-1, 0)
+        """A value of `_requested_writes`, and the revision after these writes."""
+        self._cached_unused_key: tuple[int, IdempotencyKey | None] = (-1, None)
+        """A value of `_requested_writes`, and a key that none of these writes has used."""
 
     @classmethod
-    def open(cls, path: Path | str, *, create: bool = True) -> Self:
-        """The store in that file, created if it is missing and `create` allows it. Raises StoreUnreadable with the
-        cause and a remedy."""
-        return cls(Path(path), *open_file(Path(path), create=create))
+    def open(cls, path: Path | str, *, create: bool = True, read_only: bool = False) -> Self:
+        """Opens the store in that file; see `open_file`. Raises StoreUnreadable with the cause and a remedy."""
+        connection, lock = open_file(Path(path), create=create, read_only=read_only)
+        return cls(Path(path), connection, lock)
 
-    async def read(self, *kinds: str) -> contract.Contents:
+    async def read(self, *kinds: str) -> Contents:
         """See Store.read."""
-        return await self._run(lambda: self._read(kinds))
+        return await self._run(lambda: Contents(last_revision(self._connection), self._documents.read(kinds)))
 
-    def _read(self, kinds: Sequence[str]) -> contract.Contents:
-        return contract.Contents(sqlite_history.last_revision(self._connection), self._documents.read(kinds))
-
-    async def read_at(self, revision: contract.Revision) -> contract.Contents:
+    async def read_at(self, revision: Revision) -> Contents:
         """See Store.read_at."""
-        return await self._run(lambda: sqlite_history.read_at(self._connection, revision))
+        return await self._run(lambda: self._history.read_at(revision))
 
-    async def revision(self) -> contract.Revision:
+    async def text_of(self, kind: str, key: str) -> str | None:
+        """The JSON text of one document, to which a TextDiff can be applied; None if the document does not exist."""
+        return await self._run(lambda: self._documents.text_of(kind, key))
+
+    async def revision(self) -> Revision:
         """See Store.revision."""
-        return await self._run(lambda: sqlite_history.last_revision(self._connection))
+        return await self._run(lambda: last_revision(self._connection))
 
-    async def catch_up(self) -> contract.Revision:
+    async def catch_up(self) -> Revision:
         """See Store.catch_up."""
-        requested, revision = self._last
-        if requested != self._requested:
-            requested = self._requested
+        requested_writes = self._requested_writes
+        cached_after, revision = self._cached_revision
+        if cached_after != requested_writes:
             revision = await self.revision()
-            self._last = requested, revision
+            self._cached_revision = (requested_writes, revision)
         return revision
 
-    async def first_revision(self) -> contract.Revision:
+    async def first_revision(self) -> Revision:
         """See Store.first_revision."""
-        return await self._run(lambda: sqlite_history.first_revision(self._connection))
+        return await self._run(self._history.first_revision)
 
     async def write(
         self,
-        edits: Sequence[contract.Edit],
+        edits: Sequence[Edit],
         *,
         by: str,
         why: str,
         at: float,
-        expected: contract.Revision | None = None,
-        token: contract.IdempotencyKey | None = None,
-        recheck: contract.Recheck | None = None,
-    ) -> contract.Revision:
+        expected: Revision | None = None,
+        token: IdempotencyKey | None = None,
+        recheck: Recheck | None = None,
+    ) -> Revision:
         """See Store.write."""
-        return await self._request_write(edits, (at, by, why), expected, token, ())
+        return await self._request_write(edits, WriteInfo(at, by, why), expected, token, copied_keys=())
 
-    async def copy_write(self, write: contract.Write, tokens: Sequence[contract.UsedToken]) -> None:
-        """Makes the next write of the store that this one copies, and keeps the client tokens used until then."""
-        edits = [contract.Edit(one.kind, one.key, one.after) for one in write.changes]
-        await self._request_write(edits, (write.at, write.by, write.why), write.revision - 1, None, tokens)
+    async def copy_write(self, write: Write, used_keys: Sequence[UsedToken]) -> None:
+        """Repeats the next write of the store that this one copies, and adds the idempotency keys used until then."""
+        edits = [Edit(change.kind, change.key, change.after) for change in write.changes]
+        info = WriteInfo(write.at, write.by, write.why)
+        await self._request_write(edits, info, expected=write.revision - 1, key=None, copied_keys=used_keys)
 
     async def _request_write(
         self,
-        edits: Sequence[contract.Edit],
-        account: tuple[float, str, str],
-        expected: contract.Revision | None,
-        token: contract.IdempotencyKey | None,
-        copied: Sequence[contract.UsedToken],
-    ) -> contract.Revision:
+        edits: Sequence[Edit],
+        info: WriteInfo,
+        expected: Revision | None,
+        key: IdempotencyKey | None,
+        copied_keys: Sequence[UsedToken],
+    ) -> Revision:
         loop = asyncio.get_running_loop()
-        self._requested += 1
-        number = self._requested
+        self._requested_writes += 1
+        requested_writes = self._requested_writes
 
-        def write() -> contract.Revision:
-            if token and (used := sqlite_history.used(self._connection, token)):
-                return used.revision
-            before = sqlite_history.last_revision(self._connection)
-            require_store_revision(expected, before)
-            revision, changes = self._write(before, edits, account, token, copied)
-            if changes:
-                made = contract.Write(revision, *account, changes)
-                self._newest = self._watched[before] = KnownWrites([made])
-                # Here and not after the await: if the caller is cancelled meanwhile, the write is made all the same.
+        def write_in_thread() -> Revision:
+            earlier_use = self._used_keys.find(key) if key else None
+            if earlier_use:
+                return earlier_use.revision
+            revision = last_revision(self._connection)
+            require_store_revision(expected, revision)
+            write = self._commit(revision, edits, info, key, copied_keys)
+            if write:
+                self._newest_write = KnownWrites([write])
+                self._writes_in_use[revision] = self._newest_write
+                revision = write.revision
+                # Not after the await: the write is made even if the caller has been cancelled.
                 loop.call_soon_threadsafe(self._notifier.notify)
-            self._last = number, revision
+            self._cached_revision = (requested_writes, revision)
             return revision
 
-        return await self._run(write)
+        return await self._run(write_in_thread)
 
-    def _write(
+    def _commit(
         self,
-        before: contract.Revision,
-        edits: Sequence[contract.Edit],
-        account: tuple[float, str, str],
-        token: contract.IdempotencyKey | None,
-        copied: Sequence[contract.UsedToken],
-    ) -> tuple[contract.Revision, tuple[contract.StoredChange, ...]]:
-        changes: tuple[contract.StoredChange, ...] = ()
-        with self._transaction():
-            found = self._documents.changes_by(edits)
-            revision = before + 1 if found else before
-            if found:
-                self._connection.execute("INSERT INTO writes VALUES (?, ?, ?, ?)", (revision, *account))
-                changes = self._documents.apply(found, revision)
-            if token:
-                use = (token.value, token.digest, revision, bool(found), *account)
-                self._connection.execute("INSERT INTO client_tokens VALUES (?, ?, ?, ?, ?, ?, ?)", use)
-            sqlite_history.keep_tokens(self._connection, copied)
-        return revision, changes
+        revision: Revision,
+        edits: Sequence[Edit],
+        info: WriteInfo,
+        key: IdempotencyKey | None,
+        copied_keys: Sequence[UsedToken],
+    ) -> Write | None:
+        """Applies the edits to the store, which is at `revision`. Returns the write; None if they have no effect."""
+        write = None
+        with self._thread.transaction():
+            changes = self._documents.changes_by(edits)
+            if changes:
+                revision += 1
+                diffs = self._documents.apply(changes, revision)
+                write = self._history.append(revision, info, changes, diffs)
+            if key:
+                self._used_keys.add([UsedToken(key.value, key.digest, revision, bool(changes), *info)])
+            self._used_keys.add(copied_keys)
+        return write
 
     def show(self, writes: KnownWrites) -> None:
-        """Lets watches have the next write while the disk has no space for it, as long as that object exists."""
-        self._watched[writes[0].revision - 1] = writes
+        """Gives watches the next write although the disk has no space for it, as long as the list exists."""
+        self._writes_in_use[writes[0].revision - 1] = writes
         self._notifier.notify()
 
-    async def changes_by(self, edits: Sequence[contract.Edit]) -> tuple[contract.StoredChange, ...]:
-        """What a write of these edits would change now; Conflict as it would raise."""
-        return await self._run(lambda: tuple(changed(one, 0) for one in self._documents.changes_by(edits)))
+    async def changes_by(self, edits: Sequence[Edit]) -> tuple[StoredChange, ...]:
+        """What a write of these edits would change now. Raises Conflict if the write would."""
+        return await self._run(lambda: tuple(stored_change(change, 0) for change in self._documents.changes_by(edits)))
 
-    async def replace(
-        self, contents: contract.Contents, last: contract.Write, tokens: Sequence[contract.UsedToken] = ()
-    ) -> None:
-        """Replaces all documents, and the whole history by `last`, the write that led to the new ones."""
+    async def replace(self, contents: Contents, last: Write, used_keys: Sequence[UsedToken] = ()) -> None:
+        """Replaces all documents. The new history has only `last`, the write that led to these contents."""
 
-        def replace() -> None:
-            self._watched.clear()
-            self._documents.forget()
-            sqlite_history.replace_all(self._connection, contents, last, tokens)
+        def replace_all() -> None:
+            self._writes_in_use.clear()
+            self._documents.replace_all(contents.documents)
+            self._history.replace_all(last)
+            self._used_keys.replace_all(used_keys)
 
-        self._requested += 1
-        await self._run_transaction(replace)
-        self._replaced += 1
+        self._requested_writes += 1
+        await self._thread.run_transaction(replace_all)
+        self._replacements += 1
         self._notifier.notify()
 
-    async def keep_tokens(self, tokens: Sequence[contract.UsedToken]) -> None:
-        """Adds tokens of the store that this one copies."""
-        await self._run_transaction(lambda: sqlite_history.keep_tokens(self._connection, tokens))
+    async def keep_tokens(self, used_keys: Sequence[UsedToken]) -> None:
+        """Adds idempotency keys of the store that this one copies."""
+        await self._thread.run_transaction(lambda: self._used_keys.add(used_keys))
 
-    async def tokens_between(
-        self, first: contract.Revision, last: contract.Revision, most: int
-    ) -> tuple[contract.UsedToken, ...]:
-        """The client tokens that were used at these revisions, for a copy of this store."""
-        return await self._run(lambda: sqlite_history.tokens_between(self._connection, first, last, most))
+    async def tokens_between(self, first: Revision, last: Revision, limit: int) -> tuple[UsedToken, ...]:
+        """The idempotency keys that were used at these revisions, for a copy of this store."""
+        return await self._run(lambda: self._used_keys.between(first, last, limit))
 
-    async def newest_tokens(self, most: int) -> tuple[contract.UsedToken, ...]:
-        """The last client tokens that were used, for a new copy of this store."""
-        return await self._run(lambda: sqlite_history.newest_tokens(self._connection, most))
+    async def newest_tokens(self, limit: int) -> tuple[UsedToken, ...]:
+        """The last idempotency keys that were used, for a new copy of this store."""
+        return await self._run(lambda: self._used_keys.newest(limit))
 
-    async def prepend_history(self, writes: Sequence[contract.Write]) -> None:
+    async def prepend_history(self, writes: Sequence[Write]) -> None:
         """Adds earlier writes, newest first, to a history that lacks them."""
-        await self._run_transaction(lambda: sqlite_history.prepend(self._connection, writes))
+        await self._thread.run_transaction(lambda: self._history.prepend(writes))
 
-    def watch(self, after: contract.Revision) -> AsyncIterator[contract.Write]:
+    def watch(self, after: Revision) -> AsyncIterator[Write]:
         """See Store.watch. Raises StoreReplaced after `replace`: revisions may then repeat with other content."""
-        replaced = self._replaced
+        replacements = self._replacements
 
-        async def written_after(revision: contract.Revision) -> Sequence[contract.Write]:
-            found = self._known_after(revision)
-            if found is None:
-                found = await self._run(lambda: self._writes_after(revision))
-            if self._replaced != replaced:
+        async def fetch(revision: Revision) -> Sequence[Write]:
+            writes = self._cached_writes_after(revision)
+            if writes is None:
+                writes = await self._run(lambda: self._read_writes_after(revision))
+            if self._replacements != replacements:
                 raise StoreReplaced("the configuration was replaced with that of another node (read the store anew)")
-            return found
+            return writes
 
-        return follow(self._notifier, after, written_after)
+        return follow(self._notifier, after, fetch)
 
-    def _known_after(self, revision: contract.Revision) -> Sequence[contract.Write] | None:
-        """As `_writes_after`, but without waiting for the thread; None if that is needed."""
-        if found := self._watched.get(revision):
-            return found
-        if self._last != (self._requested, revision):
+    def _cached_writes_after(self, revision: Revision) -> Sequence[Write] | None:
+        """The next writes after that revision; None if only the store's thread can tell."""
+        if writes := self._writes_in_use.get(revision):
+            return writes
+        is_newest = self._cached_revision == (self._requested_writes, revision)
+        if not is_newest:
             return None
-        # The watches keep it as long as they need it, but some that were notified may not have it yet.
-        asyncio.get_running_loop().call_soon(setattr, self, "_newest", None)
+        # Not at once: other watches were notified too, and may not have fetched the write yet.
+        asyncio.get_running_loop().call_soon(self._release_newest_write)
         return ()
 
-    def _writes_after(self, revision: contract.Revision) -> Sequence[contract.Write]:
-        """The next few writes after that revision. Several watches need them at the same time, so they get the same
-        objects, which are those of the write itself if it has just been made here."""
-        found = self._watched.get(revision)
-        self._newest = None  # the watches keep it as long as they need it
-        if found is None:
-            found = KnownWrites(sqlite_history.following(self._connection, revision))
-            if found:
-                self._watched[revision] = found
-        return found
+    def _read_writes_after(self, revision: Revision) -> Sequence[Write]:
+        """The next few writes after that revision; in the store's thread."""
+        writes = self._writes_in_use.get(revision)
+        self._release_newest_write()
+        if writes is None:
+            writes = KnownWrites(self._history.writes_after(revision))
+            if writes:
+                self._writes_in_use[revision] = writes
+        return writes
+
+    def _release_newest_write(self) -> None:
+        self._newest_write = None
 
     async def history(
         self,
@@ -254,36 +260,49 @@ class SqliteStore:
         kind: str | None = None,
         key: str | None = None,
         limit: int = 100,
-        before: contract.Revision | None = None,
+        before: Revision | None = None,
         since: float | None = None,
         until: float | None = None,
         by: str | None = None,
         changes: int | None = None,
         contains: str | None = None,
-    ) -> tuple[contract.Write, ...]:
+    ) -> tuple[Write, ...]:
         """See Store.history."""
-        of_writes = {"revision < ?": before, "at >= ?": since, "at <= ?": until, "by = ?": by}
-        of_changes = {"kind = ?": kind, "key = ?": key, "instr(lower(key), lower(?))": contains}
-        return await self._run(lambda: sqlite_history.newest(self._connection, of_writes, of_changes, limit, changes))
+        write_filter = {"revision < ?": before, "at >= ?": since, "at <= ?": until, "by = ?": by}
+        change_filter = {"kind = ?": kind, "key = ?": key, "instr(lower(key), lower(?))": contains}
+        return await self._run(lambda: self._history.search(write_filter, change_filter, limit, changes))
 
-    async def written_with(self, token: contract.IdempotencyKey) -> contract.Write | None:
+    async def written_with(self, token: IdempotencyKey) -> Write | None:
         """See Store.written_with."""
-        requested = self._requested
-        if self._unused == (requested, token):
+        requested_writes = self._requested_writes
+        if self._cached_unused_key == (requested_writes, token):
             return None
-        found = await self._run(lambda: sqlite_history.written_with(self._connection, token))
-        if found is None:
-            self._unused = requested, token
-        return found
+        write = await self._run(lambda: self._write_with_key(token))
+        if write is None:
+            self._cached_unused_key = (requested_writes, token)
+        return write
+
+    def _write_with_key(self, key: IdempotencyKey) -> Write | None:
+        use = self._used_keys.find(key)
+        if use is None:
+            return None
+        write = self._history.write_at(use.revision) if use.made else None  # a copy may lack a part of the history
+        return write or Write(use.revision, use.at, use.by, use.why, changes=())
 
     async def prune_history(self, before: float) -> None:
         """See Store.prune_history."""
-        while await self._run_transaction(lambda: sqlite_history.prune_history(self._connection, before, SLICE)):
-            pass
 
-    async def record(self, entries: Sequence[contract.LogEntry]) -> tuple[int, ...]:
+        def prune_some() -> bool:
+            self._used_keys.prune(before)
+            return self._history.prune(before, MAX_PRUNED_ROWS)
+
+        has_more = True
+        while has_more:
+            has_more = await self._thread.run_transaction(prune_some)
+
+    async def record(self, entries: Sequence[LogEntry]) -> tuple[int, ...]:
         """See Store.record."""
-        return await self._run_transaction(lambda: sqlite_log.record(self._connection, entries))
+        return await self._thread.run_transaction(lambda: sqlite_log.record(self._connection, entries))
 
     async def read_log(
         self,
@@ -296,118 +315,56 @@ class SqliteStore:
         contains: str | None = None,
         limit: int = 100,
         before: int | None = None,
-    ) -> tuple[contract.LogEntry, ...]:
+    ) -> tuple[LogEntry, ...]:
         """See Store.read_log."""
-        wanted = LogQuery(log, kind, key, since, until, contains, before)
-        return await self._run(lambda: sqlite_log.read_log(self._connection, wanted, limit))
+        query = LogQuery(log, kind, key, since, until, contains, before)
+        return await self._run(lambda: sqlite_log.read_log(self._connection, query, limit))
 
-    async def last_per_subject(self, log: str, *, until: float | None = None) -> tuple[contract.LogEntry, ...]:
+    async def last_per_subject(self, log: str, *, until: float | None = None) -> tuple[LogEntry, ...]:
         """See Store.last_per_subject."""
         return await self._run(lambda: sqlite_log.last_per_subject(self._connection, log, until))
 
     async def prune(self, log: str, before: float) -> None:
         """See Store.prune."""
-        await self._prune(log, Expiry("at < ?", before))
+        await self._prune_log(log, Expiry("at < ?", before))
 
-    async def limit_logs(self, most: int) -> None:
+    async def limit_logs(self, max_bytes: int) -> None:
         """See Store.limit_logs."""
-        if await self._run(lambda: used_bytes(self._connection)) <= most:
+        if await self._run(lambda: used_bytes(self._connection)) <= max_bytes:
             return
-        size = LogSize(most)
-        while more := await self._run(lambda: size.add(self._connection, SLICE)):
-            pass
-        if more is False:
-            for log in contract.LIMITED:
-                await self._prune(log, Expiry("number < ?", size.oldest))
+        size = LogSize(max_bytes)
+        has_more = True
+        while has_more:
+            has_more = await self._run(lambda: size.count_next(self._connection, MAX_PRUNED_ROWS))
+        if size.exceeds_limit:
+            for log in LIMITED:
+                await self._prune_log(log, Expiry("number < ?", size.oldest_within_limit))
 
-    async def _prune(self, log: str, old: Expiry) -> None:
+    async def _prune_log(self, log: str, expiry: Expiry) -> None:
         for prune in (sqlite_log.prune, sqlite_groups.prune):
             after: int | None = 0
             while after is not None:
-                after = await self._run_transaction(partial(prune, self._connection, log, old, after, SLICE))
+                prune_some = partial(prune, self._connection, log, expiry, after, MAX_PRUNED_ROWS)
+                after = await self._thread.run_transaction(prune_some)
 
     async def check(self) -> None:
-        """See Store.check. After a failed write it tries a small one."""
-        if isinstance(self._failure, StoreNotWritable):
-            await self._run_transaction(lambda: self._connection.execute(f"PRAGMA user_version = {VERSION}"))
-        elif self._failure:
-            raise self._failure
-        else:
-            await self.revision()
-            self._poll_damage()
+        """See Store.check."""
+        await self._thread.check()
 
     @property
     def is_stalled(self) -> bool:
         """Whether the file has kept an operation waiting for unusually long."""
-        return time.monotonic() - self._work_began > STALLED_AFTER
+        return self._thread.is_stalled
 
     def cause_of_delay(self) -> Reason:
         """See Store.cause_of_delay."""
         return Reason("store_silent" if self.is_stalled else "store_busy")
 
-    def _poll_damage(self) -> None:
-        try:
-            self._damage.poll()
-        except StoreUnreadable as failure:
-            self._failure = failure
-            raise
-
     async def close(self) -> None:
         """See Store.close."""
-        if self._notifier.closed:
-            return
-        self._notifier.close()
-        closing = self._thread.submit(self._close_file)
-        self._thread.shutdown(wait=False)
-        await asyncio.shield(asyncio.wrap_future(closing))
+        if not self._notifier.closed:
+            self._notifier.close()
+            await self._thread.close()
 
-    def _close_file(self) -> None:
-        with self._lock, translated(self.path), closing(self._connection), suppress(sqlite3.Error):  # as if it is full
-            self._connection.execute(COMPLETE_LAST)
-
-    async def _run_transaction(self, work: Callable[[], _T]) -> _T:
-        """Runs a transaction; it is durable when this returns."""
-
-        def keep() -> _T:
-            with self._transaction():
-                return work()
-
-        return await self._run(keep)
-
-    @contextmanager
-    def _transaction(self) -> Iterator[None]:
-        """Commits everything in the block, or nothing; then checks that the file still exists."""
-        try:
-            with transaction(self._connection):
-                yield
-        except BaseException:
-            self._documents.forget()  # they may have the changes
-            raise
-        self._identity.check(written=True)
-        if isinstance(self._failure, StoreNotWritable):
-            self._failure = None
-
-    async def _run(self, work: Callable[[], _T]) -> _T:
-        """Runs work in the store's thread, after everything that was requested before."""
-        self._refuse_if_closed()
-
-        def translate() -> _T:
-            self._work_began = time.monotonic()
-            try:
-                with translated(self.path):
-                    self._identity.check()
-                    return work()
-            finally:
-                self._work_began = math.inf
-
-        try:
-            return await asyncio.get_running_loop().run_in_executor(self._thread, translate)
-        except EntryUnreadable:
-            raise  # only its reader gets the error; the store remains usable
-        except StoreUnreadable as failure:
-            self._failure = failure
-            raise
-
-    def _refuse_if_closed(self) -> None:
-        if self._notifier.closed:
-            raise StoreUnreadable(f"the store {self.path} is closed")
+    async def _run(self, operation: Callable[[], T]) -> T:
+        return await self._thread.run(operation)

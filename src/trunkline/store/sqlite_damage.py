@@ -1,4 +1,4 @@
-"""Looks for damage in the file of an open store: its connection reads from memory what it has read once."""
+"""Looks for damage in the file of an open store. The store would not notice it in pages that it has cached."""
 
 from __future__ import annotations
 
@@ -11,52 +11,60 @@ from time import monotonic
 from trunkline.errors import StoreUnreadable
 from trunkline.reasons.reason import Reason
 from trunkline.runtime.threads import in_daemon_thread, yield_to_other_threads
+from trunkline.store.sqlite_errors import primary_code
 
 MIN_INTERVAL = 10.0
 """Seconds from one search to the next."""
 
 MAX_SHARE = 0.01
-"""The part of the time that searches may take, as a large file is read from its begin to its end."""
+"""The share of the time that searches may take: each reads the whole file."""
 
-_DAMAGE = (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB)
+_DAMAGE_CODES = (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB)
 
 
 class DamageSearch:
-    """Searches in a thread of its own, over and over. To be used from the event loop's thread."""
+    """Searches repeatedly, in a thread of its own. Must be used from the event loop's thread."""
 
     def __init__(self, path: Path) -> None:
         self._path = path
-        self._due = monotonic() + MIN_INTERVAL
+        self._next_search_at = monotonic() + MIN_INTERVAL
         self._search: asyncio.Future[tuple[str, float]] | None = None
 
     def poll(self) -> None:
-        """Begins a search when one is due. Raises StoreUnreadable if the last one found damage."""
+        """Begins a search when one is due. Raises StoreUnreadable if the last search found damage."""
         if self._search and self._search.done():
-            (damage, took) = self._search.result()
+            damage, duration = self._search.result()
             self._search = None
-            self._due = monotonic() + max(MIN_INTERVAL, took / MAX_SHARE)
+            self._next_search_at = monotonic() + max(MIN_INTERVAL, duration / MAX_SHARE)
             if damage:
                 raise StoreUnreadable(Reason("store_damaged", path=str(self._path), error=damage))
-        if self._search is None and monotonic() >= self._due:
+        if self._search is None and monotonic() >= self._next_search_at:
             self._search = in_daemon_thread(_timed_search, self._path)
 
 
-def _timed_search(path: Path) -> tuple[str, float]:
-    yield_to_other_threads()
-    began = monotonic()
-    return find_damage(path), monotonic() - began
-
-
 def find_damage(path: Path) -> str:
-    """What is wrong in the file, by SQLite; nothing if it is intact, or cannot be read now."""
+    """SQLite's description of the damage in a file; empty if the file is intact, or cannot be read now."""
     try:
-        with closing(sqlite3.connect(path.absolute().as_uri() + "?mode=ro", uri=True)) as connection:
+        with closing(connect_read_only(path)) as connection:
             return check_pages(connection)
     except sqlite3.Error as error:
-        return str(error) if getattr(error, "sqlite_errorcode", 0) & 0xFF in _DAMAGE else ""
+        return str(error) if primary_code(error) in _DAMAGE_CODES else ""
 
 
 def check_pages(connection: sqlite3.Connection) -> str:
-    """What is wrong in a database, on one line; nothing if it is intact."""
-    (found,) = connection.execute("PRAGMA quick_check(1)").fetchone()
-    return "" if found == "ok" else " ".join(found.split())
+    """The first damage in a database, on one line; empty if the database is intact."""
+    (result,) = connection.execute("PRAGMA quick_check(1)").fetchone()
+    return "" if result == "ok" else " ".join(result.split())
+
+
+def connect_read_only(path: Path) -> sqlite3.Connection:
+    """A connection that neither creates nor changes the file."""
+    return sqlite3.connect(f"{path.absolute().as_uri()}?mode=ro", uri=True)
+
+
+def _timed_search(path: Path) -> tuple[str, float]:
+    """Returns the damage, and the seconds that the search took."""
+    yield_to_other_threads()
+    started_at = monotonic()
+    damage = find_damage(path)
+    return damage, monotonic() - started_at

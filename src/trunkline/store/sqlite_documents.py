@@ -1,100 +1,141 @@
-"""The present documents in a SQLite store, and what a write changes. Everything runs in the store's thread."""
+"""The present documents in a SQLite store. Everything runs in the store's thread."""
 
 from __future__ import annotations
 
 import sqlite3
-from collections.abc import Iterable, Sequence
-from dataclasses import replace
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
-from trunkline.store.contract import Edit, Revision, StoredChange, StoredDocument
-from trunkline.store.edits import Difference, StoredText, changed, differences
-from trunkline.store.json_object import JsonObject
-from trunkline.store.large_texts import EarlierObject, LargeText, Replaced, entries_of, if_short, is_large, without_room
+from trunkline.store.contract import Edit, Revision, StoredDocument
+from trunkline.store.edits import StoredText, TextChange, text_changes
+from trunkline.store.json_object import JsonObject, encode
+from trunkline.store.sqlite_parts import NO_PARTS, StoredParts, read_parts, write_parts
 from trunkline.store.sqlite_tables import delete_documents, find_documents, insert
+from trunkline.store.text_diff import TextDiff, diff_of_ranges
+from trunkline.store.text_parts import changed_ranges, cut, is_large, parts_after
 
 Key = tuple[str, str]
+"""The kind and the key of a document."""
 
-MAX_KNOWN = 4
-"""Large documents whose texts are kept after a write, for the next one."""
+MAX_CACHED_DOCUMENTS = 4
+"""Large documents whose parts stay in memory for the next write."""
 
-_OR_UPDATE = "ON CONFLICT (kind, key) DO UPDATE SET body = excluded.body, revision = excluded.revision"
-"""Unlike REPLACE, this writes only the pages that differ."""
+_OR_UPDATE = """ON CONFLICT (kind, key)
+DO UPDATE SET body = excluded.body, revision = excluded.revision, parts = excluded.parts"""
+"""Unlike REPLACE, this clause writes only the pages that differ."""
 
 
 class Documents:
-    """Reads and writes the tables `documents` and `changes`."""
+    """Reads and writes the tables `documents` and `document_parts`."""
 
     def __init__(self, connection: sqlite3.Connection, path: Path) -> None:
         self._connection = connection
         self._path = path
-        self._known: dict[Key, tuple[LargeText, Revision]] = {}
+        self._cache: dict[Key, StoredParts] = {}
 
-    def forget(self) -> None:
-        """Called when a transaction has failed, or others have written."""
-        self._known.clear()
+    def clear_cache(self) -> None:
+        """Must be called when a transaction has failed, because the cache may have its changes."""
+        self._cache.clear()
 
-    def read(self, kinds: Sequence[str]) -> tuple[StoredDocument, ...]:
-        """All documents, or only those of some kinds."""
-        only = f"WHERE kind IN ({', '.join('?' * len(kinds))})" if kinds else ""
-        rows = self._connection.execute(
-            f"SELECT kind, key, body, revision FROM documents {only} ORDER BY kind, key", kinds
-        )
-        return tuple(
-            StoredDocument(kind, key, JsonObject(without_room(body), (kind, key, "in", self._path)), revision)
-            for kind, key, body, revision in rows
-        )
+    def read(self, kinds: Sequence[str] = ()) -> tuple[StoredDocument, ...]:
+        """All documents, or only those of some kinds, ordered by kind and key."""
+        where = f"WHERE kind IN ({', '.join('?' * len(kinds))})" if kinds else ""
+        return self._select(where, kinds)
 
-    def changes_by(self, edits: Sequence[Edit]) -> Sequence[Difference]:
-        """What these edits change; Conflict if they do not fit the documents."""
-        small = dict[Key, StoredText]()
-        unknown = ((one.kind, one.key) for one in edits if (one.kind, one.key) not in self._known)
-        for kind, key, text, revision in find_documents(self._connection, unknown):
-            if is_large(text):
-                self._known[kind, key] = LargeText(text), revision
-            else:
-                small[kind, key] = StoredText(text, revision)
+    def unchanged_since(self, revision: Revision) -> tuple[StoredDocument, ...]:
+        """The documents whose last change is not after that revision."""
+        return self._select("WHERE revision <= ?", [revision])
 
-        def stored(kind: str, key: str) -> StoredText | None:
-            large, revision = self._known.get((kind, key), (None, 0))
-            return StoredText(str(large), revision) if large else small.get((kind, key))
+    def text_of(self, kind: str, key: str) -> str | None:
+        """The JSON text of a document; None if it does not exist."""
+        stored = self._stored_texts([(kind, key)]).get((kind, key))
+        return stored.text if stored else None
 
-        return differences(edits, stored)
+    def changes_by(self, edits: Sequence[Edit]) -> Sequence[TextChange]:
+        """What these edits change. Raises Conflict if they do not fit the documents."""
+        stored = self._stored_texts([(edit.kind, edit.key) for edit in edits])
+        return text_changes(edits, lambda kind, key: stored.get((kind, key)))
 
-    def apply(self, found: Sequence[Difference], revision: Revision) -> tuple[StoredChange, ...]:
-        """Writes these changes; inside a transaction."""
-        replaced = {one.document: self._replaced_by(one, revision) for one in found if is_large(one.after)}
-        entries = (
-            (revision, place, one.kind, one.key, *entries_of(one.before, one.after, replaced.get(one.document)))
-            for place, one in enumerate(found)
-        )
-        written = ((one.kind, one.key, self._stored(one), revision) for one in found if one.after is not None)
-        insert(self._connection, "INSERT INTO changes", entries)
-        insert(self._connection, "INSERT INTO documents", written, _OR_UPDATE)
-        delete_documents(self._connection, (one.document for one in found if one.after is None))
-        self._forget_most([one.document for one in found if one.document not in replaced])
-        return tuple([_changed(one, replaced.get(one.document), revision) for one in found])
+    def apply(self, changes: Sequence[TextChange], revision: Revision) -> Mapping[Key, TextDiff]:
+        """Writes the changes; inside a transaction. Returns the differences of large documents that changed little."""
+        diffs: dict[Key, TextDiff] = {}
+        rows = []
+        for change in changes:
+            body = change.after
+            id_list = None
+            if is_large(change.after):
+                parts, diff = self._write_large(change.document, change.after)
+                body = None
+                id_list = parts.id_list
+                if diff:
+                    diffs[change.document] = diff
+            elif is_large(change.before):
+                write_parts(self._connection, (), old=self._take_parts(change.document))
+            if change.after is not None:
+                rows.append((change.kind, change.key, body, revision, id_list))
+        insert(self._connection, "documents", rows, _OR_UPDATE)
+        delete_documents(self._connection, (change.document for change in changes if change.after is None))
+        return diffs
 
-    def _replaced_by(self, change: Difference, revision: Revision) -> Sequence[Replaced] | None:
-        """What a change of a large document replaces, which is known with the new text then."""
-        known, _ = self._known.pop(change.document, (LargeText(), 0))
-        self._known[change.document] = known, revision
-        assert change.after
-        return if_short(known.change(change.after), change.after)
+    def replace_all(self, documents: Iterable[StoredDocument]) -> None:
+        """Replaces all documents; inside a transaction."""
+        self.clear_cache()
+        self._connection.execute("DELETE FROM documents")
+        self._connection.execute("DELETE FROM document_parts")
+        insert(self._connection, "documents", [self._new_row(document) for document in documents])
 
-    def _stored(self, written: Difference) -> str | None:
-        return self._known[written.document][0].stored if is_large(written.after) else written.after
+    def _new_row(self, document: StoredDocument) -> Sequence[object]:
+        """The row for the table `documents`. Writes the parts of a large document."""
+        text = encode(document.body)
+        if not is_large(text):
+            return document.kind, document.key, text, document.revision, None
+        parts = write_parts(self._connection, cut(text))
+        return document.kind, document.key, None, document.revision, parts.id_list
 
-    def _forget_most(self, small: Iterable[Key]) -> None:
-        """Forgets documents that are not large any more, and all but the last large ones."""
-        for key in small:
-            self._known.pop(key, None)
-        while len(self._known) > MAX_KNOWN:
-            del self._known[next(iter(self._known))]
+    def _select(self, where: str, values: Sequence[object]) -> tuple[StoredDocument, ...]:
+        documents = []
+        rows = self._connection.execute(f"SELECT * FROM documents {where} ORDER BY kind, key", values)
+        for kind, key, text, revision, id_list in rows:
+            if id_list is not None:
+                text = "".join(self._read_parts((kind, key), id_list).texts)
+            body = JsonObject(text, (kind, key, "in", self._path))
+            documents.append(StoredDocument(kind, key, body, revision))
+        return tuple(documents)
 
+    def _stored_texts(self, keys: Sequence[Key]) -> Mapping[Key, StoredText]:
+        """The texts of the documents that exist. Large documents are added to the cache."""
+        texts: dict[Key, StoredText] = {}
+        for kind, key, text, revision, id_list in find_documents(self._connection, keys):
+            if id_list is not None:
+                parts = self._read_parts((kind, key), id_list)
+                self._add_to_cache((kind, key), parts)
+                text = "".join(parts.texts)
+            texts[kind, key] = StoredText(text, revision)
+        return texts
 
-def _changed(change: Difference, replaced: Sequence[Replaced] | None, revision: Revision) -> StoredChange:
-    found = changed(change, revision)
-    if replaced is None or change.after is None:
-        return found
-    return replace(found, before=EarlierObject(change.after, [replaced], 1, (change.kind, change.key)))
+    def _write_large(self, key: Key, text: str) -> tuple[StoredParts, TextDiff | None]:
+        """Writes the parts that have changed. Returns all parts, and the difference if it is short."""
+        old = self._take_parts(key)
+        ranges = list(changed_ranges(old.texts, text))
+        parts = write_parts(self._connection, parts_after(old.texts, ranges), old)
+        self._add_to_cache(key, parts)
+        return parts, diff_of_ranges(old.texts, ranges, text)
+
+    def _take_parts(self, key: Key) -> StoredParts:
+        """The present parts of a document, which are removed from the cache; none for a small or missing document."""
+        row = self._connection.execute("SELECT parts FROM documents WHERE kind = ? AND key = ?", key).fetchone()
+        (id_list,) = row or (None,)
+        parts = NO_PARTS if id_list is None else self._read_parts(key, id_list)
+        self._cache.pop(key, None)
+        return parts
+
+    def _read_parts(self, key: Key, id_list: str) -> StoredParts:
+        if key in self._cache:
+            return self._cache[key]
+        return read_parts(self._connection, id_list, (*key, "in", self._path))
+
+    def _add_to_cache(self, key: Key, parts: StoredParts) -> None:
+        self._cache[key] = parts
+        if len(self._cache) > MAX_CACHED_DOCUMENTS:
+            oldest = next(iter(self._cache))
+            del self._cache[oldest]

@@ -1,4 +1,4 @@
-"""The history in a SQLite store: read past revisions, prune writes, find writes by client token.
+"""The history in a SQLite store: add, search and prune writes, and read past revisions.
 
 Everything runs in the store's thread.
 """
@@ -6,257 +6,239 @@ Everything runs in the store's thread.
 from __future__ import annotations
 
 import sqlite3
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby, islice
-from typing import Any
+from operator import attrgetter
+from typing import NamedTuple
 
-from trunkline.store import contract
-from trunkline.store.edits import Difference, changed, require_known_revision
+from trunkline.store.contract import Contents, Revision, StoredChange, StoredDocument, Write
+from trunkline.store.edits import TextChange, require_known_revision, stored_change
 from trunkline.store.json_object import JsonObject, encode
-from trunkline.store.large_texts import EarlierObject, Replaced, entries_of, replaced_by, replaced_in, without_room
-from trunkline.store.sqlite_tables import insert
+from trunkline.store.sqlite_documents import Documents, Key
+from trunkline.store.sqlite_tables import Conditions, all_of, insert, without_unset
+from trunkline.store.text_diff import EarlierObject, TextDiff, decode_diff, diff_between, encode_diff
 
-_AT = """
-SELECT kind, key, body, revision FROM documents WHERE revision <= :revision
-UNION ALL
-SELECT kind, key, before, coalesce(
+MAX_WRITES_PER_READ = 100
+"""Writes that a watch reads at once."""
+
+_CHANGED_SINCE = """
+SELECT kind, key, before, diff IS NOT NULL, coalesce(
     (SELECT max(revision) FROM changes WHERE key = undone.key AND kind = undone.kind AND revision <= :revision), :floor
 )
-FROM (SELECT kind, key, before, min(revision) FROM changes WHERE revision > :revision GROUP BY key, kind) AS undone
-WHERE before IS NOT NULL
-ORDER BY kind, key
+FROM (
+    SELECT kind, key, before, diff, min(revision) FROM changes WHERE revision > :revision GROUP BY key, kind
+) AS undone
+WHERE before IS NOT NULL OR diff IS NOT NULL
 """
-"""Documents unchanged since that revision, and the old versions of the others; SQLite takes `before` from the row of
-the min."""
+"""The documents that existed at a revision and have changed since, each with its first later change and the revision
+of its last earlier one. SQLite takes `before` and `diff` from the row that has the minimum."""
 
-_TOKEN = "value, digest, revision, made, at, by, why"
-
-_STAYS = """
-SELECT coalesce((SELECT min(revision) - 1 FROM writes WHERE at >= ?), max(revision), 0), coalesce(min(revision), 0)
+_PRUNING_RANGE = """
+SELECT coalesce(min(revision), 0), coalesce((SELECT min(revision) - 1 FROM writes WHERE at >= ?), max(revision), 0)
 FROM writes
 """
-"""The last write from before a time, which is kept, and the first one that exists."""
+"""The revisions of the first write, and of the last write before a time."""
 
 
-def last_revision(connection: sqlite3.Connection) -> contract.Revision:
-    """See Store.revision."""
+class WriteInfo(NamedTuple):
+    """The time, author and reason of a write."""
+
+    at: float
+    by: str
+    reason: str
+
+
+class _ChangeRow(NamedTuple):
+    """A row of the table `changes`, with the row of its write."""
+
+    revision: Revision
+    at: float
+    by: str
+    reason: str
+    kind: str
+    key: str
+    before: str | None
+    after: str | None
+    is_diff: bool
+
+
+def last_revision(connection: sqlite3.Connection) -> Revision:
+    """The revision of the last write; 0 if there is none. Works in a store of any format."""
     (revision,) = connection.execute("SELECT coalesce(max(revision), 0) FROM writes").fetchone()
     return int(revision)
 
 
-def first_revision(connection: sqlite3.Connection) -> contract.Revision:
-    """See Store.first_revision."""
-    (revision,) = connection.execute("SELECT coalesce(min(revision), 1) FROM writes").fetchone()
-    return int(revision)
+class History:
+    """Reads and writes the tables `writes` and `changes`. Methods that write must be called inside a transaction."""
 
+    def __init__(self, connection: sqlite3.Connection, documents: Documents) -> None:
+        self._connection = connection
+        self._documents = documents
 
-def read_at(connection: sqlite3.Connection, revision: contract.Revision) -> contract.Contents:
-    """See Store.read_at."""
-    first = first_revision(connection)
-    require_known_revision(revision, first, last_revision(connection))
-    rows = connection.execute(_AT, {"revision": revision, "floor": first - 1})
+    def first_revision(self) -> Revision:
+        """See Store.first_revision."""
+        (revision,) = self._connection.execute("SELECT coalesce(min(revision), 1) FROM writes").fetchone()
+        return int(revision)
 
-    def body(kind: str, key: str, text: str) -> contract.Body:
-        if replaced_in(text) is None:
-            return JsonObject(without_room(text), (kind, key))
-        *_, (before, _) = _versions(connection, kind, key, revision + 1).values()
-        assert before
-        return before
+    def read_at(self, revision: Revision) -> Contents:
+        """See Store.read_at."""
+        first = self.first_revision()
+        require_known_revision(revision, first, last_revision(self._connection))
+        documents = list(self._documents.unchanged_since(revision))
+        rows = self._connection.execute(_CHANGED_SINCE, {"revision": revision, "floor": first - 1})
+        for kind, key, text, is_diff, changed_at in rows:
+            if is_diff:
+                later_changes = self._changes_of_large(kind, key, revision + 1)
+                body = later_changes[min(later_changes)].before
+                assert body is not None
+            else:
+                body = JsonObject(text, (kind, key))
+            documents.append(StoredDocument(kind, key, body, changed_at))
+        documents.sort(key=attrgetter("kind", "key"))
+        return Contents(revision, tuple(documents))
 
-    return contract.Contents(
-        revision, tuple(contract.StoredDocument(kind, key, body(kind, key, text), at) for kind, key, text, at in rows)
-    )
+    def search(
+        self, write_filter: Conditions, change_filter: Conditions, limit: int, max_changes: int | None
+    ) -> tuple[Write, ...]:
+        """The last matching writes, newest first, each with up to `max_changes` of its matching changes."""
+        change_filter = without_unset(change_filter)
+        conditions = change_filter | without_unset(write_filter)
+        tables = "changes JOIN writes USING (revision)" if change_filter else "writes"
+        revisions = f"SELECT DISTINCT revision FROM {tables} WHERE {all_of(conditions)} ORDER BY revision DESC LIMIT ?"
+        values = [*conditions.values(), max(limit, 0)]
+        if change_filter or max_changes is None:
+            writes = self._read_writes(revisions, values, change_filter, max_changes)
+        else:  # the changes that are left out need not be read to be counted
+            writes = self._read_writes(revisions, values, {"place < ?": max_changes})
+            writes = [replace(write, left_out=self._count_changes(write) - len(write.changes)) for write in writes]
+        return tuple(reversed(writes))
 
+    def writes_after(self, revision: Revision) -> Sequence[Write]:
+        """The next few writes after that revision, oldest first."""
+        revisions = "SELECT revision FROM writes WHERE revision > ? ORDER BY revision LIMIT ?"
+        return self._read_writes(revisions, [revision, MAX_WRITES_PER_READ], {})
 
-def newest(
-    connection: sqlite3.Connection,
-    of_writes: Mapping[str, object],
-    of_changes: Mapping[str, object],
-    limit: int,
-    changes: int | None,
-) -> tuple[contract.Write, ...]:
-    """The last writes that meet all given conditions, newest first, with the changes that do. See Store.history for
-    `changes`."""
-    only = {condition: value for condition, value in of_changes.items() if value is not None}
-    where = only | {condition: value for condition, value in of_writes.items() if value is not None}
-    chosen = f"""SELECT DISTINCT revision FROM {"changes JOIN writes USING (revision)" if only else "writes"}
-        {"WHERE" if where else ""} {" AND ".join(where)} ORDER BY revision DESC LIMIT ?"""
-    selected = (*where.values(), max(limit, 0))
-    if only or changes is None:
-        return tuple(_written(connection, chosen, selected, only, changes)[::-1])
-    written = _written(connection, chosen, selected, {"place < ?": changes})
-    return tuple(replace(one, left_out=_count_changes(connection, one) - len(one.changes)) for one in written[::-1])
+    def write_at(self, revision: Revision) -> Write | None:
+        """The write that made this revision; None if the history lacks it."""
+        writes = self._read_writes("?", [revision], {})
+        return writes[0] if writes else None
 
+    def append(
+        self, revision: Revision, info: WriteInfo, changes: Sequence[TextChange], diffs: Mapping[Key, TextDiff]
+    ) -> Write:
+        """Adds a write and returns it. A change that has one of the `diffs` is stored without its texts."""
+        insert(self._connection, "writes", [(revision, *info)])
+        rows = (_row(revision, index, change, diffs.get(change.document)) for index, change in enumerate(changes))
+        insert(self._connection, "changes", rows)
+        stored = [_stored_change(change, diffs.get(change.document), revision) for change in changes]
+        return Write(revision, *info, tuple(stored))
 
-def _count_changes(connection: sqlite3.Connection, write: contract.Write) -> int:
-    """Their places are numbered from 0, so that this does not read all of them."""
-    (last,) = connection.execute("SELECT max(place) FROM changes WHERE revision = ?", (write.revision,)).fetchone()
-    return int(last) + 1
+    def prepend(self, writes: Sequence[Write]) -> None:
+        """Adds writes, newest first, if they come directly before the first write in the history."""
+        if writes and writes[0].revision == self.first_revision() - 1:
+            self._insert_copies(writes)
 
+    def replace_all(self, last: Write) -> None:
+        """Replaces the whole history with one write."""
+        self._connection.execute("DELETE FROM changes")
+        self._connection.execute("DELETE FROM writes")
+        self._insert_copies([last])
 
-def following(connection: sqlite3.Connection, after: contract.Revision) -> Sequence[contract.Write]:
-    """The next few writes after that revision, oldest first."""
-    return _written(connection, "SELECT revision FROM writes WHERE revision > ? ORDER BY revision LIMIT 100", (after,))
+    def prune(self, before: float, max_changes: int) -> bool:
+        """One step of Store.prune_history: deletes about `max_changes` changes, and at least one write.
 
+        Returns whether more writes are to be deleted.
+        """
+        first, first_to_keep = self._connection.execute(_PRUNING_RANGE, (before,)).fetchone()
+        end = first_to_keep
+        query = "SELECT revision FROM changes ORDER BY revision LIMIT 1 OFFSET ?"
+        if row := self._connection.execute(query, (max_changes,)).fetchone():
+            (end_of_batch,) = row
+            end = min(first_to_keep, max(end_of_batch, first + 1))
+        self._connection.execute("DELETE FROM changes WHERE revision < ?", (end,))
+        self._connection.execute("DELETE FROM writes WHERE revision < ?", (end,))
+        return bool(end < first_to_keep)
 
-def _written(
-    connection: sqlite3.Connection,
-    revisions: str,
-    chosen: Sequence[object],
-    only: Mapping[str, object] | None = None,
-    most: int | None = None,
-) -> list[contract.Write]:
-    """The writes that a query for revisions selects, oldest first, with the changes that meet the conditions. Those
-    beyond the `most` of a write are only counted."""
-    rows = connection.execute(
-        f"""SELECT revision, at, by, why, kind, key, before, after FROM writes JOIN changes USING (revision)
-        WHERE revision IN ({revisions}) {"".join(f"AND {condition} " for condition in only or ())}
-        ORDER BY revision, place""",
-        (*chosen, *(only or {}).values()),
-    )
-    large = dict[tuple[str, str], Mapping[contract.Revision, _Version]]()
-
-    def change(revision: contract.Revision, kind: str, key: str, *texts: str | None) -> contract.StoredChange:
-        if replaced_in(texts[0]) is None:
-            return changed(Difference(kind, key, *map(without_room, texts)), revision)
-        if (kind, key) not in large:
-            large[kind, key] = _versions(connection, kind, key, revision)
-        return contract.StoredChange(kind, key, *large[kind, key][revision])
-
-    return [
-        contract.Write(
-            revision,
-            at,
-            by,
-            why,
-            tuple(change(revision, *row[4:]) for row in islice(changes, most)),
-            sum(1 for _ in changes),
+    def _insert_copies(self, writes: Sequence[Write]) -> None:
+        """Adds writes that were made in another store."""
+        insert(self._connection, "writes", ((write.revision, write.at, write.by, write.why) for write in writes))
+        rows = (
+            _copied_row(write.revision, index, change) for write in writes for index, change in enumerate(write.changes)
         )
-        for (revision, at, by, why), changes in groupby(rows, key=lambda row: row[:4])
-    ]
+        insert(self._connection, "changes", rows)
+
+    def _count_changes(self, write: Write) -> int:
+        query = "SELECT max(place) FROM changes WHERE revision = ?"
+        (last_index,) = self._connection.execute(query, (write.revision,)).fetchone()
+        return int(last_index) + 1
+
+    def _read_writes(
+        self, revisions: str, values: Iterable[object], change_filter: Conditions, max_changes: int | None = None
+    ) -> list[Write]:
+        """The writes that the SQL query `revisions` selects with these `values`, oldest first.
+
+        Each has its changes that match the filter. Changes beyond `max_changes` are only counted.
+        """
+        query = f"""
+        SELECT revision, at, by, why, kind, key, before, after, diff IS NOT NULL
+        FROM writes JOIN changes USING (revision)
+        WHERE revision IN ({revisions}) AND {all_of(change_filter)} ORDER BY revision, place"""
+        rows = map(_ChangeRow._make, self._connection.execute(query, [*values, *change_filter.values()]))
+        large: dict[Key, Mapping[Revision, StoredChange]] = {}
+
+        def change_in(row: _ChangeRow) -> StoredChange:
+            if not row.is_diff:
+                return stored_change(TextChange(row.kind, row.key, row.before, row.after), row.revision)
+            if (row.kind, row.key) not in large:
+                large[row.kind, row.key] = self._changes_of_large(row.kind, row.key, row.revision)
+            return large[row.kind, row.key][row.revision]
+
+        writes = []
+        for (revision, at, by, reason), rows_of_write in groupby(rows, attrgetter("revision", "at", "by", "reason")):
+            changes = tuple(map(change_in, islice(rows_of_write, max_changes)))
+            left_out = sum(1 for _ in rows_of_write)  # noqa: B031  # the rows that islice has left
+            writes.append(Write(revision, at, by, reason, changes, left_out))
+        return writes
+
+    def _changes_of_large(self, kind: str, key: str, first: Revision) -> Mapping[Revision, StoredChange]:
+        """The changes of a large document from that revision on, computed backwards from its present text."""
+        source = (kind, key, "in the history")
+        whole_text = self._documents.text_of(kind, key)
+        diffs: list[TextDiff] = []  # they lead back from `whole_text`
+        after = None if whole_text is None else JsonObject(whole_text, source)
+        changes = {}
+        query = """SELECT revision, before, diff FROM changes WHERE key = ? AND kind = ? AND revision >= ?
+        ORDER BY revision DESC"""
+        for revision, text_before, diff in self._connection.execute(query, (key, kind, first)):
+            if diff is None:
+                whole_text = text_before
+                diffs = []
+                before = None if whole_text is None else JsonObject(whole_text, source)
+            else:
+                diffs.append(decode_diff(diff, source))
+                before = EarlierObject(whole_text or "", diffs, len(diffs), source)
+            changes[revision] = StoredChange(kind, key, before, after)
+            after = before
+        return changes
 
 
-_Version = tuple[contract.Body | None, contract.Body | None]
-"""A document before and after a change."""
+def _row(revision: Revision, index: int, change: TextChange, diff: TextDiff | None) -> Sequence[object]:
+    """The row for the table `changes`."""
+    if diff is None:
+        return revision, index, change.kind, change.key, change.before, change.after, None
+    return revision, index, change.kind, change.key, None, None, encode_diff(diff)
 
 
-def _versions(
-    connection: sqlite3.Connection, kind: str, key: str, first: contract.Revision
-) -> Mapping[contract.Revision, _Version]:
-    """A large document before and after each of its changes from that revision on, the last one first."""
-    of = (kind, key, "in the history")
-    found: dict[contract.Revision, _Version] = {}
-    present = connection.execute("SELECT body FROM documents WHERE kind = ? AND key = ?", (kind, key)).fetchone()
-    text = without_room(present[0]) if present else None
-    changes: list[Sequence[Replaced]] = []
-    after = None if text is None else JsonObject(text, of)
-    query = "SELECT revision, before FROM changes WHERE key = ? AND kind = ? AND revision >= ? ORDER BY revision DESC"
-    for revision, entry in connection.execute(query, (key, kind, first)):
-        if (replaced := replaced_in(entry)) is None:
-            text = without_room(entry)
-            changes = []
-            before = None if text is None else JsonObject(text, of)
-        else:
-            changes.append(replaced)
-            before = EarlierObject(text or "", changes, len(changes), of)
-        found[revision] = (before, after)
-        after = before
-    return found
+def _copied_row(revision: Revision, index: int, change: StoredChange) -> Sequence[object]:
+    before = None if change.before is None else encode(change.before)
+    after = None if change.after is None else encode(change.after)
+    return _row(revision, index, TextChange(change.kind, change.key, before, after), diff_between(before, after))
 
 
-def prune_history(connection: sqlite3.Connection, before: float, most: int) -> bool:
-    """See Store.prune_history; inside a transaction. Deletes the oldest writes with about `most` changes, at least one
-    write; returns whether there are more."""
-    stays, first = connection.execute(_STAYS, (before,)).fetchone()
-    row = connection.execute("SELECT revision FROM changes ORDER BY revision LIMIT 1 OFFSET ?", (most,)).fetchone()
-    until = min(stays, max(row[0], first + 1)) if row else stays
-    for table in ("changes", "writes"):
-        connection.execute(f"DELETE FROM {table} WHERE revision < ?", (until,))
-    connection.execute("DELETE FROM client_tokens WHERE at < ?", (before,))
-    return bool(until < stays)
-
-
-def replace_all(
-    connection: sqlite3.Connection,
-    contents: contract.Contents,
-    last: contract.Write,
-    tokens: Sequence[contract.UsedToken],
-) -> None:
-    """Other documents, and another history, in place of those that there were; inside a transaction."""
-    for table in ("documents", "changes", "writes", "client_tokens"):
-        connection.execute(f"DELETE FROM {table}")
-    documents = ((one.kind, one.key, encode(one.body), one.revision) for one in contents.documents)
-    insert(connection, "INSERT INTO documents", documents)
-    _insert_writes(connection, [last])
-    keep_tokens(connection, tokens)
-
-
-def prepend(connection: sqlite3.Connection, writes: Sequence[contract.Write]) -> None:
-    """Adds the writes, newest first, that come before the present history; inside a transaction. Ignores others."""
-    if writes and writes[0].revision == first_revision(connection) - 1:
-        _insert_writes(connection, writes)
-
-
-def _insert_writes(connection: sqlite3.Connection, writes: Sequence[contract.Write]) -> None:
-    insert(connection, "INSERT INTO writes", ((one.revision, one.at, one.by, one.why) for one in writes))
-    changes = (
-        (write.revision, index, one.kind, one.key, *_entries_of(one))
-        for write in writes
-        for index, one in enumerate(write.changes)
-    )
-    insert(connection, "INSERT INTO changes", changes)
-
-
-def _entries_of(change: contract.StoredChange) -> tuple[str | None, str | None]:
-    before, after = (None if one is None else encode(one) for one in (change.before, change.after))
-    return entries_of(before, after, replaced_by(before, after))
-
-
-def used(connection: sqlite3.Connection, token: contract.IdempotencyKey) -> contract.UsedToken | None:
-    """The write with that token; raises Conflict if it belongs to another request."""
-    row = connection.execute(f"SELECT {_TOKEN} FROM client_tokens WHERE value = ?", (token.value,)).fetchone()
-    if row is None:
-        return None
-    found = _used_token(row)
-    token.refuse_other(found.digest, found.revision)
-    return found
-
-
-def tokens_between(
-    connection: sqlite3.Connection, first: contract.Revision, last: contract.Revision, most: int
-) -> tuple[contract.UsedToken, ...]:
-    """The tokens of the writes in that range; if there are too many, those of writes without effect are left out, the
-    oldest first."""
-    rows = connection.execute(
-        f"""SELECT {_TOKEN} FROM client_tokens WHERE revision BETWEEN ? AND ? ORDER BY made DESC, at DESC LIMIT ?""",
-        (first, last, most),
-    )
-    return tuple(map(_used_token, rows))
-
-
-def newest_tokens(connection: sqlite3.Connection, most: int) -> tuple[contract.UsedToken, ...]:
-    """The last tokens that were used."""
-    return tuple(
-        map(_used_token, connection.execute(f"SELECT {_TOKEN} FROM client_tokens ORDER BY at DESC LIMIT ?", (most,)))
-    )
-
-
-def keep_tokens(connection: sqlite3.Connection, tokens: Sequence[contract.UsedToken]) -> None:
-    """Adds tokens of the store that this one copies; inside a transaction."""
-    rows = ((one.value, one.digest, one.revision, one.made, one.at, one.by, one.why) for one in tokens)
-    connection.executemany("INSERT OR REPLACE INTO client_tokens VALUES (?, ?, ?, ?, ?, ?, ?)", rows)
-
-
-def _used_token(row: Sequence[Any]) -> contract.UsedToken:
-    value, digest, revision, made, *account = row
-    return contract.UsedToken(value, digest, revision, bool(made), *account)
-
-
-def written_with(connection: sqlite3.Connection, token: contract.IdempotencyKey) -> contract.Write | None:
-    """See Store.written_with."""
-    use = used(connection, token)
-    if use is None:
-        return None
-    found = _written(connection, "?", (use.revision,)) if use.made else []  # a copy may lack a part of the history
-    return found[0] if found else contract.Write(use.revision, use.at, use.by, use.why, ())
+def _stored_change(change: TextChange, diff: TextDiff | None, revision: Revision) -> StoredChange:
+    """The change as readers get it. With a `diff`, the text before the change need not stay in memory."""
+    stored = stored_change(change, revision)
+    if diff is None or change.after is None:
+        return stored
+    return replace(stored, before=EarlierObject(change.after, [diff], 1, change.document))

@@ -1,153 +1,175 @@
 """The logs in a SQLite store: add, search and delete entries. Everything runs in the store's thread.
 
-New entries of the logs in sqlite_groups.GROUPED are in groups; those of earlier releases, and of all other logs, have
-one row each.
+Entries of GROUPED_LOGS are written in groups, all others with a row each. A grouped log can have such rows too, if the
+store was converted from an older format.
 """
 
 from __future__ import annotations
 
+import math
 import sqlite3
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
 from heapq import merge
 from itertools import groupby, islice
+from operator import attrgetter
 
 from trunkline.store import sqlite_groups
 from trunkline.store.contract import STATUS, LogEntry
 from trunkline.store.json_object import decode, encode
-from trunkline.store.sqlite_groups import GROUPED, Expiry, LogQuery, fold, search_text
-from trunkline.store.sqlite_tables import insert
+from trunkline.store.log_search import Expiry, LogQuery, fold, search_text
+from trunkline.store.sqlite_groups import GROUPED_LOGS
+from trunkline.store.sqlite_tables import all_of, insert, without_unset
 
-_COLUMNS = "log, at, kind, key, body, number"
-_LAST_OF_EACH = "SELECT max(number) FROM entries WHERE log = ? AND at <= ? GROUP BY key, kind"
+MAX_NUMBER = 2**63 - 1
+"""The largest integer of SQLite."""
+
+_ROW_SIZES = """
+SELECT number, NULL,
+    length(CAST(body AS BLOB)) + length(CAST(words AS BLOB)) + 3 * length(log) + 2 * length(kind || key) + 70
+FROM entries WHERE number < :before
+UNION ALL
+SELECT number, contents, 3 * length(log) + 70 FROM entry_groups WHERE number < :before
+ORDER BY number DESC LIMIT :limit
+"""
+"""Entries and groups, newest first: the number, the id of a group's contents, and the approximate bytes of the row with
+its indexes."""
+
+_CONTENTS_SIZE = """
+SELECT coalesce(sum(length(members) + length(CAST(words AS BLOB)) + length(kinds) + 2 * length(log || digest) + 70), 0)
+FROM group_contents WHERE id = ?
+"""
+"""The approximate bytes of a group's contents."""
 
 
 def record(connection: sqlite3.Connection, entries: Sequence[LogEntry]) -> tuple[int, ...]:
-    """See Store.record; inside a transaction. ValueError or TypeError if a body is not JSON."""
-    row = connection.execute("SELECT seq FROM sqlite_sequence WHERE name = 'entries'").fetchone()
-    number = first = (row[0] if row else 0) + 1
-    for (log, _), group in groupby(entries, key=lambda one: (one.log, one.at)):
-        members = list(group)
-        if log in GROUPED:
-            sqlite_groups.record(connection, number, members)
+    """See Store.record; inside a transaction. Raises ValueError or TypeError if a body is not JSON."""
+    (last_number,) = connection.execute("SELECT last_number FROM entry_counter").fetchone()
+    first_number = last_number + 1
+    next_number = first_number
+    for (log, _), simultaneous in groupby(entries, key=attrgetter("log", "at")):
+        batch = list(simultaneous)
+        if log in GROUPED_LOGS:
+            sqlite_groups.record(connection, next_number, batch)
         else:
-            _record_each(connection, number, members)
-        number += len(members)
-    # SQLite knows the number of each row, not how many entries are in it.
-    connection.execute("UPDATE sqlite_sequence SET seq = ? WHERE name = 'entries'", (number - 1,))
-    return tuple(range(first, number))
+            _record_rows(connection, next_number, batch)
+        next_number += len(batch)
+    connection.execute("UPDATE entry_counter SET last_number = ?", (next_number - 1,))
+    return tuple(range(first_number, next_number))
 
 
-def _record_each(connection: sqlite3.Connection, first: int, entries: Sequence[LogEntry]) -> None:
-    rows = (
-        (number, one.log, one.at, one.kind, one.key, encode(one.body), search_text(one))
-        for number, one in enumerate(entries, first)
-    )
-    insert(connection, "INSERT INTO entries (number, log, at, kind, key, body, words)", rows)
-
-
-def read_log(connection: sqlite3.Connection, wanted: LogQuery, limit: int) -> tuple[LogEntry, ...]:
+def read_log(connection: sqlite3.Connection, query: LogQuery, limit: int) -> tuple[LogEntry, ...]:
     """The last matching entries, newest first."""
-    found = _single_entries(connection, wanted, limit)
-    if wanted.log in GROUPED:
-        found = merge(found, sqlite_groups.read_log(connection, wanted), key=lambda one: one.number, reverse=True)
-    return tuple(islice(found, max(limit, 0)))
-
-
-def _single_entries(connection: sqlite3.Connection, wanted: LogQuery, limit: int) -> Iterator[LogEntry]:
-    asked = {
-        "log = ?": wanted.log,
-        "kind = ?": wanted.kind,
-        "key = ?": wanted.key,
-        "at >= ?": wanted.since,
-        "at <= ?": wanted.until,
-        "number < ?": wanted.before,
-        "instr(words, ?)": None if wanted.contains is None else fold(wanted.contains),
-    }
-    given = {condition: value for condition, value in asked.items() if value is not None}
-    by_number = "+number" if "key = ?" in given else "number"  # the + has SQLite look up the key, then sort
-    where = f"WHERE {' AND '.join(given)} ORDER BY {by_number} DESC LIMIT ?"
-    return _entries(connection, where, (*given.values(), max(limit, 0)))
+    limit = max(limit, 0)
+    entries = _matching_rows(connection, query, limit)
+    if query.log in GROUPED_LOGS:
+        grouped = sqlite_groups.read_log(connection, query)
+        entries = merge(entries, grouped, key=attrgetter("number"), reverse=True)
+    return tuple(islice(entries, limit))
 
 
 def last_per_subject(connection: sqlite3.Connection, log: str, until: float | None) -> tuple[LogEntry, ...]:
     """See Store.last_per_subject."""
-    until = float("inf") if until is None else until
-    found = list(_entries(connection, f"WHERE number IN ({_LAST_OF_EACH})", (log, until)))
-    if log in GROUPED:
-        found += sqlite_groups.last_per_subject(connection, log, until)
-    last = {(one.kind, one.key): one for one in sorted(found, key=lambda one: one.number)}
-    return tuple(last[subject] for subject in sorted(last))
+    if until is None:
+        until = math.inf
+    last_numbers = "SELECT max(number) FROM entries WHERE log = ? AND at <= ? GROUP BY key, kind"
+    candidates = list(_select(connection, f"WHERE number IN ({last_numbers})", (log, until)))
+    if log in GROUPED_LOGS:
+        candidates += sqlite_groups.latest_entries(connection, log, until)
+    candidates.sort(key=attrgetter("number"))
+    last_entries = {(entry.kind, entry.key): entry for entry in candidates}
+    return tuple(last_entries[subject] for subject in sorted(last_entries))
 
 
-def prune(connection: sqlite3.Connection, log: str, old: Expiry, after: int, most: int) -> int | None:
-    """Deletes entries with their own row: the next few expired ones numbered above `after`; inside a transaction.
+def prune(connection: sqlite3.Connection, log: str, expiry: Expiry, after: int, limit: int) -> int | None:
+    """Deletes up to `limit` expired entries outside of groups, with numbers above `after`; inside a transaction.
 
-    Returns where to continue, None at the end. Of STATUS the last one of each subject stays.
+    Of STATUS, the last entry of each subject stays. Returns the number after which to continue; None at the end.
     """
-    where = f"WHERE log = ? AND {old.condition} AND number > ? ORDER BY number LIMIT ?"
-    found = connection.execute(
-        f"SELECT number, key, kind FROM entries {where}", (log, old.value, after, most)
-    ).fetchall()
-    dropped = {number for number, *_ in found}
+    query = f"""SELECT number, key, kind FROM entries WHERE log = ? AND {expiry.condition} AND number > ?
+    ORDER BY number LIMIT ?"""
+    rows = connection.execute(query, (log, expiry.value, after, limit)).fetchall()
+    expired = {number for number, _, _ in rows}
+    continue_after = max(expired) if len(expired) == limit else None
     if log == STATUS:
-        last = {(key, kind): number for number, key, kind in found}
-        dropped -= {number for subject, number in last.items() if _is_last(connection, subject, number, old)}
-    connection.executemany("DELETE FROM entries WHERE number = ?", ((number,) for number in dropped))
-    return found[-1][0] if len(found) == most else None
-
-
-def _is_last(connection: sqlite3.Connection, subject: tuple[str, str], number: int, old: Expiry) -> bool:
-    """Whether no other expired entry of the subject is newer. The + makes SQLite use the index on the subject, not on
-    the number."""
-    query = f"SELECT 1 FROM entries WHERE log = ? AND key = ? AND kind = ? AND +number > ? AND +{old.condition} LIMIT 1"
-    return connection.execute(query, (STATUS, *subject, number, old.value)).fetchone() is None
-
-
-def _entries(connection: sqlite3.Connection, where: str, values: Sequence[object]) -> Iterator[LogEntry]:
-    rows = connection.execute(f"SELECT {_COLUMNS} FROM entries {where}", values)
-    return (
-        LogEntry(log, at, kind, key, decode(body, f"entry {number} of the {log} log"), number)
-        for log, at, kind, key, body, number in rows
-    )
-
-
-_SIZE = "length(CAST(body AS BLOB)) + length(CAST(words AS BLOB)) + 3 * length(log) + 2 * length(kind || key) + 70"
-"""Approximate bytes of a row with its entries in two indexes."""
+        last_numbers = {(key, kind): number for number, key, kind in rows}
+        for (key, kind), number in last_numbers.items():
+            if _is_last_expired_status(connection, key, kind, number, expiry):
+                expired.remove(number)
+    connection.executemany("DELETE FROM entries WHERE number = ?", [(number,) for number in expired])
+    return continue_after
 
 
 def used_bytes(connection: sqlite3.Connection) -> int:
-    """Size of the file without free pages."""
-    pages, free, size = (
-        connection.execute(f"PRAGMA {name}").fetchone()[0] for name in ("page_count", "freelist_count", "page_size")
-    )
-    return int((pages - free) * size)
+    """The size of the file without its free pages."""
+    (pages,) = connection.execute("PRAGMA page_count").fetchone()
+    (free_pages,) = connection.execute("PRAGMA freelist_count").fetchone()
+    (page_size,) = connection.execute("PRAGMA page_size").fetchone()
+    return int((pages - free_pages) * page_size)
 
 
-@dataclass
 class LogSize:
-    """Adds up the size of entries, starting with the newest, until they take `most` bytes. `oldest` is the last one
-    within the limit."""
+    """Adds up the size of all logs in steps, from the newest entry back, until it exceeds `max_bytes`."""
 
-    most: int
-    oldest: int = 2**63 - 1
-    _size: int = 0
-    _counted: set[str] = field(default_factory=set)
+    def __init__(self, max_bytes: int) -> None:
+        self.oldest_within_limit = MAX_NUMBER
+        """The number of the oldest entry that was counted without exceeding the limit."""
+        self._remaining_bytes = max_bytes
+        self._counted_contents: set[int] = set()
 
-    def add(self, connection: sqlite3.Connection, rows: int) -> bool | None:
-        """Adds the next rows: True if there may be more, None if all are within the limit, False if the limit is
-        reached."""
-        query = (
-            f"SELECT number, log, key, {_SIZE} FROM entries WHERE number BETWEEN 1 AND ? ORDER BY number DESC LIMIT ?"
-        )
-        found = connection.execute(query, (self.oldest - 1, rows)).fetchall()
-        for number, log, key, size in found:
-            self._size += size
-            if log.endswith(" group") and key not in self._counted:
-                self._counted.add(key)
-                query = f"SELECT {_SIZE} FROM entries WHERE number = ?"
-                self._size += connection.execute(query, (int(key),)).fetchone()[0]
-            if self._size > self.most:
+    @property
+    def exceeds_limit(self) -> bool:
+        """Whether the entries counted so far take more than `max_bytes`."""
+        return self._remaining_bytes < 0
+
+    def count_next(self, connection: sqlite3.Connection, limit: int) -> bool:
+        """Counts up to `limit` more rows. Returns whether the counting has to continue."""
+        rows = connection.execute(_ROW_SIZES, {"before": self.oldest_within_limit, "limit": limit}).fetchall()
+        for number, contents_id, row_size in rows:
+            self._remaining_bytes -= row_size
+            if contents_id is not None and contents_id not in self._counted_contents:
+                self._counted_contents.add(contents_id)
+                (contents_size,) = connection.execute(_CONTENTS_SIZE, (contents_id,)).fetchone()
+                self._remaining_bytes -= contents_size
+            if self.exceeds_limit:
                 return False
-            self.oldest = number
-        return True if found else None
+            self.oldest_within_limit = number
+        return bool(rows)
+
+
+def _record_rows(connection: sqlite3.Connection, first_number: int, entries: Sequence[LogEntry]) -> None:
+    rows = (
+        (number, entry.log, entry.at, entry.kind, entry.key, encode(entry.body), search_text(entry))
+        for number, entry in enumerate(entries, first_number)
+    )
+    insert(connection, "entries", rows)
+
+
+def _matching_rows(connection: sqlite3.Connection, query: LogQuery, limit: int) -> Iterator[LogEntry]:
+    conditions = without_unset(
+        {
+            "log = ?": query.log,
+            "kind = ?": query.kind,
+            "key = ?": query.key,
+            "at >= ?": query.since,
+            "at <= ?": query.until,
+            "number < ?": query.before,
+            "instr(words, ?)": None if query.contains is None else fold(query.contains),
+        }
+    )
+    order = "number" if query.key is None else "+number"  # with the +, SQLite looks up the key and then sorts
+    clauses = f"WHERE {all_of(conditions)} ORDER BY {order} DESC LIMIT ?"
+    return _select(connection, clauses, (*conditions.values(), limit))
+
+
+def _is_last_expired_status(connection: sqlite3.Connection, key: str, kind: str, number: int, expiry: Expiry) -> bool:
+    """Whether the subject has no newer expired entry. With the +, SQLite uses the index on the subject."""
+    query = f"""SELECT 1 FROM entries WHERE log = ? AND key = ? AND kind = ? AND +number > ? AND +{expiry.condition}
+    LIMIT 1"""
+    return connection.execute(query, (STATUS, key, kind, number, expiry.value)).fetchone() is None
+
+
+def _select(connection: sqlite3.Connection, clauses: str, values: Sequence[object]) -> Iterator[LogEntry]:
+    rows = connection.execute(f"SELECT log, at, kind, key, body, number FROM entries {clauses}", values)
+    for log, at, kind, key, text, number in rows:
+        body = decode(text, f"entry {number} of the {log} log")
+        yield LogEntry(log, at, kind, key, body, number)

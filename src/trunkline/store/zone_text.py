@@ -1,116 +1,170 @@
-"""Zones as JSON. One may have 200,000 record sets, for which the usual way would take several times as long.
+"""Converts between zones and their JSON. A zone may have 200,000 record sets, for which Pydantic would be too slow.
 
-The texts of large zones are kept, so that after a change of some records only these are written again.
+The text of a large zone is cached in chunks. After a change of some records, only their chunks are written or parsed.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import Any, Final, NamedTuple
 
 from trunkline.documents.zones.records import text_of
 from trunkline.documents.zones.zone import RECORD_FIELDS, RecordSet, Zone
-from trunkline.store.json_object import encode
+from trunkline.store.contract import Body
+from trunkline.store.json_object import JsonObject, encode, fields_of
+from trunkline.store.text_parts import find_part
 
-PIECE: Final = 2000
-"""Record sets in a text that is kept."""
+CHUNK_SIZE: Final = 2000
+"""Record sets are cut into chunks with one to two times this many."""
 
-MAX_KNOWN: Final = 4
-"""Fields of zones whose texts are kept: each may take many megabytes."""
+MAX_CACHED_FIELDS: Final = 4
+"""Fields of zones whose chunks are cached: each may take many megabytes."""
 
-_string = json.encoder.encode_basestring
-"""A text in quotes, as JSONEncoder writes it without `ensure_ascii`."""
+_PLACEHOLDER: Final = "NaN"
+"""Stands for an unchanged chunk while a text is parsed. Python's parser reports it, and no stored text contains it."""
+
+_quoted = json.encoder.encode_basestring
+"""Puts a text in quotes, as JSONEncoder does without `ensure_ascii`."""
 
 
-class _Piece(NamedTuple):
-    """Some record sets in a row, and their text."""
+class _Chunk(NamedTuple):
+    """Consecutive record sets, and their JSON texts joined by commas."""
 
     records: Sequence[RecordSet]
     text: str
 
-    def is_at(self, place: int, records: Sequence[RecordSet]) -> bool:
-        """Whether these are the same objects. If the first one is, comparing all takes a nanosecond each."""
-        return records[place] is self.records[0] and records[place : place + len(self.records)] == self.records
 
-
-_known: dict[tuple[str, str], Sequence[_Piece]] = {}
-"""The last texts, by zone and field."""
+_cached_chunks: dict[tuple[str, str], Sequence[_Chunk]] = {}
+"""The chunks that were used last, by zone name and field."""
 
 
 def zone_text(zone: Zone) -> str:
-    """The same text as `encode` writes for the body of the zone."""
-    others = zone.model_dump(mode="json", exclude_defaults=True, exclude={*RECORD_FIELDS})
-    fields = {name: [encode({name: value})[1:-1]] for name, value in others.items()}
-    fields |= {name: _records(zone, name) for name in RECORD_FIELDS if getattr(zone, name)}
-    parts = [part for name in sorted(fields) for part in (",", *fields[name])]
-    return "".join(["{", *parts[1:], "}"])  # once, because it may have many megabytes
+    """The JSON text of a zone, equal to what `encode` writes for its body."""
+    settings = zone.model_dump(mode="json", exclude_defaults=True, exclude={*RECORD_FIELDS})
+    record_fields = [field for field in RECORD_FIELDS if getattr(zone, field)]
+    pieces = ["{"]  # joined only once, because the text may have many megabytes
+    for field in sorted([*settings, *record_fields]):
+        if field in settings:
+            pieces.append(encode({field: settings[field]})[1:-1])  # without the braces
+        else:
+            pieces.append(f'"{field}":[')
+            for chunk in _chunks_of(zone, field):
+                pieces += [chunk.text, ","]
+            pieces[-1] = "]"
+        pieces.append(",")
+    pieces[-1] = "}"
+    return "".join(pieces)
 
 
-def zone_of(body: Mapping[str, Any], known: Zone) -> Zone:
-    """The zone in a stored body. Only record sets that an earlier version lacks are validated."""
-    zone = Zone.model_validate({name: value for name, value in body.items() if name not in RECORD_FIELDS}).compact()
-    found = {name: _sets_of(body[name], getattr(known, name)) for name in RECORD_FIELDS if name in body}
-    return zone.model_copy(update=found).with_known_records(known)
+def zone_of(body: Body, earlier: Zone) -> Zone:
+    """The zone in a stored body. Only the record sets that its `earlier` version lacks are validated."""
+    if isinstance(body, JsonObject):
+        fields, unmatched = _parse_changed_chunks(body, earlier)
+    else:
+        fields = body
+        unmatched = [*earlier.records, *earlier.dynamic_records]
+    reusable = {text_of(record_set): record_set for record_set in unmatched}
+    settings = {field: value for field, value in fields.items() if field not in RECORD_FIELDS}
+    records = {field: _record_sets(fields[field], reusable) for field in RECORD_FIELDS if field in fields}
+    zone = Zone.model_validate(settings).compact()
+    return zone.model_copy(update=records).with_known_records(earlier)
 
 
-def _sets_of(bodies: Iterable[Mapping[str, Any]], known: Iterable[RecordSet]) -> tuple[RecordSet, ...]:
-    by_text = {text_of(one): one for one in known}
-    fields = RecordSet.model_fields.keys()
+def _parse_changed_chunks(body: JsonObject, earlier: Zone) -> tuple[Mapping[str, Any], Sequence[RecordSet]]:
+    """Parses the body, but puts a _Chunk wherever the text has a whole chunk of the earlier version.
 
-    def read(body: Mapping[str, Any]) -> RecordSet:
-        same = by_text.get((body.get("name", "@"), body.get("type"), body.get("ttl"), tuple(body.get("data", ()))))
-        return same if same and body.keys() <= fields else RecordSet.model_validate(body).compact()
+    Returns the fields of the body, and the earlier record sets of all other chunks.
+    """
+    text = body.text
+    chunks = [chunk for field in sorted(RECORD_FIELDS) for chunk in _chunks_of(earlier, field)]
+    matched: list[_Chunk] = []
+    unmatched: list[RecordSet] = []
+    gaps: list[str] = []
+    position = 0
+    skipped_length = 0
+    for chunk in chunks:
+        start = find_part(chunk.text, text, position, skipped_length)
+        if start < 0:
+            unmatched += chunk.records
+            skipped_length += len(chunk.text)
+            continue
+        matched.append(chunk)
+        gaps.append(text[position:start])
+        position = start + len(chunk.text)
+        skipped_length = 0
+    gaps.append(text[position:])
+    next_chunk = iter(matched).__next__
+    try:
+        return json.loads(_PLACEHOLDER.join(gaps), parse_constant=lambda _: next_chunk()), unmatched
+    except (ValueError, StopIteration):  # the text is damaged, which the usual way of parsing reports
+        return fields_of(body), unmatched
 
-    return tuple(map(read, bodies))
+
+def _record_sets(items: Iterable[Any], reusable: Mapping[Any, RecordSet]) -> tuple[RecordSet, ...]:
+    """The record sets in a list of chunks and JSON objects. Those in `reusable` are not validated again."""
+    known_fields = RecordSet.model_fields.keys()
+    record_sets: list[RecordSet] = []
+    for item in items:
+        if isinstance(item, _Chunk):
+            record_sets += item.records
+            continue
+        content = (item.get("name", "@"), item.get("type"), item.get("ttl"), tuple(item.get("data", ())))
+        if content in reusable and item.keys() <= known_fields:
+            record_sets.append(reusable[content])
+        else:
+            record_sets.append(RecordSet.model_validate(item).compact())
+    return tuple(record_sets)
 
 
-def _records(zone: Zone, field: str) -> list[str]:
-    """The parts of the text of a field."""
+def _chunks_of(zone: Zone, field: str) -> Sequence[_Chunk]:
+    """All record sets of a field, in chunks."""
     records: Sequence[RecordSet] = getattr(zone, field)
-    if len(records) <= PIECE:
-        return [f'"{field}":[', _text(records), "]"]
-    key = zone.name, field
-    pieces = _known[key] = _pieces(records, _known.pop(key, ()))
-    if len(_known) > MAX_KNOWN:
-        _known.pop(next(iter(_known)), None)  # another thread may do the same
-    return [f'"{field}":[', *[part for one in pieces for part in (",", one.text)][1:], "]"]
+    if len(records) <= CHUNK_SIZE:
+        return list(_new_chunks(records))
+    key = (zone.name, field)
+    chunks = list(_reuse_chunks(records, _cached_chunks.pop(key, ())))
+    _cached_chunks[key] = chunks
+    for oldest in list(_cached_chunks)[:-MAX_CACHED_FIELDS]:
+        _cached_chunks.pop(oldest, None)  # another thread may do the same
+    return chunks
 
 
-def _pieces(records: Sequence[RecordSet], known: Sequence[_Piece]) -> Sequence[_Piece]:
-    """The texts of all record sets. Known pieces are used from the first and from the last one on, up to a change."""
-    first: list[_Piece] = []
-    last: list[_Piece] = []
-    begin = 0
-    end = len(records)
-    for one in known:
-        if end - begin < len(one.records) or not one.is_at(begin, records):
-            break
-        first.append(one)
-        begin += len(one.records)
-    for one in reversed(known[len(first) :]):
-        if end - begin < len(one.records) or not one.is_at(end - len(one.records), records):
-            break
-        last.append(one)
-        end -= len(one.records)
-    parts = max((end - begin) // PIECE, 1)
-    limits = [begin + (end - begin) * part // parts for part in range(parts + 1)]
-    changed = [records[at:to] for at, to in pairwise(limits) if to > at]
-    return [*first, *(_Piece(one, _text(one)) for one in changed), *reversed(last)]
+def _reuse_chunks(records: Sequence[RecordSet], cached: Sequence[_Chunk]) -> Iterator[_Chunk]:
+    """All record sets in chunks: the cached chunks that still fit, and new ones between them."""
+    # Small chunks are not reused, so that their record sets join those that are added next to them.
+    by_first_record = {id(chunk.records[0]): chunk for chunk in cached if len(chunk.records) >= CHUNK_SIZE // 2}
+    changed_from = 0
+    index = 0
+    while index < len(records):
+        chunk = by_first_record.get(id(records[index]))
+        # Comparing record sets that are the same objects takes a nanosecond each.
+        if chunk and records[index : index + len(chunk.records)] == chunk.records:
+            yield from _new_chunks(records[changed_from:index])
+            yield chunk
+            index += len(chunk.records)
+            changed_from = index
+        else:
+            index += 1
+    yield from _new_chunks(records[changed_from:])
 
 
-def _text(sets: Iterable[RecordSet]) -> str:
-    """Fields are in alphabetical order, without those that have their default."""
-    return ",".join(
-        [
-            f'{{"data":[{",".join(map(_string, one.data))}]'
-            f"{'' if one.name == '@' else f',{_NAME}{_string(one.name)}'}"
-            f'{"" if one.ttl is None else f",{_TTL}{one.ttl}"},"type":{_string(one.type)}}}'
-            for one in sets
-        ]
-    )
+def _new_chunks(records: Sequence[RecordSet]) -> Iterator[_Chunk]:
+    if not records:
+        return
+    count = max(len(records) // CHUNK_SIZE, 1)
+    limits = [len(records) * index // count for index in range(count + 1)]
+    for start, stop in pairwise(limits):
+        yield _Chunk(records[start:stop], _records_text(records[start:stop]))
 
 
-_NAME = '"name":'
-_TTL = '"ttl":'
+def _records_text(records: Iterable[RecordSet]) -> str:
+    """The JSON objects of the record sets, with their fields in alphabetical order and without defaults."""
+    texts = []
+    for record_set in records:
+        data = ",".join(map(_quoted, record_set.data))
+        name = "" if record_set.name == "@" else f',"name":{_quoted(record_set.name)}'
+        ttl = "" if record_set.ttl is None else f',"ttl":{record_set.ttl}'
+        texts.append(f'{{"data":[{data}]{name}{ttl},"type":{_quoted(record_set.type)}}}')
+    return ",".join(texts)

@@ -1,0 +1,191 @@
+"""Converts a state folder of an older format. No other module knows these formats.
+
+Format 1 has only documents and their history. Format 2 adds logs and idempotency keys, and keeps several things in
+places that were meant for others:
+
+- The text of a large document is padded with line feeds.
+- The difference of a large document is in the column `changes.before`, wrapped as the TSIG secret of a zone.
+- A group of entries of the log "switch" is an entry of the log "switch group". Its `key` is the number of an entry of
+  the log "switch contents"; such entries have negative numbers.
+- The files of charts list some kinds of series under the name "later".
+
+The store is converted in one transaction, so a kill or a full disk leaves it in its old format.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+import sqlite3
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from trunkline.errors import StoreUnreadable
+from trunkline.reasons.reason import Reason, reason_of
+from trunkline.runtime.logs import log
+from trunkline.store.sqlite_backup import back_up, draft_of
+from trunkline.store.sqlite_errors import transaction, translate_errors
+from trunkline.store.sqlite_parts import write_parts
+from trunkline.store.sqlite_tables import (
+    COUNTER_TABLES,
+    DOCUMENT_TABLES,
+    ENTRY_TABLES,
+    FORMAT,
+    GROUP_TABLES,
+    IDEMPOTENCY_TABLES,
+    insert,
+)
+from trunkline.store.text_parts import cut, is_large
+
+OLDER_FORMATS = (1, 2)
+"""The formats that can be converted."""
+
+FREE_SPACE_FACTOR = 2
+"""A conversion needs this many times the size of the store as free space: for the copy, and for the transaction."""
+
+_MEGABYTE = 1_000_000
+
+_MIN_PADDED_LENGTH = 200_000
+"""In format 2, shorter texts have no padding."""
+
+_DIFF_PREFIX = '{ "tsig":{"secret":'
+_DIFF_SUFFIX = "}}"
+"""In format 2, these two enclose a difference. No document has a space after its first brace."""
+
+
+def format_of(connection: sqlite3.Connection) -> int:
+    """The format of a store."""
+    (version,) = connection.execute("PRAGMA user_version").fetchone()
+    return int(version)
+
+
+def migrate(connection: sqlite3.Connection, path: Path) -> None:
+    """Converts the store, and keeps a copy in the old format next to it, such as store.sqlite.format-2.
+
+    Raises StoreUnreadable if that fails. The store is unchanged then.
+    """
+    old_format = format_of(connection)
+    copy = path.with_name(f"{path.name}.format-{old_format}")
+    started_at = time.monotonic()
+    try:
+        with translate_errors(path):
+            _copy_and_convert(connection, path, copy)
+    except StoreUnreadable as error:
+        reason = Reason("store_not_converted", version=old_format, known=FORMAT, cause=reason_of(error))
+        raise StoreUnreadable(reason) from error
+    with suppress(sqlite3.Error):  # the conversion is durable even if the WAL file stays large
+        connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+    seconds = time.monotonic() - started_at
+    log.info(f"converted {path} to format {FORMAT} in {seconds:.1f} s; {copy} is a backup for the previous release")
+
+
+def migrate_until_closed(connection: sqlite3.Connection) -> None:
+    """Converts the store in a transaction that is never committed: only this connection sees the new format."""
+    connection.execute("BEGIN IMMEDIATE")
+    _convert(connection)
+
+
+def series_keys(header: Mapping[str, Any]) -> Mapping[str, Sequence[str]]:
+    """The keys of each kind of series in the header of a chart file of any format, in the order of their numbers."""
+    return {**header["names"], **header.get("later", {})}
+
+
+def _copy_and_convert(connection: sqlite3.Connection, path: Path, copy: Path) -> None:
+    for leftover in (copy, draft_of(copy)):  # from an attempt that was killed
+        leftover.unlink(missing_ok=True)
+    _require_free_space(path)
+    back_up(path, copy)
+    try:
+        _sync_folder(path.parent)
+        with transaction(connection):
+            _convert(connection)
+    except BaseException:
+        if format_of(connection) != FORMAT:
+            copy.unlink()  # the disk may be full
+        raise
+
+
+def _require_free_space(path: Path) -> None:
+    """Raises StoreUnreadable if the conversion might fill the disk. A node would try that again every few seconds."""
+    needed = FREE_SPACE_FACTOR * path.stat().st_size
+    free = shutil.disk_usage(path.parent).free
+    if free < needed:
+        needed_mb = needed // _MEGABYTE + 1
+        raise StoreUnreadable(Reason("store_needs_space", path=str(path), needed=needed_mb, free=free // _MEGABYTE))
+
+
+def _sync_folder(folder: Path) -> None:
+    """Makes the names of new files durable."""
+    descriptor = os.open(folder, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
+
+
+def _convert(connection: sqlite3.Connection) -> None:
+    """Converts all tables; inside a transaction."""
+    _execute_all(connection, (*GROUP_TABLES, *COUNTER_TABLES))
+    if format_of(connection) == 1:
+        _execute_all(connection, (*IDEMPOTENCY_TABLES, *ENTRY_TABLES))
+        connection.execute("CREATE INDEX writes_by_time ON writes (at)")
+        connection.execute("CREATE INDEX writes_by_writer ON writes (by)")
+    else:
+        connection.execute("CREATE INDEX IF NOT EXISTS client_tokens_by_revision ON client_tokens (revision)")
+        _convert_logs(connection)
+    _convert_documents(connection)
+    _convert_changes(connection)
+    connection.execute(f"PRAGMA user_version = {FORMAT}")
+
+
+def _convert_documents(connection: sqlite3.Connection) -> None:
+    """Removes the padding, and moves large texts to the table `document_parts`."""
+    connection.execute("ALTER TABLE documents RENAME TO old_documents")
+    _execute_all(connection, DOCUMENT_TABLES)
+    may_be_padded = f"typeof(body) = 'text' AND length(body) >= {_MIN_PADDED_LENGTH}"
+    old_rows = "SELECT kind, key, body, revision FROM old_documents"
+    connection.execute(f"INSERT INTO documents (kind, key, body, revision) {old_rows} WHERE NOT ({may_be_padded})")
+    for kind, key, padded, revision in connection.execute(f"{old_rows} WHERE {may_be_padded}"):
+        text = padded.replace("\n", "")
+        if is_large(text):
+            parts = write_parts(connection, cut(text))
+            insert(connection, "documents", [(kind, key, None, revision, parts.id_list)])
+        else:
+            insert(connection, "documents", [(kind, key, text, revision, None)])
+    connection.execute("DROP TABLE old_documents")
+
+
+def _convert_changes(connection: sqlite3.Connection) -> None:
+    """Moves differences to the column `diff`, and removes the padding. Parses nothing: a row may be damaged."""
+    connection.execute("ALTER TABLE changes ADD COLUMN diff TEXT")
+    connection.execute(
+        """UPDATE changes SET before = NULL, after = NULL,
+            diff = substr(before, length(:prefix) + 1, length(before) - length(:prefix) - length(:suffix))
+        WHERE substr(before, 1, length(:prefix)) = :prefix""",
+        {"prefix": _DIFF_PREFIX, "suffix": _DIFF_SUFFIX},
+    )
+    for column in ("before", "after"):
+        is_padded = f"length({column}) >= {_MIN_PADDED_LENGTH} AND instr({column}, char(10))"
+        connection.execute(f"UPDATE changes SET {column} = replace({column}, char(10), '') WHERE {is_padded}")
+
+
+def _convert_logs(connection: sqlite3.Connection) -> None:
+    """Moves groups and their contents out of the table `entries`. Their entries keep their numbers."""
+    statements = (
+        """UPDATE entry_counter
+        SET last_number = (SELECT coalesce(max(seq), 0) FROM sqlite_sequence WHERE name = 'entries')""",
+        """INSERT INTO group_contents (id, log, digest, kinds, words, members)
+        SELECT -number, replace(log, ' contents', ''), key, kind, words, body FROM entries WHERE number < 0""",
+        """INSERT INTO entry_groups (number, log, at, contents)
+        SELECT number, replace(log, ' group', ''), at, -CAST(key AS INTEGER) FROM entries WHERE log LIKE '% group'""",
+        "DELETE FROM entries WHERE number < 0 OR log LIKE '% group'",
+    )
+    _execute_all(connection, statements)
+
+
+def _execute_all(connection: sqlite3.Connection, statements: Iterable[str]) -> None:
+    for statement in statements:
+        connection.execute(statement)

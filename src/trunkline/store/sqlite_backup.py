@@ -1,0 +1,54 @@
+"""Copies a store file of any format, also while a node uses it."""
+
+from __future__ import annotations
+
+import os
+import sqlite3
+from contextlib import closing
+from pathlib import Path
+
+from trunkline.errors import Conflict, StoreUnreadable
+from trunkline.reasons.reason import Reason
+from trunkline.store.contract import Revision
+from trunkline.store.sqlite_damage import check_pages, connect_read_only
+from trunkline.store.sqlite_errors import translate_errors
+from trunkline.store.sqlite_history import last_revision
+
+
+def back_up(store: Path, target: Path, *, replace: bool = False) -> Revision:
+    """Writes everything up to the last write to `target`, which only its owner can read. Returns the revision.
+
+    `target` is complete or does not exist. Raises StoreUnreadable, or Conflict if `target` exists and `replace` is
+    False.
+    """
+    if not store.exists():
+        raise StoreUnreadable(Reason("store_missing", path=str(store)))
+    if target.exists() and not replace:
+        raise Conflict(Reason("backup_exists", path=str(target)))
+    draft = draft_of(target)
+    with translate_errors(target):
+        draft.unlink(missing_ok=True)
+        draft.touch(mode=0o600, exist_ok=False)
+    try:
+        revision = _copy(store, draft)
+        with translate_errors(target), draft.open("rb") as file:
+            os.fsync(file.fileno())
+            draft.rename(target)
+    finally:
+        draft.unlink(missing_ok=True)
+    return revision
+
+
+def draft_of(path: Path) -> Path:
+    """The name that a file has until it is complete."""
+    return path.with_name(path.name + ".new")
+
+
+def _copy(store: Path, draft: Path) -> Revision:
+    with translate_errors(store), closing(sqlite3.connect(draft, isolation_level=None)) as copy:
+        with closing(connect_read_only(store)) as original:
+            original.backup(copy)
+        copy.execute("PRAGMA journal_mode = DELETE")  # everything is in one file
+        if damage := check_pages(copy):
+            raise StoreUnreadable(Reason("store_damaged", path=str(store), error=damage))
+        return last_revision(copy)

@@ -1,0 +1,144 @@
+"""The difference between two versions of a large object's text.
+
+The history stores a small change of a large object as such a difference, and computes earlier versions from the
+present one.
+"""
+
+from __future__ import annotations
+
+import json
+from bisect import bisect_left
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any, NamedTuple
+
+from trunkline.errors import EntryUnreadable
+from trunkline.store.contract import StoredChange
+from trunkline.store.json_object import JsonObject, Source, decode, describe
+from trunkline.store.text_parts import ChangedRange, changed_ranges, cut, is_large
+
+MAX_DIFF_SHARE = 0.25
+"""A difference is used only if it is shorter than this share of the new text."""
+
+
+class Replacement(NamedTuple):
+    """The text `before` is replaced with `after`. `at` is the number of characters that precede it."""
+
+    at: int
+    before: str
+    after: str
+
+
+TextDiff = tuple[Replacement, ...]
+"""Replacements in ascending order. They are applied one after the other, so each position is that in the new text."""
+
+
+class EarlierObject(JsonObject):
+    """A large JSON object before some changes. `diffs` lead back from `later_text`, the newest first; the first `count`
+    of them are undone.
+
+    Neither the text nor the fields are cached, because a history may have hundreds of such objects.
+    """
+
+    __slots__ = ("_count", "_diffs", "_later_text")
+
+    def __init__(self, later_text: str, diffs: Sequence[TextDiff], count: int, source: Source) -> None:
+        self._later_text = later_text
+        self._diffs = diffs
+        self._count = count
+        self._source = source
+
+    @property
+    def text(self) -> str:  # type: ignore[override]  # JsonObject has it as an attribute
+        """The JSON text of the object."""
+        return apply_diff(self._later_text, _inverse(self._diffs[: self._count]))
+
+    @property
+    def next_diff(self) -> TextDiff:
+        """The difference from this version to the next."""
+        return self._diffs[self._count - 1]
+
+    @property
+    def fields(self) -> dict[str, Any]:
+        """The object as a dictionary."""
+        return decode(self.text, describe(self._source))
+
+
+def diff_of(change: StoredChange) -> TextDiff | None:
+    """The difference as which a SQLite store keeps this change; None if it keeps whole texts."""
+    return change.before.next_diff if isinstance(change.before, EarlierObject) else None
+
+
+def diff_between(before: str | None, after: str | None) -> TextDiff | None:
+    """The difference between two large texts; None for other texts, or if much of the text has changed."""
+    if not (is_large(before) and is_large(after)):
+        return None
+    parts = cut(before)
+    return diff_of_ranges(parts, changed_ranges(parts, after), after)
+
+
+def diff_of_ranges(parts: Sequence[str], ranges: Iterable[ChangedRange], new_text: str) -> TextDiff | None:
+    """The difference that these ranges make to a text in parts; None if much of the text has changed."""
+    diff = tuple(_replacement(parts, changed) for changed in ranges)
+    length = sum(len(replacement.before) + len(replacement.after) for replacement in diff)
+    return diff if length < MAX_DIFF_SHARE * len(new_text) else None
+
+
+def apply_diff(text: str, replacements: Iterable[Replacement]) -> str:
+    """The text after the replacements. Raises EntryUnreadable if the text lacks what is to be replaced."""
+    parts = cut(text)  # there may be thousands of replacements, and each copies only its part
+    for offset, before, after in replacements:
+        start = 0
+        while offset > len(parts[start]) and start + 1 < len(parts):
+            offset -= len(parts[start])
+            start += 1
+        stop = start + 1
+        part = parts[start]
+        while len(part) < offset + len(before) and stop < len(parts):
+            part += parts[stop]
+            stop += 1
+        if offset < 0 or not part.startswith(before, offset):
+            raise EntryUnreadable("the history of an object does not fit its text (restore the store from a backup)")
+        parts[start:stop] = [part[:offset] + after + part[offset + len(before) :]]
+    return "".join(parts)
+
+
+def encode_diff(diff: TextDiff) -> str:
+    """A difference as JSON: `[[at, before, after], …]`."""
+    return json.dumps(diff, ensure_ascii=False)
+
+
+def decode_diff(text: str, source: Source) -> TextDiff:
+    """The difference in a JSON text. Raises EntryUnreadable, which names the `source`."""
+    try:
+        return tuple(Replacement(int(at), str(before), str(after)) for at, before, after in json.loads(text))
+    except (TypeError, ValueError) as error:
+        message = f"a change of {describe(source)} cannot be read: {error} (restore the store from a backup)"
+        raise EntryUnreadable(message) from error
+
+
+def _inverse(diffs: Iterable[TextDiff]) -> Iterator[Replacement]:
+    """The replacements that undo these differences, which are given newest first."""
+    for diff in diffs:
+        for at, before, after in reversed(diff):
+            yield Replacement(at, before=after, after=before)
+
+
+def _replacement(parts: Sequence[str], changed: ChangedRange) -> Replacement:
+    """The replacement for a range, without the prefix and the suffix that its two texts share."""
+    before = "".join(parts[changed.start : changed.stop])
+    after = changed.text
+    prefix = _common_prefix_length(before, after)
+    before = before[prefix:]
+    after = after[prefix:]
+    suffix = _common_prefix_length(before[::-1], after[::-1])
+    return Replacement(changed.position + prefix, before[: len(before) - suffix], after[: len(after) - suffix])
+
+
+def _common_prefix_length(left: str, right: str) -> int:
+    """Uses a binary search, because comparing slices is much faster than a loop over characters."""
+
+    def differ_up_to(index: int) -> bool:
+        return left[: index + 1] != right[: index + 1]
+
+    indexes = range(min(len(left), len(right)))
+    return bisect_left(indexes, True, key=differ_up_to)

@@ -1,0 +1,86 @@
+"""Cuts a large text into parts, and finds the parts that its next version still has.
+
+A zone may have 200,000 record sets. With parts, a change of one record is found and stored without handling the rest.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+from typing import NamedTuple, TypeGuard
+
+LARGE_TEXT_LENGTH = 200_000
+"""A text with at least this many characters is handled in parts."""
+
+PART_LENGTH = 16_000
+"""A text is cut into parts with one to two times this many characters."""
+
+MAX_INSERTION_LENGTH = 100_000
+"""Characters that are searched for the next unchanged part. After a longer insertion, the rest counts as changed."""
+
+MAX_SKIPPED_LENGTH = 1_000_000
+"""Characters of changed parts that are searched in addition. Without a limit, comparing unrelated texts is slow."""
+
+
+class ChangedRange(NamedTuple):
+    """The old parts `[start:stop]` have become `text`, which begins at `position` in the new version."""
+
+    start: int
+    stop: int
+    position: int
+    text: str
+
+
+def is_large(text: object) -> TypeGuard[str]:
+    """Whether the value is a large text. The columns of a damaged store may hold other types."""
+    return isinstance(text, str) and len(text) >= LARGE_TEXT_LENGTH
+
+
+def cut(text: str) -> list[str]:
+    """Cuts a text into parts of about equal length; at least one."""
+    count = max(len(text) // PART_LENGTH, 1)
+    limits = [len(text) * index // count for index in range(count + 1)]
+    return [text[start:stop] for start, stop in pairwise(limits)]
+
+
+def changed_ranges(parts: Sequence[str], new_text: str) -> Iterator[ChangedRange]:
+    """The ranges in which the new text differs from the parts, in ascending order."""
+    position = 0
+    first_unmatched = 0
+    for index, part in enumerate(parts):
+        match = find_part(part, new_text, position)
+        if match < 0:
+            continue
+        if index > first_unmatched or match > position:
+            yield ChangedRange(first_unmatched, index, position, new_text[position:match])
+        first_unmatched = index + 1
+        position = match + len(part)
+    if first_unmatched < len(parts) or position < len(new_text):
+        yield ChangedRange(first_unmatched, len(parts), position, new_text[position:])
+
+
+def find_part(part: str, text: str, position: int, skipped_length: int = 0) -> int:
+    """Where the part begins in the text, at `position` or soon after; -1 if it is not found.
+
+    `skipped_length` is the length of the changed parts that precede it, whose new text may come first.
+    """
+    if text.startswith(part, position):
+        return position
+    max_gap = min(skipped_length, MAX_SKIPPED_LENGTH) + MAX_INSERTION_LENGTH
+    return text.find(part, position, position + max_gap + len(part))
+
+
+def parts_after(parts: Sequence[str], ranges: Sequence[ChangedRange]) -> list[str]:
+    """The parts of the new version. Most parts outside of the changed ranges stay as they are."""
+    new_parts: list[str] = []
+    copied_until = 0
+    for changed in ranges:
+        new_parts += parts[copied_until : changed.start]
+        text = changed.text
+        if new_parts and len(text) < PART_LENGTH // 2:  # or many small changes would leave many small parts
+            text = new_parts.pop() + text
+        if text:
+            new_parts += cut(text)
+        copied_until = changed.stop
+    new_parts += parts[copied_until:]
+    return new_parts
