@@ -9,6 +9,7 @@ import threading
 from collections.abc import Iterator
 
 import pytest
+import structlog
 from hypothesis import settings
 
 from tests.support.forked_worker import fork_workers
@@ -28,8 +29,9 @@ settings.load_profile("trunkline")
 
 
 def pytest_itemcollected(item: pytest.Function) -> None:
-    """Marks the tests of slow folders, and tests that open the browser."""
-    if item.path.parent.name in SLOW_FOLDERS or "launched_browser" in item.fixturenames:
+    """Marks the tests of slow folders, and tests that open the browser or need root."""
+    opens_browser = "launched_browser" in item.fixturenames
+    if item.path.parent.name in SLOW_FOLDERS or opens_browser or item.get_closest_marker("needs_root"):
         item.add_marker("slow")
 
 
@@ -50,6 +52,15 @@ def pytest_collection_finish() -> None:
 def anyio_backend() -> str:
     """Tests with the marker `anyio` run on asyncio."""
     return "asyncio"
+
+
+@pytest.fixture(autouse=True)
+def plain_logs() -> None:
+    """Logs tracebacks as plain text, as a node does. structlog's default would block the event loop for a second."""
+    renderer = structlog.dev.ConsoleRenderer(colors=False, exception_formatter=structlog.dev.plain_traceback)
+    structlog.configure(
+        processors=[structlog.processors.add_log_level, structlog.processors.TimeStamper("iso"), renderer]
+    )
 
 
 @pytest.fixture(autouse=True)

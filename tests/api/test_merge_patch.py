@@ -40,6 +40,7 @@ def test_the_examples_of_the_rfc_hold(target: Any, patch: Any, merged: Any) -> N
     assert merge_patch(target, patch) == merged
 
 
+@pytest.mark.slow
 @given(json_values, json_values)
 def test_applying_a_patch_twice_changes_nothing_more(target: Any, patch: Any) -> None:
     once = merge_patch(target, patch)

@@ -252,6 +252,7 @@ def random_names(chance: random.Random) -> list[str]:
     return ["".join(map(chance.choice, zip(name, name.upper(), strict=True))) for name in names + below]
 
 
+@pytest.mark.slow
 def test_signed_responses_have_the_records_of_unsigned_ones() -> None:
     """The same random queries to both, so that rotated answers are the same too."""
     chance = random.Random(SEED)

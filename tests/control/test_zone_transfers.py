@@ -213,6 +213,7 @@ async def test_a_key_is_valid_from_any_address(tmp_path: Path) -> None:
             await Secondary(harness, SECONDARY, OTHER).transfer()
 
 
+@pytest.mark.slow
 async def test_a_large_zone_is_sent_in_signed_messages_without_delaying_others(tmp_path: Path) -> None:
     sets = [given.records(f"host{number}", "A", "192.0.2.1") for number in range(20_000)]
     copied = given.zone("example.com", *sets, secondaries=[SECONDARY], tsig=KEY)

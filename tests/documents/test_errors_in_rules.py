@@ -18,7 +18,7 @@ from trunkline.reasons.reason import text
 
 BROKEN = given.zone("broken.example")
 OTHER = given.zone("other.example", records("ns1", "A", "192.0.2.1"))
-ERROR = "an internal error: KeyError at test_errors_in_rules:"
+ERROR = f"an internal error: KeyError at {__name__}:"
 
 
 def rule(document: Document, *_: Any) -> Iterator[FieldProblem]:

@@ -221,6 +221,7 @@ PROMOTION = st.integers(0, 3)
 """How many of the last writes the new primary lacks."""
 
 
+@pytest.mark.slow
 @settings(max_examples=1000, deadline=None)
 @given_any(st.lists(st.one_of(st.tuples(CHANGES, WRITTEN_BY), PROMOTION), min_size=2, max_size=12))
 def test_a_secondary_server_gets_every_change(changes: list[tuple[Document | Key, str] | int]) -> None:

@@ -65,6 +65,7 @@ def errors_of(text: str) -> str:
     return ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("place", PLACES)
 @given(value=WRONG)
 def test_no_secret_in_errors_about_values(place: str, value: Any) -> None:

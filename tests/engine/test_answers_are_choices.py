@@ -80,6 +80,7 @@ def selections(pool: ChosenPool) -> list[frozenset[str]]:
     return [frozenset([one]) for one in endpoints] if pool.draw is Draw.WEIGHT else [frozenset(endpoints)]
 
 
+@pytest.mark.slow
 @settings(max_examples=100, deadline=None, derandomize=True)
 @given(situation=situations(), change=changes, down=downs)
 def test_the_engine_answers_what_was_chosen_before_and_after_a_change(

@@ -111,6 +111,7 @@ def engine() -> Iterator[Engine]:
     engine.stop()
 
 
+@pytest.mark.slow
 def test_answer_line_and_scope_are_correct_and_no_shorter_scope_is(engine: Engine) -> None:
     (port,) = (port for _, port in engine.bind([("127.0.0.1", 0)]))
     engine.start()

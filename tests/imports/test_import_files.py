@@ -164,6 +164,7 @@ LARGE = 1 << 16
 """Bytes of a file of which fewer are tried: each time it is written and read as a whole."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", MADE)
 def test_truncated_files_give_rows_or_an_error(name: str, tmp_path: Path) -> None:
     content = MADE[name](tmp_path / "given").read_bytes()
@@ -174,6 +175,7 @@ def test_truncated_files_give_rows_or_an_error(name: str, tmp_path: Path) -> Non
         survives(tmp_path / "given", name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", MADE)
 def test_damaged_files_give_rows_or_an_error(name: str, tmp_path: Path) -> None:
     content = bytearray(MADE[name](tmp_path / "given").read_bytes())

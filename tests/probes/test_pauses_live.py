@@ -65,6 +65,7 @@ async def checking(*ports: int) -> AsyncIterator[asyncio.subprocess.Process]:
         await process.wait()
 
 
+@pytest.mark.slow
 async def test_repeatedly_stopped_process_reports_only_the_hanging_server_as_down() -> None:
     states = defaultdict[str, set[str]](set)
 

@@ -6,6 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from trunkline import _engine
 
 ROOT = Path(__file__).parents[2]
@@ -27,6 +29,7 @@ def test_one_module_imports_the_compiled_code() -> None:
     importers = {
         str(file.relative_to(SOURCES)): name
         for file in SOURCES.rglob("*.py")
+        if "_engine" in file.read_text()
         for name in imports_of(file)
         if f"{name}.".startswith("trunkline._engine.")
     }
@@ -52,6 +55,7 @@ def test_the_type_stub_of_the_engine_matches_its_methods() -> None:
     assert declared == present
 
 
+@pytest.mark.slow
 def test_import_linter_accepts_all_imports() -> None:
     lint = Path(sys.executable).with_name("lint-imports")
     done = subprocess.run([lint, "--no-cache"], cwd=ROOT, capture_output=True, text=True)

@@ -13,11 +13,19 @@ ROOT = Path(__file__).parents[2]
 PAGES = ["documents.md", "api.md", "command-line.md", "lines.md", "reasons.md", "sizes.md"]
 
 
+@pytest.fixture(scope="module")
+def generated(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A folder with the pages as `make docs` writes them now."""
+    folder = tmp_path_factory.mktemp("reference")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(write_reference, "REFERENCE", folder)
+        write_reference.main()
+    return folder
+
+
 @pytest.mark.parametrize("page", PAGES)
-def test_reference_pages_are_up_to_date(page: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(write_reference, "REFERENCE", tmp_path)
-    write_reference.main()
-    assert (tmp_path / page).read_text() == (ROOT / "docs" / "reference" / page).read_text(), "run `make docs`"
+def test_reference_pages_are_up_to_date(page: str, generated: Path) -> None:
+    assert (generated / page).read_text() == (ROOT / "docs" / "reference" / page).read_text(), "run `make docs`"
 
 
 def test_every_field_and_route_has_a_description() -> None:

@@ -73,6 +73,7 @@ def responses(config, broken):
     return {line: ({SERVERS[ip] for ip in one.answer}, one.scope) for line, one in zip(CLIENTS, found, strict=True)}
 
 
+@pytest.mark.slow
 def test_all_512_combinations_of_broken_paths():
     config = tutorial()
     for broken in map(broken_paths, range(512)):

@@ -52,6 +52,7 @@ async def look(path: Path) -> tuple[Contents, tuple[Write, ...]]:
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [1, 2])
 def test_acknowledged_writes_survive_a_kill_completely(tmp_path: Path, seed: int) -> None:
     chance = random.Random(seed)
@@ -67,6 +68,7 @@ def test_acknowledged_writes_survive_a_kill_completely(tmp_path: Path, seed: int
         first = contents.revision + 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [3, 4])
 def test_a_write_repeated_after_a_kill_is_made_once(tmp_path: Path, seed: int) -> None:
     """The client cannot know whether its last request was executed, nor whether anything happened after its last
