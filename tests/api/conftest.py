@@ -31,14 +31,14 @@ def gtm(node: NodeProcess, request: pytest.FixtureRequest) -> Iterator[Client]:
 
 @pytest.fixture(scope="session")
 def tutorial_documents() -> list[Document]:
-    """But for their checks: nothing listens behind those addresses."""
+    """The tutorial's documents without their health checks, because nothing listens at those addresses."""
     text = TUTORIAL.read_text().replace(", monitors: [web]", "")
-    return [one.document for one in read_texts([(TUTORIAL.name, text)])]
+    return [entry.document for entry in read_texts([(TUTORIAL.name, text)])]
 
 
 @pytest.fixture
 def tutorial(gtm: Client) -> None:
-    """For a test that wants the tutorial's documents: `gtm` sees to it."""
+    """Makes `gtm` apply the tutorial's documents."""
 
 
 @pytest.fixture

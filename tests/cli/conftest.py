@@ -21,7 +21,7 @@ Run = Callable[..., Result]
 
 @pytest.fixture(scope="session")
 def cli() -> Typer:
-    """Created once, because that takes longer than most commands; it has no state."""
+    """The command line. It has no state, and creating it takes longer than most commands, so all tests share it."""
     return create_cli()
 
 

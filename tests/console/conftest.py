@@ -32,20 +32,20 @@ def launched_browser() -> Iterator[tuple[Browser, asyncio.AbstractEventLoop]]:
         pytest.skip(MISSING)
     expect.set_options(timeout=TIMEOUT)
     with sync_playwright() as playwright:
-        found = playwright.chromium.launch(executable_path=CHROMIUM, args=["--no-sandbox", "--disable-dev-shm-usage"])
+        browser = playwright.chromium.launch(executable_path=CHROMIUM, args=["--no-sandbox", "--disable-dev-shm-usage"])
         loop = asyncio.get_running_loop()
         asyncio._set_running_loop(None)
-        yield found, loop
+        yield browser, loop
         asyncio._set_running_loop(loop)
-        found.close()
+        browser.close()
 
 
 @pytest.fixture(scope="module")
 def browser(launched_browser: tuple[Browser, asyncio.AbstractEventLoop]) -> Iterator[Browser]:
     """Playwright's event loop counts as running in this thread for these tests alone: others run loops of their own."""
-    found, loop = launched_browser
+    browser, loop = launched_browser
     asyncio._set_running_loop(loop)
-    yield found
+    yield browser
     asyncio._set_running_loop(None)
 
 
@@ -67,7 +67,7 @@ def shared_console(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Tutoria
 
 @pytest.fixture
 def console(shared_console: TutorialConsole) -> TutorialConsole:
-    """The same as each test finds it: the tutorial's documents, every server up, everyone on their own carrier."""
+    """The shared console, reset: the tutorial's documents, every server up, every client on its own carrier."""
     shared_console.tutorial.restore()
     return shared_console
 

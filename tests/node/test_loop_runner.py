@@ -9,7 +9,7 @@ from contextlib import asynccontextmanager
 import pytest
 
 from tests.support import given
-from tests.support.in_process_node import TIMEOUT
+from tests.support.waiting import TIMEOUT
 from trunkline.documents.config import Config
 from trunkline.errors import EntryUnreadable, StoreNotWritable, StoreUnreadable
 from trunkline.node.loops.loop import DerivedChange, Loop, Now, Outcome, Trigger

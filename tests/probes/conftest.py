@@ -11,7 +11,7 @@ from trunkline.probes import connection
 from trunkline.probes.connection import tls_context
 
 Serve = Callable[..., ssl.SSLContext]
-"""Names, and `not_after` if needed, to the server side of TLS."""
+"""Returns the TLS context of a server with a certificate for these names, optionally with `not_after`."""
 
 
 @pytest.fixture

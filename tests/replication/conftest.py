@@ -16,9 +16,9 @@ from trunkline.replication import replicated_store
 
 @pytest.fixture
 async def connections() -> AsyncIterator[Connections]:
-    found = Connections()
-    yield found
-    for store in found.running.values():
+    connections = Connections()
+    yield connections
+    for store in connections.running.values():
         await store.close()
 
 

@@ -11,6 +11,7 @@ from pydantic import Field
 
 from tests.replication.in_process_cluster import Cluster
 from tests.support.in_process_node import NodeHarness
+from tests.support.waiting import wait_until
 from trunkline.documents.document import Document, Part
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.node_documents import ClusterNode, NodeSchema
@@ -103,7 +104,7 @@ def status(name: str, version: str, schema_digest: str = "") -> Member:
 async def join(harness: NodeHarness, *documents: Document) -> None:
     """Adds the node `old` to the configuration."""
     nodes = [ClusterNode(name=name, joined=1.0) for name in (harness.node.place, "old")]
-    await harness.wait_until(lambda: harness.node.ready)
+    await wait_until(lambda: harness.node.ready)
     await harness.node.write([edit_of(document) for document in (*nodes, *documents)], "a test")
 
 

@@ -55,6 +55,6 @@ async def closing(store: S) -> AsyncIterator[S]:
 
 @pytest.fixture(scope="session")
 def etcd(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    """The URL of an etcd of its own."""
+    """The URL of an etcd for the tests of this process."""
     with running_etcd(tmp_path_factory.mktemp("etcd")) as url:
         yield url

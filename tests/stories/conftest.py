@@ -19,9 +19,9 @@ def tutorial(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Tutorial]:
     file.write_text(example(port))
     with running_servers(port) as servers, running_node(folder / "state") as node:
         eventually(node.is_ready)
-        found = Tutorial(node, servers, port, file)
-        found.restore()
-        yield found
+        tutorial = Tutorial(node, servers, port, file)
+        tutorial.restore()
+        yield tutorial
 
 
 @pytest.fixture

@@ -1,5 +1,4 @@
-"""An HTTP server that delays all responses until a line arrives on its input. `python delayed_server.py ADDRESS
-PORT`."""
+"""`python delayed_server.py ADDRESS PORT`: an HTTP server that delays all responses until its input has a line."""
 
 from __future__ import annotations
 

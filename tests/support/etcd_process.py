@@ -19,8 +19,10 @@ from tests.support.waiting import eventually
 
 @contextmanager
 def running_etcd(folder: Path, port: int = 0, **more: str) -> Iterator[str]:
-    """Its URL. The test is skipped without etcd. In the folder of an earlier one it continues with its data. `more` are
-    other options, with _ instead of -."""
+    """Runs etcd and yields its URL. Skips the test if etcd is not installed.
+
+    Data that an earlier etcd left in the folder is kept. `more` has additional options, with _ instead of -.
+    """
     if not shutil.which("etcd"):
         pytest.skip("needs etcd: `make tools` installs it")
     url = f"http://127.0.0.1:{port or free_port()}"

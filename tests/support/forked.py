@@ -25,15 +25,14 @@ from trunkline.__main__ import LOCAL_COMMANDS, main
 from trunkline.cli.app import COMMANDS
 from trunkline.lines.embedded import embedded
 
+_COMMAND_GROUPS = [*COMMANDS.values(), *LOCAL_COMMANDS.values()]
+_COMMAND_MODULES = {command.source.partition(":")[0] for group in _COMMAND_GROUPS for command in group.values()}
+
 _FORKS = multiprocessing.get_context("forkserver")
 _FORKS.set_forkserver_preload(
     [
         "trunkline.__main__",
-        *sorted(
-            one.source.partition(":")[0]
-            for group in (*COMMANDS.values(), *LOCAL_COMMANDS.values())
-            for one in group.values()
-        ),
+        *sorted(_COMMAND_MODULES),
         "trunkline.serve.assembly",
         "trunkline.agents.agent",
         "httpcore",  # which a client loads with its first request
@@ -45,8 +44,8 @@ _FORKS.set_forkserver_preload(
 )
 
 
-def _load_modules() -> None:
-    """Once. Python ignores `sys.path` for these modules, and any that it does not find."""
+def _start_fork_server() -> None:
+    """Starts the fork server unless it runs. It looks for its modules in PYTHONPATH, and skips those it cannot find."""
     with patch.dict(os.environ, PYTHONPATH=os.pathsep.join(sys.path)):
         forkserver.ensure_running()
 
@@ -64,8 +63,8 @@ class ForkedProcess:
     ) -> None:
         ends = [Connection(os.dup(end), readable=False) for end in (output, errors)]
         args = (list(arguments), dict(environment), folder or Path.cwd(), *ends)
-        _load_modules()
-        self._process = _FORKS.Process(target=_become, args=args, daemon=True)
+        _start_fork_server()
+        self._process = _FORKS.Process(target=_run_main, args=args, daemon=True)
         self._process.start()
         for end in ends:
             end.close()
@@ -73,18 +72,19 @@ class ForkedProcess:
         self.pid = self._process.pid
 
     def poll(self) -> int | None:
-        """Its exit code, or the negative number of the signal that ended it; None while it runs."""
+        """The exit code, or the negative number of the signal that ended the process; None while it runs."""
         return self._process.exitcode
 
     def wait(self, seconds: float) -> int:
-        """The exit code when it has ended; raises TimeoutExpired if that takes longer."""
+        """Waits for the end of the process and returns its exit code. Raises TimeoutExpired if that takes longer."""
         self._process.join(seconds)
-        if (code := self.poll()) is None:
+        code = self.poll()
+        if code is None:
             raise subprocess.TimeoutExpired("trunkline", seconds)
         return code
 
     def send_signal(self, number: int) -> None:
-        """Unless it has ended, because its number may be reused; the parent process notices its end before this one."""
+        """Does nothing if the process has ended, because its id may be in use again."""
         with suppress(ProcessLookupError):
             if self.poll() is None:
                 os.kill(self.pid, number)
@@ -98,7 +98,8 @@ def run(
 ) -> subprocess.CompletedProcess[str]:
     """Runs the command until it ends; returns its result and output."""
     with tempfile.TemporaryFile("w+") as output, tempfile.TemporaryFile("w+") as errors:
-        code = ForkedProcess(arguments, environment, output.fileno(), errors.fileno(), folder).wait(within)
+        process = ForkedProcess(arguments, environment, output.fileno(), errors.fileno(), folder)
+        code = process.wait(within)
         return subprocess.CompletedProcess(list(arguments), code, _read(output), _read(errors))
 
 
@@ -107,7 +108,7 @@ def _read(file: IO[str]) -> str:
     return file.read()
 
 
-def _become(
+def _run_main(
     arguments: list[str], environment: dict[str, str], folder: Path, output: Connection, errors: Connection
 ) -> None:
     """Runs in the new process."""

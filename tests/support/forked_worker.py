@@ -1,6 +1,6 @@
 """Runs line table jobs in processes forked from the node's.
 
-Those that a node starts load the program and compose the embedded table for a second each time. What only they do is
+A real worker needs a second to load the program and compose the embedded table. That start is
 covered by tests/line_tables/test_worker.py and by stories whose nodes start like those of users.
 """
 
@@ -21,7 +21,7 @@ from trunkline.lines import embedded
 
 
 def fork_workers() -> None:
-    """For the jobs of nodes in this process."""
+    """Makes the nodes in this process fork their workers."""
     tables.create_subprocess_exec = _start_worker
 
 
@@ -48,8 +48,8 @@ class _ForkedWorker:
 
 async def _start_worker(*command: str, stderr: IO[bytes], **_: Any) -> _ForkedWorker:
     embedded.embedded_base()  # all workers inherit it
-    (stdin, our_stdin) = os.pipe()
-    (our_stdout, stdout) = os.pipe()
+    stdin, our_stdin = os.pipe()
+    our_stdout, stdout = os.pipe()
     pid = os.fork()
     if pid == 0:
         _work(command, stdin, stdout, stderr.fileno())
@@ -74,7 +74,9 @@ def _work(command: tuple[str, ...], *streams: int) -> NoReturn:
         for descriptor, stream in enumerate(streams):
             os.dup2(stream, descriptor)
         os.closerange(3, os.sysconf("SC_OPEN_MAX"))
-        sys.stdin, sys.stdout, sys.stderr = open(0), open(1, "w"), open(2, "w")  # noqa: SIM115
+        sys.stdin = open(0)  # noqa: SIM115
+        sys.stdout = open(1, "w")  # noqa: SIM115
+        sys.stderr = open(2, "w")  # noqa: SIM115
         sys.argv = ["worker", *command[-2:]]
         from trunkline.line_tables.worker import main
 

@@ -22,10 +22,10 @@ def rows(path: Path, format: str, options: ImportOptions | None = None) -> list[
     return list(open_rows(path, formats()[format], options or ImportOptions(), lambda done, size: None))
 
 
-def by_range(found: Iterable[Row]) -> dict[str, Facts]:
+def by_range(imported: Iterable[Row]) -> dict[str, Facts]:
     """Rows by their addresses as people write them: "1.0.0.0-1.0.0.255"."""
     address = {32: IPv4Address, 128: IPv6Address}
-    return {f"{address[bits](first)}-{address[bits](last)}": facts for bits, first, last, facts in found}
+    return {f"{address[bits](first)}-{address[bits](last)}": facts for bits, first, last, facts in imported}
 
 
 def write_text(path: Path, *lines: str) -> Path:
@@ -42,7 +42,7 @@ def write_xdb(path: Path, regions: Sequence[Region], version: int = 2, family: i
         if text not in offsets:
             offsets[text] = begin + len(texts)
             texts += text.encode()
-    entries = b"".join(_entry(family, region, offsets[region[2]]) for region in regions)
+    entries = b"".join(_entry(family, (first, last, text), offsets[text]) for first, last, text in regions)
     first = begin + len(texts)
     last = first + len(entries) - len(entries) // len(regions)
     header = struct.pack("<HHIIIHH", version, 1, 1_700_000_000, first, last, family if version == 3 else 0, 4)
@@ -50,10 +50,11 @@ def write_xdb(path: Path, regions: Sequence[Region], version: int = 2, family: i
     return path
 
 
-def _entry(family: int, region: Region, where: int) -> bytes:
+def _entry(family: int, region: Region, offset: int) -> bytes:
     first, last, text = region
-    addresses = b"".join(ip_address(one).packed[:: -1 if family == 4 else 1] for one in (first, last))
-    return addresses + struct.pack("<HI", len(text.encode()), where)
+    byte_order = -1 if family == 4 else 1  # IPv4 addresses are little-endian
+    addresses = b"".join(ip_address(address).packed[::byte_order] for address in (first, last))
+    return addresses + struct.pack("<HI", len(text.encode()), offset)
 
 
 def write_mmdb(path: Path, records: Mapping[str, Any], version: int = 6, **options: Any) -> Path:

@@ -1,4 +1,4 @@
-"""Zone files of example.com as people and programs write them, sound ones and a few faulty ones, by a seed."""
+"""Random zone files of example.com, as people and programs write them. About a fifth have a faulty line."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ GENERATED = (
 
 
 def zone_file(seed: int, serial: int = 1) -> str:
-    """The zone file of that seed, which stays the same, with this serial."""
+    """A zone file with this serial. The same seed always gives the same file."""
     return _Writer(Random(seed), serial).text()
 
 
@@ -103,7 +103,7 @@ class _Writer:
         return self._chance.choice(("", " ", "; text")) if roll < 0.16 else self._record()
 
     def record(self, owners: Sequence[str] = NAMES) -> tuple[str, str, str]:
-        """Its name, type and data."""
+        """The name, type and data of a random record."""
         chance = self._chance
         type_ = chance.choice((*self._data, "A", "A", "TXT"))
         owner = chance.choice(owners)
@@ -116,12 +116,12 @@ class _Writer:
         owner, type_, data = self.record((*NAMES, *ABSOLUTE, "", "", "", "@", chance.choice(OUTSIDE)))
         ttl = chance.choice(("", "", "", *TTLS))
         class_ = chance.choice(("", "", "IN", "in", "CLASS1"))
-        head = [owner, *((ttl, class_) if chance.random() < 0.5 else (class_, ttl))]
+        optional_fields = (ttl, class_) if chance.random() < 0.5 else (class_, ttl)
         type_ = type_.lower() if chance.random() < 0.1 else type_
         if chance.random() < 0.1:
             data = f"( {data}\n )"
         gap = chance.choice((" ", "\t", "  \t "))
-        fields = [field for field in head[1:] if field]
+        fields = [field for field in optional_fields if field]
         return (owner or gap) + gap + gap.join([*fields, type_, data]) + chance.choice(COMMENTS)
 
     def _target(self) -> str:

@@ -95,16 +95,16 @@ def zone(name: str = "example.com", *sets: dict[str, Any], **fields: Any) -> Zon
 
 
 def config(*documents: Document | Iterable[Document], revision: int = 1) -> Config:
-    found: list[Document] = []
-    for one in documents:
-        found.extend([one] if isinstance(one, Document) else one)
-    return Config.of(found, revision)
+    flattened: list[Document] = []
+    for argument in documents:
+        flattened.extend([argument] if isinstance(argument, Document) else argument)
+    return Config.of(flattened, revision)
 
 
 def tutorial_config() -> Config:
     """The tutorial's documents, as quoted in README and docs."""
     written = read_texts([(TUTORIAL.name, TUTORIAL.read_text(encoding="utf-8"))])
-    return Config.of(one.document for one in written)
+    return Config.of(entry.document for entry in written)
 
 
 def problems(*documents: Document | Iterable[Document]) -> list[str]:
@@ -114,32 +114,32 @@ def problems(*documents: Document | Iterable[Document]) -> list[str]:
 
 def warnings(*documents: Document | Iterable[Document]) -> list[str]:
     """The warnings for valid documents, as shown to an operator."""
-    found = config(*documents)
-    assert check(found, KNOWN_LINES) == []
-    return [str(problem) for problem in warn(found)]
+    configuration = config(*documents)
+    assert check(configuration, KNOWN_LINES) == []
+    return [str(problem) for problem in warn(configuration)]
 
 
-def verdicts(found: Config, down: Iterable[str] = ()) -> Mapping[Task, Verdict]:
+def verdicts(config: Config, down: Iterable[str] = ()) -> Mapping[Task, Verdict]:
     """A verdict for every task: those of addresses that are down fail, the others are ok."""
+    failing = Verdict(TaskState.ALERT, text("connection refused"))
+    passing = Verdict(TaskState.OK, text("connected"))
     return {
-        task: Verdict(TaskState.ALERT, text("connection refused"))
-        if name in down
-        else Verdict(TaskState.OK, text("connected"))
-        for name, one in found.addresses.items()
-        for task in tasks_of(one, found)
+        task: failing if name in down else passing
+        for name, address in config.addresses.items()
+        for task in tasks_of(address, config)
     }
 
 
-def availability(found: Config, down: Iterable[str] = ()) -> Availability:
+def availability(config: Config, down: Iterable[str] = ()) -> Availability:
     """The status of everything when these monitored addresses fail their checks."""
     down = set(down)
-    assert all(found.addresses[name].monitors for name in down), "what is not monitored is never down"
-    return Availability.of(found, verdicts(found, down))
+    assert all(config.addresses[name].monitors for name in down), "what is not monitored is never down"
+    return Availability.of(config, verdicts(config, down))
 
 
-def choice(found: Config, *lines: str, down: Iterable[str] = (), key: str = "gtm.example.com/A") -> Choice | None:
+def choice(config: Config, *lines: str, down: Iterable[str] = (), key: str = "gtm.example.com/A") -> Choice | None:
     """The choice for clients on these lines (best first)."""
-    return choose(found.access_domains[key], lines, found, availability(found, down))
+    return choose(config.access_domains[key], lines, config, availability(config, down))
 
 
 def carriers() -> LineTable:

@@ -16,6 +16,7 @@ import dns.flags
 import dns.message
 import dns.name
 import dns.query
+import dns.rdataset
 import dns.rdatatype
 import dns.zone
 
@@ -34,7 +35,7 @@ from trunkline.snapshot.snapshot import (
 )
 
 TIMEOUT = 5.0
-"""Seconds to wait for an expected event."""
+"""Seconds to wait for a response of the engine."""
 SILENCE = 0.2
 """Seconds without a response that count as none; only a wrong response makes a test wait that long."""
 
@@ -46,12 +47,15 @@ def wire(name: str) -> bytes:
 
 def zone(origin: str, text: str) -> ZoneRecords:
     """A zone from a master file."""
-    read = dns.zone.from_text(text, origin, relativize=False, check_origin=False)
+    parsed = dns.zone.from_text(text, origin, relativize=False, check_origin=False)
     names: dict[bytes, tuple[RecordSet, ...]] = {}
-    for name, node in read.items():
-        sets = [RecordSet(rds.rdtype, rds.ttl, tuple(rd.to_wire() for rd in rds)) for rds in node.rdatasets]
-        names[name.to_wire().lower()] = tuple(sets)
+    for name, node in parsed.items():
+        names[name.to_wire().lower()] = tuple(_record_set(rdataset) for rdataset in node.rdatasets)
     return ZoneRecords(wire(origin), names)
+
+
+def _record_set(rdataset: dns.rdataset.Rdataset) -> RecordSet:
+    return RecordSet(rdataset.rdtype, rdataset.ttl, tuple(rdata.to_wire() for rdata in rdataset))
 
 
 def client_table(classes: Mapping[str, int]) -> ClientClasses:
@@ -68,19 +72,19 @@ def client_table(classes: Mapping[str, int]) -> ClientClasses:
 
 def client_range_table(classes: int, v4: Mapping[int, int], v6: Mapping[int, int]) -> ClientClasses:
     """A table from the first address of each range and its class; IPv4 and IPv6 both start at zero."""
-    four = sorted(v4)
-    six = sorted(v6)
-    halves = array("Q", [half for start in six for half in (start >> 64, start & 0xFFFF_FFFF_FFFF_FFFF)])
+    v4_starts = sorted(v4)
+    v6_starts = sorted(v6)
+    halves = array("Q", [half for start in v6_starts for half in (start >> 64, start & 0xFFFF_FFFF_FFFF_FFFF)])
     return ClientClasses(
         classes,
-        Ranges(32, array("I", four), array("H", [v4[s] for s in four])),
-        Ranges(128, halves, array("H", [v6[s] for s in six])),
+        Ranges(32, array("I", v4_starts), array("H", [v4[start] for start in v4_starts])),
+        Ranges(128, halves, array("H", [v6[start] for start in v6_starts])),
     )
 
 
 def group(*members: str, draw: Draw = Draw.ALL, weights: tuple[int, ...] = (), cname: bool = False) -> Group:
     """Addresses of one pool, or (`cname`) domain names for address queries."""
-    rdatas = tuple(wire(m) if cname else ip_address(m).packed for m in members)
+    rdatas = tuple(wire(member) if cname else ip_address(member).packed for member in members)
     return Group(draw, rdatas, weights, cname)
 
 
@@ -109,7 +113,7 @@ def change(
     names: Iterable[Steered],
     server_options: ServerOptions | None = None,
 ) -> Change:
-    """A change that adds all of this."""
+    """A change that adds this table, these zones and these steered names."""
     put = {entry.key: entry for entry in names}
     return Change(
         client_classes=table, zones={zone.origin: zone for zone in zones}, steered=put, server_options=server_options
@@ -128,8 +132,11 @@ class Host:
     def ask(self, name: str, type: str = "A", *, subnet: str = "", tcp: bool = False, payload: int = 1232,
             edns: bool = True, options: Iterable[dns.edns.Option] = ()) -> dns.message.Message:  # fmt: skip
         """Sends a query and checks the response with dnspython's strict parser."""
-        sent = [*([dns.edns.ECSOption.from_text(subnet)] if subnet else []), *options]
-        query = dns.message.make_query(name, type, use_edns=0 if edns else -1, payload=payload, options=sent or None)
+        options = list(options)
+        if subnet:
+            options.insert(0, dns.edns.ECSOption.from_text(subnet))
+        version = 0 if edns else -1
+        query = dns.message.make_query(name, type, use_edns=version, payload=payload, options=options or None)
         return self.send(query, tcp=tcp)
 
     def send(self, query: dns.message.Message, *, tcp: bool = False) -> dns.message.Message:
@@ -177,19 +184,18 @@ def data(response: dns.message.Message, type: str = "A") -> list[str]:
 
 
 def counted(responses: Iterable[bytes]) -> Counter[tuple[str, ...]]:
-    """How often each answer came, as the data of its records; equal responses are parsed only once, because there are
-    many."""
-    found: Counter[tuple[str, ...]] = Counter()
+    """How often each answer came, as the data of its records. Equal responses are parsed once, to save time."""
+    counts: Counter[tuple[str, ...]] = Counter()
     for raw, times in Counter(responses).items():
         answer = dns.message.from_wire(raw).answer
-        found[tuple(rdata.to_text() for rrset in answer for rdata in rrset)] += times
-    return found
+        counts[tuple(rdata.to_text() for rrset in answer for rdata in rrset)] += times
+    return counts
 
 
 def scope(response: dns.message.Message) -> int | None:
     """The scope of the client subnet in the response; None without one."""
-    found = [option.scopelen for option in response.options if isinstance(option, dns.edns.ECSOption)]
-    return found[0] if found else None
+    scopes = [option.scopelen for option in response.options if isinstance(option, dns.edns.ECSOption)]
+    return scopes[0] if scopes else None
 
 
 def is_authoritative(response: dns.message.Message) -> bool:

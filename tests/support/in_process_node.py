@@ -179,7 +179,7 @@ class NodeHarness:
                 await running
 
     def restarted(self) -> NodeHarness:
-        """The same documents and state folder after a restart."""
+        """A new node with the store and the state folder of this one."""
         return NodeHarness(self.saved.parent, self.store)
 
 

@@ -52,7 +52,7 @@ template:
 
 
 class Knot:
-    """It is the primary of example.com, and transfers it to those who have the key.
+    """The primary server of example.com. It transfers the zone to clients that have the key.
 
     `notifies` is the port of a secondary server on this machine that gets a NOTIFY after each change.
     """
@@ -72,11 +72,11 @@ class Knot:
 
     @property
     def address(self) -> str:
-        """As in the field `primaries`."""
+        """The address and port, as in the field `primaries`."""
         return f"127.0.0.1:{self.port}"
 
     def load(self, *records: str, refresh: int = 5) -> int:
-        """Replaces the records by these and those of the name server; returns the new serial when it answers by it."""
+        """Replaces all records except those of the name server. Returns the new serial once it is served."""
         self._serial += 1
         soa = f"@ 60 SOA ns1 admin {self._serial} {refresh} 5 3600 60"
         text = "\n".join([soa, "@ 60 NS ns1", "ns1 60 A 192.0.2.53", *records, ""])
@@ -89,22 +89,22 @@ class Knot:
     def restore(self, *records: str) -> None:
         """Replaces the server by a new one with these records and serial 1."""
         self.stop()
-        for one in self._folder.iterdir():
-            if one.is_dir():
-                shutil.rmtree(one)  # the journal, which continues the former serials
+        for path in self._folder.iterdir():
+            if path.is_dir():
+                shutil.rmtree(path)  # the journal, which continues the former serials
         self._serial = 0
         self.load(*records)
         self.start()
 
     def start(self) -> None:
-        """Returns when it answers."""
+        """Starts the server and waits until it answers."""
         with (self._folder / "log").open("a") as log:
             command = ["knotd", "--config", str(self._folder / "knot.conf")]
             self._process = subprocess.Popen(command, stdout=log, stderr=log)
         self._wait_for_serial()
 
     def stop(self) -> None:
-        """Returns when it has ended."""
+        """Stops the server and waits until it has ended."""
         if self._process:
             self._process.terminate()
             self._process.wait(TIMEOUT)
@@ -129,7 +129,7 @@ class Knot:
 
 @contextmanager
 def running_knot(folder: Path, *records: str, notifies: int = 0, refresh: int = 5) -> Iterator[Knot]:
-    """With these records in example.com. It sends NOTIFY to the port `notifies`, if that is given."""
+    """Runs a server with these records in example.com. It sends NOTIFY to the port `notifies`, if that is given."""
     knot = Knot(folder, notifies)
     knot.load(*records, refresh=refresh)
     knot.start()

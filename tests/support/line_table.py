@@ -23,10 +23,11 @@ def table(ranges: Mapping[str, Sequence[str]], *, version: str = "by hand") -> L
     halves = []
     for bits in (32, 128):
         starts = {0: 0}
-        for one in flatten((first, last, cidr) for family, first, last, cidr in networks if family == bits):
-            starts[one.first] = numbers.setdefault(chain(*ranges[one.labels[0]]), len(numbers))
-            starts[one.last + 1] = 0
+        for span in flatten((first, last, cidr) for family, first, last, cidr in networks if family == bits):
+            lines = chain(*ranges[span.labels[0]])
+            starts[span.first] = numbers.setdefault(lines, len(numbers))
+            starts[span.last + 1] = 0
         starts.pop(1 << bits, None)
-        joined = dict(next(same) for _, same in groupby(starts.items(), key=itemgetter(1)))
+        joined = dict(next(run) for _, run in groupby(starts.items(), key=itemgetter(1)))
         halves.append(ranges_of(bits, joined, array("H", joined.values())))
     return LineTable(ClientClasses(len(numbers), *halves), tuple(numbers), version)

@@ -15,10 +15,10 @@ async def body(text: bytes) -> AsyncIterator[bytes]:
 
 
 async def import_table(harness: NodeHarness, file: str = "list.txt", name: str = "mine") -> Job:
-    act = JobRequest("import", name, file=file, line="unicom", force=True)
-    return await start_with_file(harness.node, act, body(b"8.8.8.0/24\n"))
+    request = JobRequest("import", name, file=file, line="unicom", force=True)
+    return await start_with_file(harness.node, request, body(b"8.8.8.0/24\n"))
 
 
-async def wait_for_end(harness: NodeHarness, under: Job) -> Job:
-    await wait_until(lambda: harness.line_tables.jobs.find(under.id).state != "running")
-    return harness.line_tables.jobs.find(under.id)
+async def wait_for_end(harness: NodeHarness, job: Job) -> Job:
+    await wait_until(lambda: harness.line_tables.jobs.find(job.id).state != "running")
+    return harness.line_tables.jobs.find(job.id)

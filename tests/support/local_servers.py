@@ -16,14 +16,13 @@ from aiosmtpd.smtp import SMTP, Envelope, Session
 def _parsed(body: bytes) -> dict[str, Any]:
     """JSON, or the fields of a form."""
     try:
-        found: dict[str, Any] = json.loads(body)
+        return json.loads(body)
     except ValueError:
-        found = dict(parse_qsl(body.decode()))
-    return found
+        return dict(parse_qsl(body.decode()))
 
 
 class Webhook:
-    """Answers with a status and a body, or with None never; `got` is what was posted to it."""
+    """Responds with a status and a body; never, if the status is None. `got` has the posted messages."""
 
     def __init__(self, status: int | None = 200, body: bytes = b"") -> None:
         self.status = status
@@ -60,7 +59,7 @@ class Webhook:
 
 
 class MailServer:
-    """Takes messages into `got`, and returns `response`; any but 250 refuses them."""
+    """Puts each message into `got` and responds with `response`. Any code but 250 refuses the message."""
 
     def __init__(self, response: str = "250 taken") -> None:
         self.response = response

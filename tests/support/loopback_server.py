@@ -32,7 +32,7 @@ class _Server(asyncio.DatagramProtocol):
 
 @asynccontextmanager
 async def name_server(answers: Mapping[str, str | Sequence[str]]) -> AsyncIterator[int]:
-    """Its port on 127.0.0.1. `answers` has the data of one or more records for each type; other types have none."""
+    """Runs the server and yields its port on 127.0.0.1. `answers` has the data of the records of each type."""
     loop = asyncio.get_running_loop()
     transport, _ = await loop.create_datagram_endpoint(lambda: _Server(answers), ("127.0.0.1", 0))
     try:

@@ -19,7 +19,7 @@ LAST = monitor("last")
 
 @dataclass
 class NodeProcess:
-    """Where it listens, and where its state is."""
+    """Where a node listens, and where its state is."""
 
     url: str
     dns: str
@@ -35,7 +35,7 @@ class NodeProcess:
         return Client(self.url, token or self.token)
 
     def reset(self, client: Client, documents: Sequence[Document]) -> None:
-        """Leaves these documents and no others. Writes nothing if nobody did since the last time."""
+        """Leaves these documents and no others. Does nothing if nothing was written since the last reset."""
         if self._reset_to == (client.documents().revision, documents):
             return
         for override in client.list("override").body:
@@ -50,7 +50,7 @@ class NodeProcess:
 
 @contextmanager
 def running_node(state: Path, *, until: str = "answering") -> Iterator[NodeProcess]:
-    """Runs `trunkline serve` over that folder; begins once its log says `until`."""
+    """Runs `trunkline serve` with that state folder. The block begins when the log contains `until`."""
     (state / "lines").mkdir(parents=True, exist_ok=True)  # so it begins without the layer of provinces
     with processes.running_node(state) as node:
         eventually(lambda: node.log_lines(until))

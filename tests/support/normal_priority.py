@@ -10,7 +10,7 @@ import os
 
 
 def keep_priority() -> None:
-    """For this process, and for the line table jobs of a node in it."""
+    """Disables `os.nice` in this process and in those that are forked from it."""
     os.nice = _unchanged
 
 

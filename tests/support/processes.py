@@ -74,8 +74,10 @@ class Node:
                 self.log.append(line.rstrip())
 
     def _find_ports(self) -> None:
-        where = eventually(lambda: [line for line in self.log if line.startswith("DNS on ")])[0]
-        self.dns, self.http = (int(part.split(";")[0].rpartition(":")[2]) for part in where.split(" on ")[1:])
+        """Reads the ports from the log message "DNS on HOST:PORT; HTTP on HOST:PORT"."""
+        messages = eventually(lambda: [line for line in self.log if line.startswith("DNS on ")])
+        addresses = [part.split(";")[0] for part in messages[0].split(" on ")[1:]]
+        self.dns, self.http = (int(address.rpartition(":")[2]) for address in addresses)
 
     def log_lines(self, text: str) -> list[str]:
         """The log messages that contain this text."""
@@ -108,8 +110,8 @@ class Node:
 
     def run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
         """Runs the command against this node."""
-        where = ["--url", f"http://127.0.0.1:{self.http}", "--state", str(self.state)]
-        return run([*arguments, *where], environment(), TIMEOUT)
+        options = ["--url", f"http://127.0.0.1:{self.http}", "--state", str(self.state)]
+        return run([*arguments, *options], environment(), TIMEOUT)
 
     def readiness(self) -> tuple[int, str]:
         """The status code of /readyz, 0 while nothing listens, and its reason."""
@@ -125,12 +127,12 @@ class Node:
         return self.readiness()[0] == 200
 
     def is_fresh(self) -> bool:
-        """Whether it answers by current documents and health."""
-        status, because = self.readiness()
-        return status == 200 and because.startswith("answering from revision")
+        """Whether the node answers from current documents and health."""
+        status, reason = self.readiness()
+        return status == 200 and reason.startswith("answering from revision")
 
     def end(self, number: signal.Signals = signal.SIGTERM) -> int:
-        """Ends it by a signal, unless it has ended; returns its exit code."""
+        """Ends the node with a signal, unless it has ended. Returns its exit code."""
         if self.process.poll() is None:
             self.process.send_signal(number)
         code = self.process.wait(TIMEOUT)
@@ -202,8 +204,9 @@ class AnswerMonitor:
     def _watch(self, before: dict[str, set[str]]) -> None:
         while not self._over.wait(0.01):
             for line in self._lines:
-                if (found := self._node.ask(CLIENTS[line])) != before[line]:
-                    self._changes.put((line, found))
+                answer = self._node.ask(CLIENTS[line])
+                if answer != before[line]:
+                    self._changes.put((line, answer))
 
     def __enter__(self) -> AnswerMonitor:
         self._thread.start()
@@ -232,10 +235,10 @@ def addresses_of(response: dns.message.Message) -> set[str]:
 
 
 def _listens(address: str, port: int) -> bool:
-    with socket.socket() as one:
-        return one.connect_ex((address, port)) == 0
+    with socket.socket() as client:
+        return client.connect_ex((address, port)) == 0
 
 
 def environment() -> dict[str, str]:
-    """No environment variables of the user who runs the tests."""
+    """The environment without the TRUNKLINE_ variables of the user who runs the tests."""
     return {name: value for name, value in os.environ.items() if not name.startswith("TRUNKLINE_")}

@@ -21,14 +21,20 @@ from trunkline.policies import all_policies
 T = TypeVar("T")
 
 ADDRESSES = [f"a{number}" for number in range(4)]
+"""Addresses with IPv4 endpoints."""
 POOLS = ["P", "Q", "R"]
+"""The pools of `ADDRESSES`."""
 HOSTS = ["n0", "n1"]
+"""Addresses whose endpoints are domain names."""
 NAMED = "N"
+"""The pool of `HOSTS`."""
 NAMES = ["x.example.com", "y.example.com"]
+"""Access domains of type A."""
 ALIAS = "*.example.com"
-"""Addresses and their pools; two domain names and their pool; access domains of type A, and one of type CNAME."""
+"""The access domain of type CNAME."""
 
 Options = dict[str, list[Any]]
+"""The possible values of each field. Repeated values are drawn more often."""
 
 ADDRESS: Options = {
     "enabled": [True, True, True, True, False],
@@ -69,7 +75,6 @@ REFERENCE: Options = {
     "serial": [1, 2, 3],
     "weight": [1, 50],
 }
-"""Possible values of a field; repeated ones are more frequent."""
 
 
 @dataclass(frozen=True)
@@ -87,7 +92,7 @@ class Situation:
     def enabled_addresses(self, key: str) -> frozenset[str]:
         """The names of all possible answers: enabled, and in an enabled pool of that access domain."""
         pools = [self.config.pools[ref.pool] for ref in self.config.access_domains[key].pools]
-        names = {ref.address for one in pools if one.enabled for ref in one.addresses}
+        names = {ref.address for member in pools if member.enabled for ref in member.addresses}
         return frozenset(name for name in names if self.config.addresses[name].enabled)
 
 
@@ -102,8 +107,8 @@ def some(names: list[str]) -> st.SearchStrategy[frozenset[str]]:
 
 
 def _some(names: list[str], chance: Random) -> frozenset[str]:
-    likely = chance.random()
-    return frozenset([name for name in names if chance.random() < likely])
+    probability = chance.random()
+    return frozenset([name for name in names if chance.random() < probability])
 
 
 def _fields(options: Options, chance: Random) -> dict[str, Any]:
@@ -127,12 +132,12 @@ def _pool(name: str, chance: Random) -> Document:
 
 
 def _domain(name: str, chance: Random) -> Document:
-    """Of type A, with the pool of names only if each answer comes from one pool; or the one of type CNAME."""
-    given = _fields(DOMAIN, chance)
+    """An access domain. Type A gets the pool of domain names only if its policy answers from a single pool."""
+    fields = _fields(DOMAIN, chance)
     if name == ALIAS:
-        return domain(name, _references("pool", [NAMED], chance), type="CNAME", **given)
-    pools = POOLS if all_policies()[given["policy"]].several else [*POOLS, NAMED]
-    return domain(name, _references("pool", pools, chance), **given)
+        return domain(name, _references("pool", [NAMED], chance), type="CNAME", **fields)
+    pools = POOLS if all_policies()[fields["policy"]].several else [*POOLS, NAMED]
+    return domain(name, _references("pool", pools, chance), **fields)
 
 
 def _zone(chance: Random) -> Document:
@@ -147,8 +152,8 @@ def _override(chance: Random) -> Document:
     return override(chance.choice([*ADDRESSES, *HOSTS]), chance.choice(["up", "down", "drain"]))
 
 
-def _memory(name: str, chance: Random) -> Document:
-    """The active member of that pool or access domain, whether it has an effect there or not."""
+def _active_member(name: str, chance: Random) -> Document:
+    """The active member of that pool or access domain, whether or not its policy uses one."""
     if name in POOLS:
         return active_member(pool(name), chance.choice(ADDRESSES))
     return active_member(domain(name), chance.choice([*POOLS, NAMED]))
@@ -163,7 +168,7 @@ def _change(chance: Random) -> Document:
         _address: [*ADDRESSES, *HOSTS],
         _pool: [*POOLS, NAMED],
         _domain: [*NAMES, ALIAS],
-        _memory: [*NAMES, *POOLS],
+        _active_member: [*NAMES, *POOLS],
         _last_good: NAMES,
     }
     if chance.random() < 0.3:
@@ -175,7 +180,7 @@ def _change(chance: Random) -> Document:
 def _situation(chance: Random) -> Situation:
     documents = [_zone(chance), _monitor(chance)]
     documents += [_override(chance) for _ in range(chance.choice([0, 1, 2]))]
-    documents += [_memory(name, chance) for name in sorted(_some([*NAMES, *POOLS], chance))]
+    documents += [_active_member(name, chance) for name in sorted(_some([*NAMES, *POOLS], chance))]
     documents += [_last_good(name, chance) for name in sorted(_some(NAMES, chance))]
     documents += [_address(name, chance) for name in [*ADDRESSES, *HOSTS]]
     documents += [_pool(name, chance) for name in [*POOLS, NAMED]]

@@ -25,8 +25,8 @@ Key = Mapping[str, str]
 class CopiedZone:
     """A zone that a secondary server transfers, with the key that the primary has for it.
 
-    `by` says how: the changes only, if the primary has them ("ixfr"), also over UDP where the server can ("udp"), or
-    always all records ("axfr"; Knot DNS cannot be configured to do so).
+    `by` is the kind of transfer: "ixfr" requests only the changes; "udp" requests them over UDP if the server can;
+    "axfr" always requests all records, except with Knot DNS, which has no such setting.
     """
 
     name: str = "example.com"
@@ -45,9 +45,9 @@ class Setup:
 
     @property
     def keys(self) -> Iterable[Key]:
-        """Each once, with its algorithm."""
-        found = {one.key["name"]: {"algorithm": "hmac-sha256", **one.key} for one in self.zones if one.key}
-        return found.values()
+        """The keys of all zones, each once and with its algorithm."""
+        keys = {zone.key["name"]: {"algorithm": "hmac-sha256", **zone.key} for zone in self.zones if zone.key}
+        return keys.values()
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,14 +59,14 @@ class Program:
 
     @property
     def path(self) -> str | None:
-        """Where it is installed. Debian has servers in a folder that only root searches."""
+        """Where the program is installed. Debian has servers in a folder that only root searches."""
         return shutil.which(self.command) or shutil.which(self.command, path="/usr/sbin")
 
 
 def _knot(setup: Setup) -> Sequence[str]:
     folder = setup.folder
-    (address, port) = setup.server
-    (primary, primary_port) = setup.primary
+    address, port = setup.server
+    primary, primary_port = setup.primary
     text = f"""
 server:
   listen: {address}@{port}
@@ -77,7 +77,7 @@ server:
 database:
   storage: {folder}
 """
-    keys = [("key", {"id": one["name"], "algorithm": one["algorithm"], "secret": one["secret"]}) for one in setup.keys]
+    keys = [("key", {"id": key["name"], "algorithm": key["algorithm"], "secret": key["secret"]}) for key in setup.keys]
     remotes = []
     zones = []
     rules = [("acl", {"id": "copy", "address": LOOPBACK, "action": "transfer"})]
@@ -89,13 +89,13 @@ database:
     for section, fields in (*keys, *remotes, *rules, *zones):
         item = "\n    ".join(f"{name}: {value}" for name, value in fields.items())
         text += f"{section}:\n  - {item}\n"
-    return ["--config", _written(folder / "knot.conf", text)]
+    return ["--config", _write(folder / "knot.conf", text)]
 
 
 def _bind(setup: Setup) -> Sequence[str]:
     folder = setup.folder
-    (address, port) = setup.server
-    (primary, primary_port) = setup.primary
+    address, port = setup.server
+    primary, primary_port = setup.primary
     text = f"""
 options {{
   directory "{folder}"; pid-file "{folder}/pid"; session-keyfile "{folder}/session"; lock-file none;
@@ -104,8 +104,8 @@ options {{
 }};
 controls {{ }};
 """
-    for one in setup.keys:
-        text += f'key "{one["name"]}" {{ algorithm {one["algorithm"]}; secret "{one["secret"]}"; }};\n'
+    for key in setup.keys:
+        text += f'key "{key["name"]}" {{ algorithm {key["algorithm"]}; secret "{key["secret"]}"; }};\n'
     for number, zone in enumerate(setup.zones):
         key = f' key "{zone.key["name"]}"' if zone.key else ""
         request = "no" if zone.by == "axfr" else "yes"
@@ -113,13 +113,13 @@ controls {{ }};
             f'zone "{zone.name}" {{ type secondary; file "zone{number}"; request-ixfr {request}; '
             f"primaries {{ {primary} port {primary_port}{key}; }}; }};\n"
         )
-    return ["-g", "-n", "1", "-c", _written(folder / "named.conf", text)]
+    return ["-g", "-n", "1", "-c", _write(folder / "named.conf", text)]
 
 
 def _nsd(setup: Setup) -> Sequence[str]:
     folder = setup.folder
-    (address, port) = setup.server
-    (primary, primary_port) = setup.primary
+    address, port = setup.server
+    primary, primary_port = setup.primary
     text = f"""
 server:
   ip-address: {address}@{port}
@@ -136,8 +136,8 @@ server:
 remote-control:
   control-enable: no
 """
-    for one in setup.keys:
-        text += f'key:\n  name: {one["name"]}\n  algorithm: {one["algorithm"]}\n  secret: "{one["secret"]}"\n'
+    for key in setup.keys:
+        text += f'key:\n  name: {key["name"]}\n  algorithm: {key["algorithm"]}\n  secret: "{key["secret"]}"\n'
     for number, zone in enumerate(setup.zones):
         key = zone.key["name"] if zone.key else "NOKEY"
         by = {"ixfr": "", "udp": "UDP ", "axfr": "AXFR "}[zone.by]
@@ -146,13 +146,13 @@ remote-control:
             f"  request-xfr: {by}{primary}@{primary_port} {key}\n  outgoing-interface: {address}\n"
             f"  provide-xfr: {LOOPBACK} NOKEY\n"
         )
-    return ["-d", "-c", _written(folder / "nsd.conf", text)]
+    return ["-d", "-c", _write(folder / "nsd.conf", text)]
 
 
 def _powerdns(setup: Setup) -> Sequence[str]:
     folder = setup.folder
-    (address, port) = setup.server
-    (primary, primary_port) = setup.primary
+    address, port = setup.server
+    primary, primary_port = setup.primary
     text = f"""
 launch=gsqlite3
 gsqlite3-database={folder}/database
@@ -173,17 +173,17 @@ negquery-cache-ttl=0
 zone-cache-refresh-interval=0
 zone-metadata-cache-ttl=0
 """
-    _written(folder / "pdns.conf", text)  # it finds the file by this name
+    _write(folder / "pdns.conf", text)  # PowerDNS finds the file by this name
     is_new = not (folder / "database").exists()
     with sqlite3.connect(folder / "database") as database:
         if is_new:
             database.executescript(POWERDNS_SCHEMA.read_text())
             source = f"{primary}:{primary_port}"
-            rows = [(one.name, source) for one in setup.zones]
+            rows = [(zone.name, source) for zone in setup.zones]
             database.executemany("INSERT INTO domains (name, master, type) VALUES (?, ?, 'SLAVE')", rows)
         database.execute("DELETE FROM tsigkeys")
         database.execute("DELETE FROM domainmetadata")
-        keys = [(one["name"], one["algorithm"], one["secret"]) for one in setup.keys]
+        keys = [(key["name"], key["algorithm"], key["secret"]) for key in setup.keys]
         database.executemany("INSERT INTO tsigkeys (name, algorithm, secret) VALUES (?, ?, ?)", keys)
         for zone in setup.zones:
             metadata = {"IXFR": "0" if zone.by == "axfr" else "1"}
@@ -197,7 +197,7 @@ zone-metadata-cache-ttl=0
     return [f"--config-dir={folder}", "--daemon=no"]
 
 
-def _written(file: Path, text: str) -> str:
+def _write(file: Path, text: str) -> str:
     file.write_text(text)
     return str(file)
 

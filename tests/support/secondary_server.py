@@ -49,7 +49,7 @@ class SecondaryServer:
         self._setup = replace(self._setup, zones=zones)
 
     def start(self) -> None:
-        """Returns at once, also if it runs already."""
+        """Starts the server unless it runs, and does not wait until it answers."""
         if self._process:
             return
         options = PROGRAMS[self.program].configure(self._setup)
@@ -57,21 +57,21 @@ class SecondaryServer:
             self._process = subprocess.Popen([self._path, *options], stdout=log, stderr=log)
 
     def stop(self) -> None:
-        """Returns when it has ended."""
+        """Stops the server and waits until it has ended."""
         if self._process:
             self._process.terminate()
             self._process.wait(TIMEOUT)
             self._process = None
 
     def forget(self) -> None:
-        """Starts it again without the records that it has."""
+        """Restarts the server without its copies of the zones."""
         self.stop()
         shutil.rmtree(self._setup.folder)
         self._setup.folder.mkdir()
         self.start()
 
     def answer(self, name: str, type_: str = "A") -> set[str]:
-        """The data of the records, empty if there are none or it does not respond."""
+        """The data of the records, empty if there are none or the server does not respond."""
         query = dns.message.make_query(name, type_)
         try:
             response = dns.query.udp(query, self.where[0], port=self.where[1], timeout=0.5)
@@ -82,7 +82,7 @@ class SecondaryServer:
 
 @contextmanager
 def running_secondary(program: str, port: int, primary: int, by: str = "ixfr") -> Iterator[SecondaryServer]:
-    """It answers at `port`, and transfers example.com from the port `primary`. Its output is that of the test."""
+    """Runs a server on `port` that transfers example.com from the port `primary`. It logs to the test's output."""
     with TemporaryDirectory() as folder:
         zones = [CopiedZone(key=KEY, by=by)]
         server = SecondaryServer(program, Path(folder), ("127.0.0.1", port), ("127.0.0.1", primary), zones)

@@ -8,7 +8,7 @@ from contextlib import asynccontextmanager, suppress
 from typing import Self
 from urllib.parse import urlsplit
 
-CHUNK = 65_536
+CHUNK_SIZE = 65_536
 
 
 class SlowConnection:
@@ -32,8 +32,8 @@ class SlowConnection:
         finally:
             server.close()
             self._released.set()
-            for one in self._open:
-                one.close()
+            for writer in self._open:
+                writer.close()
             if self._running:
                 await asyncio.wait(self._running)
 
@@ -51,7 +51,7 @@ class SlowConnection:
         self._open |= {answers, requests}
         is_held = asyncio.Event()
         pumps = self._pump(client, requests, is_held), self._pump(server, answers, is_held, back=True)
-        self._running |= {asyncio.ensure_future(one) for one in pumps}
+        self._running |= {asyncio.ensure_future(pump) for pump in pumps}
 
     async def _pump(
         self, source: asyncio.StreamReader, sink: asyncio.StreamWriter, is_held: asyncio.Event, *, back: bool = False
@@ -59,7 +59,7 @@ class SlowConnection:
         queue: asyncio.Queue[tuple[float, bytes]] = asyncio.Queue()
         sending = asyncio.create_task(self._send(queue, sink, is_held if back else None))
         with suppress(OSError):
-            while data := await source.read(CHUNK):
+            while data := await source.read(CHUNK_SIZE):
                 if not back and data.startswith(b"POST "):
                     is_held.clear()
                 if not back and self._held and self._held in data:

@@ -23,7 +23,7 @@ _unpack_complete = embedded.unpack_layer
 
 
 def use_small_table() -> None:
-    """For this process, before the table is loaded."""
+    """Makes this process use the small table. Call this before the table is loaded."""
     assert embedded.embedded_layers.cache_info().currsize == embedded.embedded.cache_info().currsize == 0
     embedded.unpack_layer = _unpack_small
     embedded.unpack_table = _compose_small
@@ -31,9 +31,9 @@ def use_small_table() -> None:
 
 def _unpack_small(packed: bytes) -> Layer:
     layer = _unpack_complete(packed)
-    return (
-        replace(layer, v4=_large(layer.v4, 1 << 16), v6=_large(layer.v6, 1 << 35)) if layer.name == COUNTRY else layer
-    )
+    if layer.name != COUNTRY:
+        return layer
+    return replace(layer, v4=_large(layer.v4, 1 << 16), v6=_large(layer.v6, 1 << 35))
 
 
 def _compose_small(packed: bytes) -> LineTable:
@@ -52,9 +52,10 @@ def _large(ranges: Ranges, size: int) -> Ranges:
     """Without ranges below this size: IPv4 addresses, or IPv6 /64 networks. The range before each one grows."""
     typecode, width = ("I", 1) if ranges.bits == 32 else ("Q", 2)
     firsts = ranges.starts[::width]
-    kept = [True, *map(size.__le__, map(sub, firsts[2:], firsts[1:])), True]
-    columns = [array(typecode, compress(ranges.starts[column::width], kept)) for column in range(width)]
+    inner_sizes = map(sub, firsts[2:], firsts[1:])
+    is_kept = [True, *(inner_size >= size for inner_size in inner_sizes), True]
+    columns = [array(typecode, compress(ranges.starts[column::width], is_kept)) for column in range(width)]
     starts = array(typecode, bytes(len(columns[0]) * width * ranges.starts.itemsize))
     for column, words in enumerate(columns):
         starts[column::width] = words
-    return Ranges(ranges.bits, starts, array("I", compress(ranges.classes, kept)))
+    return Ranges(ranges.bits, starts, array("I", compress(ranges.classes, is_kept)))

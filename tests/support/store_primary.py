@@ -21,7 +21,7 @@ from trunkline.store.sqlite import SqliteStore
 
 
 class StorePrimary:
-    """A primary without a network between: `store` is its own."""
+    """A primary that replicas call directly, without a network."""
 
     name = "the primary"
 
@@ -31,10 +31,10 @@ class StorePrimary:
         self.revision = store.revision
 
     async def refusal(self) -> None:
-        """It can be followed, or it cannot."""
+        """This primary has no reason to refuse a replica."""
 
     async def close(self) -> None:
-        """Its own node closes it."""
+        """Leaves the store open, because the node that owns it closes it."""
 
     async def write(self, request: WriteRequest, recheck: Recheck | None = None) -> int:
         arguments = {field.name: getattr(request, field.name) for field in fields(request)}

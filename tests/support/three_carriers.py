@@ -8,17 +8,19 @@ PATHS = tuple(product(CARRIERS, CARRIERS))
 
 
 def broken_paths(number):
-    """One of the 512 combinations."""
+    """The combination of broken paths with this number, from 0 to 511."""
     return frozenset(path for bit, path in enumerate(PATHS) if number >> bit & 1)
 
 
 def reached(carrier, broken):
+    """The servers that the users of a carrier can reach."""
     return [server for server in CARRIERS if (carrier, server) not in broken]
 
 
 def expected(carrier, broken):
     """The servers in the answer for the users of a carrier. This uses no code of trunkline."""
-    usable = reached(carrier, broken) or [one for one in CARRIERS if any(one in reached(c, broken) for c in CARRIERS)]
+    reached_by_anyone = [server for server in CARRIERS if any((users, server) not in broken for users in CARRIERS)]
+    usable = reached(carrier, broken) or reached_by_anyone
     if not usable:
         return set(CARRIERS)
     return {carrier if carrier in usable else usable[0]}

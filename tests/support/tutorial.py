@@ -30,9 +30,9 @@ class Tutorial:
     port: int
     file: Path
     _revision: int = field(default=0, init=False)
-    """Of the node's documents when they were last those of the file."""
+    """The revision at which the node last had the documents of the file."""
     _layers: set[str] | None = field(default=None, init=False)
-    """Those of the line table at the start."""
+    """The imported layers that the line table had at the start."""
 
     def restore(self) -> None:
         """Restores documents, line table and servers, so that every client gets its own carrier's server."""
@@ -43,7 +43,7 @@ class Tutorial:
                 self.servers[carrier] = Server(SERVERS[carrier], self.port)
         self._restore_documents()
         eventually(self._remove_added_layers)
-        eventually(self.node.answers, lambda found: found == OWN)
+        eventually(self.node.answers, lambda answers: answers == OWN)
         eventually(lambda: all(row.tasks[0].state == "ok" for row in self.statuses()))
 
     def _restore_documents(self) -> None:
@@ -52,13 +52,15 @@ class Tutorial:
                 return
             for override in client.list("override").body:
                 client.delete("override", override["name"])
-            client.apply((one.document for one in read_texts([(self.file.name, self.file.read_text())])), prune=True)
+            entries = read_texts([(self.file.name, self.file.read_text())])
+            client.apply((entry.document for entry in entries), prune=True)
             self._revision = client.documents().revision
 
     def _remove_added_layers(self) -> bool:
-        """False while a job of an earlier test still runs."""
+        """Removes the layers that tests imported. Returns False, and does nothing, while a job still runs."""
         with self.node.client() as client:
-            if any(job.state == "running" for job in client.read(tuple[JobStatus, ...], "GET", "/v1/line_table/acts")):
+            jobs = client.read(tuple[JobStatus, ...], "GET", "/v1/line_table/acts")
+            if any(job.state == "running" for job in jobs):
                 return False
             layers = {layer.name for layer in client.line_table().layers if layer.imported}
             if self._layers is None:
