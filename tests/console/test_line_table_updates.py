@@ -13,8 +13,10 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.pages.lines import _Table
 from trunkline.console.parts.refresh import RefreshTask
+from trunkline.documents.token import Role
 from trunkline.reasons.reason import text
 from trunkline.results.line_table import TableCoverage, TableStatus
+from trunkline.results.security import Holder, Permissions
 from trunkline.results.status import NodeStatus
 
 pytestmark = pytest.mark.anyio
@@ -39,8 +41,9 @@ async def test_the_table_is_read_again_unless_both_states_have_its_version(
         coverage=lambda: TableCoverage(read, 1, 1, 1, 1, ()),
     )
     feed: Any = SimpleNamespace(client=client, state=state(before))
+    viewer = Holder("someone", Role.VIEWER, permissions=Permissions())
     with Client(ui.page("")):
-        table = _Table(PageContext(Translator(), feed, "someone", "viewer", {}, {}))
+        table = _Table(PageContext(Translator(), feed, viewer, {}, {}))
         await table.read()
         table.follow(state(after))
     assert bool(requests) == is_read_again

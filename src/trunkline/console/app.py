@@ -32,7 +32,7 @@ from trunkline.console.search_dialog import Match, find, matching_documents
 from trunkline.documents.token import Role
 from trunkline.errors import NotReady, TrunklineError, Unauthorized, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.results.security import Holder
+from trunkline.results.security import Holder, Permissions
 
 
 def create_console(url: str, cookie_secret: str) -> ASGIApp:
@@ -122,11 +122,11 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
             _redirect_to_login(request)
             return
         except TrunklineError as error:
-            me = Holder("?", Role.VIEWER)
+            me = Holder("?", Role.VIEWER, permissions=Permissions())
             login_error = error
         t = replace(translator_for(request), lines=feed.lines)
         parameters = dict(request.path_params), dict(request.query_params)
-        ctx = PageContext(t, feed, me.name, me.role, *parameters)
+        ctx = PageContext(t, feed, me, *parameters)
         ui.on_exception(ctx.show_error)
         register_tab()
         with draw_frame(ctx, page, pages):

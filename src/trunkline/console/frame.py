@@ -185,7 +185,7 @@ def _draw_choices(ctx: PageContext, dark: ui.dark_mode) -> None:
     button = ui.button(on_click=switch_theme).props("flat round dense")
     show_theme(_theme())
     with icon_button("person", t("Account")), ui.menu():
-        ui.item(f"{ctx.name} · {t(ctx.role)}").props("disable")
+        ui.item(f"{ctx.user.name} · {t(ctx.user.role)}").props("disable")
         ui.menu_item(t("Log out"), leave)
 
 

@@ -59,7 +59,7 @@ class LineTablePanel:
         self._t = ctx.t
         self._changed = changed
         t = ctx.t
-        may = ctx.has_role("operator")
+        may = ctx.may_use("POST /line_table/layers")
         self._can_remove = may and any(layer.imported for layer in found.layers)
         with ui.element("section").classes("panel"):
             with widgets.title_row(t("Line table")):

@@ -17,7 +17,7 @@ from trunkline.client import Client
 from trunkline.console.browser_login import REFUSED, store_login, stored_token
 from trunkline.console.frame import start_page
 from trunkline.console.i18n import LANGUAGES, Translator
-from trunkline.console.page import ROLE_ORDER, browser_storage, client_host, save_choice, translator_for
+from trunkline.console.page import browser_storage, client_host, save_choice, translator_for
 from trunkline.console.parts.widgets import Text
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.reasons.reason import Reason, read_reason, reason_of
@@ -90,9 +90,9 @@ def _login_error(url: str, secret: str, address: str) -> Reason | None:
     try:
         with Client(url, secret or None, timeout=10) as client:
             client.act_for(address)
-            role = client.me().role
-            if role not in ROLE_ORDER:
-                return Reason("token_cannot_log_in", role=role)
+            user = client.me()
+            if user.permissions and "POST /logins" not in user.permissions.routes:
+                return Reason("token_cannot_log_in", role=user.role)
             with suppress(NotFound):  # an older node
                 client.record_login()
     except TrunklineError as error:

@@ -33,7 +33,7 @@ def draw_planned(ctx: PageContext) -> None:
         period = " – ".join(format_time(t, at.timestamp(), MINUTES) for at in (one.starts, one.ends))
         with ui.element("li").classes("row between"):
             MarkupElement("span", span(one.name, "name"), f" · {period} · {one.reason}", span(f" · {one.by}", "quiet"))
-            if ctx.has_role("operator"):
+            if ctx.may_change(Maintenance.kind):
                 cancel = partial(ctx.try_call, ctx.client.delete, one.kind, one.name)
                 row_button(t("Cancel the maintenance of {name}", name=one.name), cancel, t("Cancel"))
 

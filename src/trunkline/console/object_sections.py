@@ -220,7 +220,7 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
         MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {names}"))
         if row.why:
             Text("div", t.change_reason(row.why), "quiet")
-        if before and after and session.ctx.has_role("operator"):
+        if before and after and session.ctx.may_change(id[0]):
             restore = partial(_restore, session, id, before, newest)
             ui.button(t("Restore previous version"), icon="undo", on_click=restore).props("flat dense size=sm")
 

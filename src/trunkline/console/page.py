@@ -25,6 +25,7 @@ from trunkline.console.console_state import ConsoleState, D, DocumentId, stored_
 from trunkline.console.feed import Feed, Listener
 from trunkline.console.i18n import Translator, preferred, zone_of
 from trunkline.errors import TrunklineError
+from trunkline.results.security import Holder
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -34,12 +35,6 @@ TIME_ZONE_COOKIE = "zone"
 
 RESEND_CHECK_INTERVAL = 0.02
 """Seconds between two checks whether all messages have been sent again to a browser that reconnected."""
-
-ROLE_ORDER = ("viewer", "operator", "admin")
-"""Roles, the weakest first. The API enforces them; pages only hide what it would refuse."""
-
-ADMIN_KINDS = ("settings", "contact_group")
-"""Kinds of the configuration that operators may not change."""
 
 
 class Group(StrEnum):
@@ -92,13 +87,12 @@ W = TypeVar("W", bound=Written)
 
 @dataclass(frozen=True, slots=True)
 class PageContext:
-    """`path` and `query` are parameters of the page's URL. `name` is the name of the token, `role` one of
-    ROLE_ORDER. `updates` read and show parts of the page."""
+    """What an open page works with. `user` is the token of the login, with its permissions. `path` and `query` are the
+    parameters of the page's URL. Each of the `updates` reads and shows a part of the page."""
 
     t: Translator
     feed: Feed
-    name: str
-    role: str
+    user: Holder
     path: Mapping[str, str]
     query: Mapping[str, str]
     updates: list[Callable[[], Awaitable[None]]] = field(default_factory=list)
@@ -113,13 +107,19 @@ class PageContext:
         """The newest state of the node; an empty one until there is one."""
         return self.feed.state or ConsoleState()
 
-    def has_role(self, role: str) -> bool:
-        """Whether the user has that role or a stronger one."""
-        return self.role in ROLE_ORDER and ROLE_ORDER.index(self.role) >= ROLE_ORDER.index(role)
-
     def may_change(self, kind: str) -> bool:
         """Whether the user may write documents of that kind."""
-        return self.has_role("admin" if kind in ADMIN_KINDS else "operator")
+        permissions = self.user.permissions
+        return permissions is None or kind in permissions.writable_kinds
+
+    def may_use(self, route: str) -> bool:
+        """Whether the user may use a route of the API, such as "POST /tokens".
+
+        The node enforces permissions; pages only hide what it would refuse. An older node does not list them, so pages
+        offer everything then.
+        """
+        permissions = self.user.permissions
+        return permissions is None or route in permissions.routes
 
     async def call(self, work: Callable[P, T], *given: P.args, **named: P.kwargs) -> T:
         """Runs a method of the client in a thread and returns its result. Raises TrunklineError."""

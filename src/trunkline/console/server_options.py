@@ -33,7 +33,7 @@ async def draw_server_options(ctx: PageContext) -> None:
         Text("p", ctx.t.refusal(error), "refused")
         return
     t = ctx.t
-    may = ctx.has_role("admin")
+    may = ctx.may_change(Settings.kind)
     Text("p", t("These settings apply to all nodes. Empty fields have their default."), "quiet")
     if not may:
         Text("p", t("Only admins can change them."), "quiet")

@@ -76,7 +76,7 @@ class OperationButtons:
     def _available_actions(self, id: DocumentId) -> dict[str, Action]:
         t = self._t
         document = self._session.document(id)
-        if document is None or not self._session.ctx.has_role("operator"):
+        if document is None or not self._session.ctx.may_change(id[0]):
             return {}
         found: dict[str, Action] = {}
         if isinstance(document, AccessDomain | Pool | Address):
@@ -174,7 +174,7 @@ class FormButtons:
 
     def draw(self, id: DocumentId) -> Update:
         """Draws the buttons."""
-        if self._session.document(id) is not None and self._session.ctx.has_role("operator"):
+        if self._session.document(id) is not None and self._session.ctx.may_change(id[0]):
             with ui.element("div").classes("row row-actions"):
                 ui.button(self._t("Edit …"), icon="edit", on_click=lambda: self.open(id)).props("outline dense")
                 if id[0] in REFERENCES:

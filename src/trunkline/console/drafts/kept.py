@@ -60,4 +60,4 @@ def draft_paths(ctx: PageContext) -> list[str]:
 
 
 def _prefix(ctx: PageContext) -> str:
-    return f"{PREFIX} {ctx.name}: "
+    return f"{PREFIX} {ctx.user.name}: "

@@ -31,7 +31,7 @@ async def build(ctx: PageContext) -> None:
     """Builds the page; later changes update it in place."""
     with ui.element("div").classes("row between"):
         _draw_links(ctx)
-        edit = ui.button(ctx.t("Edit"), icon="edit").props("outline").set_visibility(ctx.has_role("operator"))
+        edit = ui.button(ctx.t("Edit"), icon="edit").props("outline").set_visibility(ctx.may_change("access_domain"))
     with ui.element("div").classes("canvas-page") as element:
         canvas = Canvas(ctx, element)
     draw_queries_of(ctx, f"{ctx.path['name']}/{ctx.path['type']}")
@@ -61,7 +61,7 @@ class Canvas:
         self._not_found = Text("p", t("Access domain not found."), "notices")
         self.session = session = DraftSession(ctx, self.id, self._redraw)
         titles = (t("Lines"), t("Access domain"), t("Pools"), t("Addresses"), t("Monitors"))
-        self._drawing = Drawing(t, titles, self._choose, self._dropped if ctx.has_role("operator") else None)
+        self._drawing = Drawing(t, titles, self._choose, self._dropped if ctx.may_change("access_domain") else None)
         self.forms = FormButtons(session)
         parts = (
             OperationButtons(session, self.id).draw,

@@ -91,7 +91,7 @@ class _DomainTable:
         self._ctx = ctx
         self._t = ctx.t
         t = ctx.t
-        self._may_write = ctx.has_role("operator")
+        self._may_write = ctx.may_change("access_domain")
         self._is_all = False
         self._marked: set[str] = set()
         self._count = 0

@@ -19,7 +19,7 @@ URL = "channels.0.url"
 
 async def build(ctx: PageContext) -> None:
     """Contacts are for admins only, because their URLs contain secrets."""
-    if ctx.has_role("admin"):
+    if ctx.may_change(ContactGroup.kind):
         Contacts(ctx)
         ContactForm(ctx)
     else:

@@ -53,9 +53,9 @@ async def build(ctx: PageContext) -> None:
     with ui.element("div").classes("row between event-sections"):
         section_links(t("Kinds of events"), "/events?log=", {name: t(title) for name, title in SECTIONS.items()}, log)
         with ui.element("div").classes("row"):
-            if ctx.has_role("admin"):
+            if ctx.may_change("contact_group"):
                 ui.link(t("Alert contacts"), "/contacts")
-            if ctx.has_role("operator"):
+            if ctx.may_change("maintenance"):
                 ui.button(t("Plan maintenance …"), on_click=partial(plan_maintenance, ctx)).props("outline")
     await _Timeline(ctx, (log,) if log else OVERVIEW).follow()
 
@@ -145,7 +145,7 @@ class _Timeline:
         back = None
         with ui.element("li"):
             content = MarkupElement("div", classes="event")
-            if entry.log == "writes" and self._ctx.has_role("operator"):
+            if entry.log == "writes" and self._ctx.may_use("POST /rollback"):
                 with ui.element("div").classes("event-actions"):
                     if entry.undone and all(map(self._ctx.may_change, entry.undone)):
                         row_button(t("Undo revision {n}", n=n), partial(self._undo, n), t("Undo"))

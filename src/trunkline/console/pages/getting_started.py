@@ -42,7 +42,7 @@ COME_TO = "setTimeout(() => { const h = getHtmlElement(%d); h.scrollIntoView({bl
 
 async def build(ctx: PageContext) -> None:
     """Each step appears below the last one, which stays visible."""
-    if not ctx.has_role("operator"):
+    if not ctx.may_change(AccessDomain.kind):
         Text("p", ctx.t("Your token is read-only. Log in with an operator token to set something up."))
         return
     steps = _Steps(ctx)

@@ -97,7 +97,7 @@ async def build(ctx: PageContext) -> None:
 def _draw_welcome(ctx: PageContext) -> None:
     t = ctx.t
     with panel(t("No access domains yet")):
-        if not ctx.has_role("operator"):
+        if not ctx.may_change("access_domain"):
             Text("p", t("Your token is read-only. Log in with an operator token to set something up."))
             return
         Text(
@@ -175,7 +175,7 @@ class _Domains:
         with ui.element("section").classes("panel").props("id=access-domains"):
             with title_row(t("Access domains")):
                 ui.space()
-                if ctx.has_role("operator"):
+                if ctx.may_change("access_domain"):
                     ui.link(t("Presets"), "/begin")
                     new = ui.button(t("New access domain"), icon="add").props("flat dense")
                     new.on_click(lambda: open_form(ctx, "access_domain", None))
@@ -339,7 +339,7 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
         state = DOWN_FOR_SOME if row.state == "down" and row.lines else INCIDENT_STATES.get(row.state, DOWN)
         cause.show(link, span(endpoint, "quiet"), chip(t, state), why)
         effect.show(span(t.reason(row.effect_reason)), _details(t, row))
-        may = ctx.has_role("operator")
+        may = ctx.may_change("override")
         is_overridden = not row.reason.codes.isdisjoint(("set_by_hand", "forced"))
         drain.set_visibility(may and row.state in ("down", "held", "degraded") and not is_overridden)
         back.set_visibility(may and row.state in ("drain", "forced_down") and is_overridden)

@@ -175,7 +175,7 @@ def share(part: float, whole: float) -> str:
 def draw_custom_lines(ctx: PageContext) -> None:
     """The list of custom lines; operators can edit it."""
     t = ctx.t
-    may = ctx.has_role("operator")
+    may = ctx.may_change(CustomLine.kind)
     warning = t("Its clients are then on the lines that the line table gives them.")
 
     def cells(line: CustomLine) -> tuple[str | Cell, ...]:

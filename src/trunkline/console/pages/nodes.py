@@ -78,9 +78,9 @@ class _Nodes:
             remove = row_button(t("Remove {name}", name=name), partial(self._remove, name), t("Remove"))
 
         def show(node: Member) -> None:
-            is_admin = self._ctx.has_role("admin")
-            promote.set_visibility(is_admin and node.reachable and node.role == "replica" and node.promotable)
-            remove.set_visibility(is_admin and not node.reachable)
+            can_be_promoted = node.reachable and node.role == "replica" and node.promotable
+            promote.set_visibility(can_be_promoted and self._ctx.may_use("POST /nodes/promote"))
+            remove.set_visibility(not node.reachable and self._ctx.may_use("DELETE /nodes/{name}"))
 
         return show
 

@@ -106,7 +106,7 @@ class ObjectPage:
     def _draw(self) -> None:
         with ui.element("section").classes("panel"):
             self._sections.append(self._draw_state())
-            if self._ctx.has_role("operator"):
+            if self._ctx.may_change(self._id[0]):
                 self._sections.append(self._draw_buttons())
         with ui.element("div").classes("object-page"):
             for draw in SECTIONS[self._id[0]]:
@@ -211,7 +211,7 @@ class ObjectTable:
                 states, label=t("State"), value=chosen if chosen in states else "", on_change=self._apply_filters
             )
             self._code.props("dense outlined").classes("search")
-            if self._ctx.has_role("operator"):
+            if self._ctx.may_change(self._kind):
                 ui.space()
                 ui.button(t(NEW_LABELS[self._kind]), icon="add", on_click=self._create)
 
@@ -255,7 +255,7 @@ class ObjectTable:
             self._table.clear()
             checked = [t("From {location}", location=one) for one in locations]
             checked += [t("Queries/s")] * (self._kind != "monitor")
-            may_drain = self._kind == "address" and self._ctx.has_role("operator")
+            may_drain = self._kind == "address" and self._ctx.may_change("override")
             buttons = partial(draw_out_and_back, self._ctx) if may_drain else lambda name: None
             with self._table:
                 body = draw_table((t("Name"), t("State"), *checked, t("Used by"), *[""] * may_drain), "objects")

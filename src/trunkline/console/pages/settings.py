@@ -117,13 +117,13 @@ def _draw_locations(ctx: PageContext) -> None:
         def show(location: LocationStatus) -> None:
             start.set_visibility(not (location.here or location.node))
             for button in changes:  # the location of a node needs no document
-                button.set_visibility(ctx.has_role("operator") and name in ctx.state.of_kind(Location))
+                button.set_visibility(ctx.may_change(Location.kind) and name in ctx.state.of_kind(Location))
 
         return show
 
     with ui.element("section").classes("panel"):
         with widgets.title_row(t("Locations")):
-            if ctx.has_role("operator"):
+            if ctx.may_change(Location.kind):
                 ui.button(t("New location"), icon="add", on_click=lambda: edit_location(ctx)).props("unelevated")
         widgets.Text("p", note, "quiet")
         titles = (t("Name"), t("State"), t("Checks"), t("Last report"), "")
@@ -242,7 +242,7 @@ class Tokens:
         self._t = ctx.t
         self._refresh = RefreshTask(self._read)
         t = ctx.t
-        self._may = ctx.has_role("admin")
+        self._may = ctx.may_use("POST /tokens")
         with ui.element("section").classes("panel"):
             with widgets.title_row(t("Tokens")):
                 if self._may:
@@ -262,7 +262,7 @@ class Tokens:
     def _cells(self, one: TokenInfo) -> tuple[str | Cell, ...]:
         t = self._t
         return (
-            with_note(span(one.name, "name"), t("in use by you") if one.name == self._ctx.name else ""),
+            with_note(span(one.name, "name"), t("in use by you") if one.name == self._ctx.user.name else ""),
             with_note(t(one.role), t("only for {location}", location=one.place) if one.place else ""),
             format_time(t, one.created),
             span(expiry_text(t, one), "refused" if one.expired else ""),
@@ -278,7 +278,7 @@ class Tokens:
     async def _revoke(self, name: str) -> None:
         t = self._t
         warning = t("Every client that uses this token loses access immediately. This cannot be undone.")
-        if name == self._ctx.name:
+        if name == self._ctx.user.name:
             warning += " " + t("You are logged in with this token.")
         confirmed = await confirm_by_name(t, t("Revoke {name}", name=name), warning, name, t("Revoke"))
         if confirmed and await self._ctx.try_call(self._ctx.client.revoke_token, name):

@@ -45,7 +45,7 @@ class _ZonePage:
         self._access_domains = frozenset[tuple[str, str]]()
         self._marks = DocumentUpdates(ctx, self._possible_access_domains, self._show_access_domains)
         self._check = RefreshTask(self._read_current, ctx.state.revision)
-        self._may_write = ctx.has_role("operator")
+        self._may_write = ctx.may_change(Zone.kind)
         self._is_secondary = bool(found.body.primaries)
         self._may_edit = self._may_write and not self._is_secondary
         self._draw_head()

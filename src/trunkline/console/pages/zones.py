@@ -30,7 +30,7 @@ async def build(ctx: PageContext) -> None:
         with ui.element("div").classes("row"):
             Text("h2", t("Zones of this node"))
             ui.space()
-            if ctx.has_role("operator"):
+            if ctx.may_change(Zone.kind):
                 ui.button(t("New zone"), icon="add", on_click=lambda: _new_zone(ctx))
         search = search_input(t("Search"), lambda: pages.restart())
         numbers = t("Record sets"), t("Access domains")

@@ -29,7 +29,7 @@ class SigningSection(RefreshTask):
         self._ctx = ctx
         self._t = ctx.t
         self._zone = zone
-        self._may_write = ctx.has_role("operator")
+        self._may_write = ctx.may_change(Zone.kind)
         self._shown: ZoneSigningStatus | None = None
         with panel("DNSSEC"):
             self.switch = ui.switch(self._t("Sign this zone"), value=on, on_change=lambda event: on_switch(event.value))
@@ -141,7 +141,7 @@ class DynamicRecords:
     def _draw_actions(self, key: str) -> None:
         name, _, type_ = key.rpartition(" ")
         with ui.element("td").classes("row-actions"):
-            if self._ctx.has_role("operator"):
+            if self._ctx.may_use("DELETE /dynamic_records"):
                 row_button(self._t("Delete {name}", name=key), partial(self._delete, name, type_), icon="delete")
 
     async def _delete(self, name: str, type_: str) -> None:
