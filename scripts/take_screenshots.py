@@ -34,7 +34,7 @@ from chromium import MISSING, find_chromium  # noqa: E402
 
 from trunkline.client import Client  # noqa: E402
 from trunkline.console.i18n import Translator  # noqa: E402
-from trunkline.console.page import all_pages  # noqa: E402
+from trunkline.console.pages import all_pages  # noqa: E402
 from trunkline.demo.processes import ExampleSetup, free_ports, running, taken_ports  # noqa: E402
 from trunkline.documents.reading.read import read_data  # noqa: E402
 

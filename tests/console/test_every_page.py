@@ -14,7 +14,7 @@ from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE, SIZES, TABLES_T
 from tests.support.given import domain
 from tests.support.processes import MOBILE
 from tests.support.waiting import eventually
-from trunkline.console.page import all_pages
+from trunkline.console.pages import all_pages
 
 EXAMPLES = {
     "/domains/{name:path}/{type}": "/domains/gtm.example.com/A",

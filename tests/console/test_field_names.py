@@ -11,8 +11,8 @@ import pytest
 from tests.support.given import address, domain, monitor, pool, records, zone
 from trunkline.console.drafts.summary import planned_change
 from trunkline.console.event_markup import differences
-from trunkline.console.forms.field_names import change_line, field_title
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.field_names import change_line, field_title
 from trunkline.console.locale_zh.fields import FIELDS
 from trunkline.console.server_options import setting_fields
 from trunkline.documents.differences import change_text, field_changes

@@ -12,10 +12,10 @@ from tests.console.console_server import TutorialConsole
 from tests.console.steps import PHONE, card, serious
 from trunkline.console.console_state import ConsoleState, stored_documents
 from trunkline.console.drafts.draft import Draft, values_of
-from trunkline.console.forms.layout import LAYOUTS, NEW_LABELS, Field
 from trunkline.console.forms.members import LineNames
 from trunkline.console.forms.related import RelatedDocuments, failover_time
 from trunkline.console.i18n import CHINESE, Translator
+from trunkline.console.labels.layout import LAYOUTS, NEW_LABELS, Field
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.monitors.monitor import PROTOCOLS
 from trunkline.results.line_table import CatalogueLine

@@ -9,7 +9,7 @@ import pytest
 from trunkline.console.console_state import ConsoleState, ObjectStatus
 from trunkline.console.i18n import Translator
 from trunkline.console.object_sections import main_settings, reason_text
-from trunkline.console.page import all_pages
+from trunkline.console.pages import all_pages
 from trunkline.console.pages.objects import summary
 from trunkline.console.parts.state import state_of
 from trunkline.console.search_dialog import find

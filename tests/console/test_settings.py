@@ -10,8 +10,8 @@ from playwright.sync_api import Page, expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from trunkline.client import Client
-from trunkline.console.forms.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
 from trunkline.console.i18n import CHINESE, Translator
+from trunkline.console.labels.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
 from trunkline.console.pages.settings import ROLES, commands, expiry_text
 from trunkline.console.parts.fields import Schema
 from trunkline.console.server_options import body_of, parse_value, setting_fields, value_at

@@ -24,7 +24,8 @@ from trunkline.console.content_policy import SecurityMiddleware, allow_framework
 from trunkline.console.feed import READ_TIMEOUT, Feed
 from trunkline.console.frame import ASSETS, SHEET, add_prerendered_page, draw_frame
 from trunkline.console.login import login_routes, show_not_found, token_of
-from trunkline.console.page import Page, PageContext, all_pages, browser_storage, client_host, translator_for
+from trunkline.console.page import Page, PageContext, browser_storage, client_host, translator_for
+from trunkline.console.pages import all_pages
 from trunkline.console.parts.formatting import OBJECT_PATHS, object_path
 from trunkline.console.parts.relative_time import DAY
 from trunkline.console.parts.widgets import Text

@@ -15,15 +15,16 @@ from nicegui import ui
 from trunkline.client import Client, Json
 from trunkline.console.console_state import stored_document
 from trunkline.console.drafts.draft import values_of
-from trunkline.console.forms.setting_labels import EVENTS
+from trunkline.console.forms.document import edit_document
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.setting_labels import EVENTS
 from trunkline.console.page import PageContext
-from trunkline.console.parts.confirm import confirm_by_name
 from trunkline.console.parts.data_table import Cell, DataTable
-from trunkline.console.parts.fields import Fields, edit_document
+from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.markup import Markup, MarkupElement, facts, html_tag, item, span, with_note
 from trunkline.console.parts.state import State, chip
 from trunkline.console.parts.widgets import Text, named, on_page, row_button, title_row
+from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.documents.alert_services import CHATS, MAIL, WEBHOOK, channel_url, describe
 from trunkline.documents.contact_group import Channel, ContactGroup, Severity
 from trunkline.documents.reading.read import read_data

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from datetime import datetime
 
-from trunkline.console.forms.field_names import translated_change
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.field_names import translated_change
 from trunkline.console.parts.formatting import document_title, domain_list, object_path, shorten_list
 from trunkline.console.parts.markup import Markup, html_tag, join_markup, span
 from trunkline.console.parts.relative_time import format_time

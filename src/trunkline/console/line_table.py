@@ -19,12 +19,12 @@ from trunkline.client.line_table import Progress
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
 from trunkline.console.parts import widgets
-from trunkline.console.parts.confirm import draw_rest, draw_warning
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import LINE_FIELDS, field_name, line_title
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, with_note
 from trunkline.console.parts.relative_time import format_time
+from trunkline.console.previews.confirm import draw_rest, draw_warning
 from trunkline.errors import TrunklineError
 from trunkline.results.line_table import DomainImpact, JobStatus, LayerStatus, LineImpact, TableInfo, TableStatus, Used
 

@@ -1,5 +1,4 @@
-"""The type of a page, the list of all pages, and what an open page needs: the user's role and language, the node's
-state, and calls of the API."""
+"""The type of a page, and what an open page needs: the user and their language, the node's state, and the API."""
 
 from __future__ import annotations
 
@@ -9,8 +8,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import cache
-from importlib import import_module
-from pkgutil import iter_modules
 from typing import Any, ParamSpec, Protocol, TypeVar
 from urllib.parse import unquote
 
@@ -20,7 +17,6 @@ from nicegui import context as page_context
 from nicegui.storage import request_contextvar
 
 from trunkline.client import Client, Fetched, Json, StatusPage
-from trunkline.console import pages
 from trunkline.console.console_state import ConsoleState, D, DocumentId, stored_document
 from trunkline.console.feed import Feed, Listener
 from trunkline.console.i18n import Translator, preferred, zone_of
@@ -62,16 +58,6 @@ class Page:
     def contains(self, page: Page) -> bool:
         """Whether it is that page, or the list with that page's object."""
         return page is self or page.path.startswith(f"{self.path}/")
-
-
-def all_pages() -> tuple[Page, ...]:
-    """All pages of the package `pages`; those of the menu first, in its order. A module has `PAGE` or `PAGES`."""
-    modules = [import_module(f"{pages.__name__}.{one.name}") for one in iter_modules(pages.__path__)]
-    found = [page for module in modules for page in getattr(module, "PAGES", None) or (module.PAGE,)]
-    groups = [*Group]
-    return tuple(
-        sorted(found, key=lambda page: (page.position is None, groups.index(page.group), page.position or 0, page.path))
-    )
 
 
 class Written(Protocol):

@@ -9,9 +9,10 @@ from nicegui import ui
 
 from trunkline.client import Fetched, Json
 from trunkline.console.console_state import stored_document
-from trunkline.console.forms.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
+from trunkline.console.forms.document import review_and_save
+from trunkline.console.labels.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
 from trunkline.console.page import PageContext
-from trunkline.console.parts.fields import Fields, Schema, input_text, review_and_save
+from trunkline.console.parts.fields import Fields, Schema, input_text
 from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.console.unsaved_input import leave_page

@@ -23,16 +23,16 @@ from trunkline.console.drafts.draft import (
 )
 from trunkline.console.drafts.session import AppliedDraft, DraftSession, Update
 from trunkline.console.forms.dialog import FormDialog, SavedForm
-from trunkline.console.forms.layout import NEW_LABELS, Values
 from trunkline.console.forms.related import RelatedDocuments
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.layout import NEW_LABELS, Values
 from trunkline.console.page import PageContext
-from trunkline.console.parts.confirm import confirm_by_name, confirm_write, draw_answers, draw_consequences
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.fields import Fields, fill_in
 from trunkline.console.parts.formatting import display_name, kind_name, object_path
 from trunkline.console.parts.relative_time import HOUR
 from trunkline.console.parts.widgets import Text, dialog_result, row_button, titled_dialog
+from trunkline.console.previews.confirm import confirm_by_name, confirm_write, draw_answers, draw_consequences
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Address, Override, Pool

@@ -9,10 +9,10 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.page import PageContext
-from trunkline.console.parts.confirm import confirm_plan
 from trunkline.console.parts.fields import OFFERED, Fields, fill_in, follow_typing, read_number
 from trunkline.console.parts.markup import MarkupElement, html_tag
 from trunkline.console.parts.widgets import Text
+from trunkline.console.previews.confirm import confirm_plan
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import Reason
 from trunkline.results.status import PoolStatus

@@ -11,13 +11,13 @@ from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import Change, Draft, members
-from trunkline.console.drafts.kept import KeptDraft
+from trunkline.console.drafts.storage import KeptDraft
 from trunkline.console.drafts.summary import past_change, planned_change
 from trunkline.console.page import PageContext
-from trunkline.console.parts.confirm import confirm_plan, confirm_write
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text, named
+from trunkline.console.previews.confirm import confirm_plan, confirm_write
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Override
 from trunkline.errors import Conflict

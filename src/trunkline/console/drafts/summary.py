@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 
 from trunkline.client import Json
 from trunkline.console.drafts.draft import changed_fields, values_of
-from trunkline.console.forms.field_names import translated_change
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.field_names import translated_change
 from trunkline.console.parts.formatting import document_title, field_label
 from trunkline.documents.differences import FieldChange, value_text
 from trunkline.documents.document import Document

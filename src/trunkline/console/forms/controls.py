@@ -8,9 +8,9 @@ from dataclasses import replace
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.forms.layout import LAYOUTS, Field
 from trunkline.console.forms.members import MemberTable
 from trunkline.console.forms.related import FormContent, failover_time
+from trunkline.console.labels.layout import LAYOUTS, Field
 from trunkline.console.parts.fields import Fields, Schema, input_text
 from trunkline.console.parts.formatting import field_label
 from trunkline.console.parts.widgets import Text

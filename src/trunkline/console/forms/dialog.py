@@ -11,16 +11,16 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState, stored_document
 from trunkline.console.drafts.draft import Change, Draft, parse_document, values_of
-from trunkline.console.drafts.kept import KeptDraft
 from trunkline.console.drafts.session import AppliedDraft, apply_draft
+from trunkline.console.drafts.storage import KeptDraft
 from trunkline.console.forms.controls import Controls
-from trunkline.console.forms.layout import DEFAULTS, NEW_LABELS, Values
 from trunkline.console.forms.related import FormContent, RelatedDocuments, references
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.layout import DEFAULTS, NEW_LABELS, Values
 from trunkline.console.page import PageContext
-from trunkline.console.parts.confirm import draw_answers, draw_consequences
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, dialog_result, titled_dialog
+from trunkline.console.previews.confirm import draw_answers, draw_consequences
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.errors import Conflict, DocumentError, NotFound, Problem, TrunklineError

@@ -8,10 +8,10 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.drafts.draft import REFERENCES, move_by, move_onto
-from trunkline.console.forms.layout import NEW_LABELS, uses_lines, uses_weights
 from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.forms.related import MAX_SUGGESTIONS, FormContent, detail_of
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.layout import NEW_LABELS, uses_lines, uses_weights
 from trunkline.console.parts.chips import Chips
 from trunkline.console.parts.data_table import Pager, Rows
 from trunkline.console.parts.widgets import Text, focus, icon_button

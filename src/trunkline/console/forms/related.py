@@ -8,9 +8,9 @@ from dataclasses import dataclass, replace
 from trunkline.client import Json
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus
 from trunkline.console.drafts.draft import REFERENCES, Change, Draft, members, parse_document
-from trunkline.console.forms.layout import Values
 from trunkline.console.forms.picker import Option
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.layout import Values
 from trunkline.console.page import PageContext
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config

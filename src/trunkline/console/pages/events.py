@@ -14,12 +14,12 @@ from nicegui import ui
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.maintenance import draw_planned, plan_maintenance
 from trunkline.console.page import Page, PageContext
-from trunkline.console.parts.confirm import confirm_write, draw_rest, draw_warning
 from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.markup import Markup, MarkupElement
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import parse_time, time_zone_name
 from trunkline.console.parts.widgets import Text, dialog_result, row_button, search_input, section_links, titled_dialog
+from trunkline.console.previews.confirm import confirm_write, draw_rest, draw_warning
 from trunkline.console.timeline import Entry, Query, read_timeline
 from trunkline.errors import DocumentError
 

@@ -13,7 +13,7 @@ from nicegui import ui
 from trunkline.client import Client, Json, StatusPage
 from trunkline.console.canvas.operations import override_address, put_back
 from trunkline.console.console_state import CACHED_STATES, DocumentId, row_key
-from trunkline.console.drafts.kept import draft_paths
+from trunkline.console.drafts.storage import draft_paths
 from trunkline.console.event_markup import changed_answers
 from trunkline.console.forms.dialog import open_form
 from trunkline.console.i18n import Translator

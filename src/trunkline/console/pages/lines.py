@@ -10,11 +10,12 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState
+from trunkline.console.forms.document import delete_document, edit_document
 from trunkline.console.i18n import Translator
 from trunkline.console.line_table import LineTablePanel
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, DataTable, ListPager, draw_row, draw_table
-from trunkline.console.parts.fields import Fields, delete_document, edit_document
+from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import field_name, line_title, shorten_list
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, join_markup, span
 from trunkline.console.parts.refresh import RefreshTask

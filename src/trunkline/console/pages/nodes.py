@@ -11,13 +11,13 @@ from nicegui import ui
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
-from trunkline.console.parts.confirm import confirm_by_name
 from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.markup import with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import ago
 from trunkline.console.parts.state import UP, State, chip, urgency
 from trunkline.console.parts.widgets import Text, row_button
+from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.results.nodes import Member
 
 INTERVAL = 2.0

@@ -14,9 +14,9 @@ from trunkline.console.diagnostics.query_form import page_url, set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import open_form
-from trunkline.console.forms.layout import NEW_LABELS
 from trunkline.console.health import find_cell, latencies, location_names, milliseconds
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.layout import NEW_LABELS
 from trunkline.console.object_sections import SECTIONS, reason_text
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.data_table import Cell, StatusPager, TableRows, draw_table

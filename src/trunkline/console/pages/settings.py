@@ -12,16 +12,17 @@ from nicegui import ui
 from trunkline import __version__
 from trunkline.client import Json, is_local
 from trunkline.console.console_state import ConsoleState
+from trunkline.console.forms.document import delete_document, edit_document
 from trunkline.console.i18n import LANGUAGES, Translator
 from trunkline.console.page import Group, Page, PageContext, browser_storage, save_choice
 from trunkline.console.parts import widgets
-from trunkline.console.parts.confirm import confirm_by_name
 from trunkline.console.parts.data_table import Cell, DataTable
-from trunkline.console.parts.fields import Fields, delete_document, edit_document, fill_in, input_text, read_lines
+from trunkline.console.parts.fields import Fields, fill_in, input_text, read_lines
 from trunkline.console.parts.markup import MarkupElement, facts, span, with_note
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import DAY, ago, format_time, time_zone_name
 from trunkline.console.parts.state import State, chip
+from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.console.server_options import draw_server_options
 from trunkline.documents.monitors.monitor import Location
 from trunkline.errors import Conflict, DocumentError, Problem

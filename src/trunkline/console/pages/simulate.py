@@ -16,11 +16,11 @@ from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.chips import Chips
-from trunkline.console.parts.confirm import draw_answer_rows, draw_answer_table
 from trunkline.console.parts.data_table import ListPager
 from trunkline.console.parts.fields import OFFERED
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, span
 from trunkline.console.parts.widgets import Text, panel
+from trunkline.console.previews.confirm import draw_answer_rows, draw_answer_table
 from trunkline.console.traffic import loads_markup
 from trunkline.errors import TrunklineError
 from trunkline.results.answers import AnswerChange

@@ -9,14 +9,14 @@ from nicegui import events, ui
 
 from trunkline.client import Fetched, Json
 from trunkline.console.console_state import ConsoleState
-from trunkline.console.drafts.kept import KeptDraft
+from trunkline.console.drafts.storage import KeptDraft
 from trunkline.console.drafts.zone import SIGNED, RecordInput, ZoneDraft
 from trunkline.console.page import Page, PageContext
-from trunkline.console.parts.confirm import confirm_by_name, confirm_write
 from trunkline.console.parts.fields import Fields
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text, focus, upload_button
+from trunkline.console.previews.confirm import confirm_by_name, confirm_write
 from trunkline.console.unsaved_input import leave_page
 from trunkline.console.zone.import_dialog import ask_whether_whole
 from trunkline.console.zone.sections import DynamicRecords, SigningSection, draw_unconfirmed, is_only_updated

@@ -1,27 +1,22 @@
-"""Forms: inputs that show errors of the node, their values, and dialogs with them, in particular for one document,
-which is read, checked by the node, previewed and saved."""
+"""Inputs that show the node's errors, their values, and dialogs with such inputs."""
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
-from typing import Protocol, TypeVar, cast
+from typing import Protocol, TypeVar
 
 from nicegui import events, ui
 from pydantic import BaseModel
 
-from trunkline.client import Fetched, Json
-from trunkline.console.console_state import STATUS_TYPES, D
+from trunkline.client import Json
+from trunkline.console.console_state import STATUS_TYPES
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext
-from trunkline.console.parts.confirm import confirm_by_name, confirm_write
 from trunkline.console.parts.markup import MarkupElement, html_tag
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import dialog_buttons, dialog_result, titled_dialog
-from trunkline.documents.document import Document
-from trunkline.documents.kinds import SECTION_OF
-from trunkline.documents.reading.read import read_data
 from trunkline.documents.words import items_of
 from trunkline.errors import DocumentError, TrunklineError
 
@@ -164,10 +159,6 @@ def _resolved(schema: Json, parts: Mapping[str, Json]) -> Json:
     return schema
 
 
-Inputs = Callable[[Fields, D], Callable[[], Json]]
-"""Draws the inputs for a document; a new one has only the defaults. Returns a function that reads them."""
-
-
 async def fill_in(
     ctx: PageContext,
     title: str,
@@ -192,38 +183,6 @@ async def fill_in(
         dialog_buttons(dialog, ctx.t("Cancel"), action, submit)
     result: T | None = await dialog_result(dialog)
     return result
-
-
-async def edit_document(
-    ctx: PageContext, model: type[D], name: str, new: str, inputs: Inputs[D], action: str = "", classes: str = ""
-) -> Document | None:
-    """Opens the form for the document of that name, or with the title `new` if the name is empty. Returns the document
-    that was saved, None if the user cancelled."""
-    t = ctx.t
-    found = await ctx.get(model, name) if name else Fetched(cast(D, model.model_construct(name="")), 0)
-
-    def draw(fields: Fields) -> Callable[[], Awaitable[Document | None]]:
-        read = inputs(fields, found.body)
-        return lambda: review_and_save(ctx, model.kind, read(), found.revision)
-
-    return await fill_in(ctx, t("Edit {name}", name=name) if name else new, action or t("Preview"), draw, classes)
-
-
-async def review_and_save(ctx: PageContext, kind: str, body: Json, expected: int) -> Document | None:
-    """Shows a preview, saves the document and returns it; None if the user went back. `expected` is the revision that
-    was edited, 0 for a new document. Raises TrunklineError."""
-    document = read_data({SECTION_OF[kind]: [body]})[0].document
-    plan = await ctx.call(ctx.client.plan, [document])
-    return document if await confirm_write(ctx, plan, ctx.client.put, document, expected=expected) else None
-
-
-async def delete_document(ctx: PageContext, kind: str, name: str, consequence: str) -> None:
-    """Deletes a document after the user typed its name, unless others change it meanwhile. `consequence` is the
-    warning, in the user's language."""
-    t = ctx.t
-    found = await ctx.call(ctx.client.get, kind, name)
-    if await confirm_by_name(t, t("Delete {name}", name=name), consequence, name, t("Delete")):
-        await ctx.try_call(ctx.client.delete, kind, name, expected=found.revision)
 
 
 ENTER_TAKES_SUGGESTION = """<script>

@@ -10,10 +10,10 @@ from nicegui import ui
 
 from trunkline.console.drafts.zone import RecordInput, absolute
 from trunkline.console.page import PageContext
-from trunkline.console.parts.confirm import confirm_action
 from trunkline.console.parts.data_table import Cell, DataTable
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.widgets import Text, copy_button, panel, row_button
+from trunkline.console.previews.confirm import confirm_action
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import NotFound, TrunklineError
 from trunkline.results.security import KeyStatus, ZoneSigningStatus

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from trunkline.client import Json
-from trunkline.console.forms import setting_labels
-from trunkline.console.forms.layout import LAYOUTS, Field
 from trunkline.console.i18n import Translator
+from trunkline.console.labels import setting_labels
+from trunkline.console.labels.layout import LAYOUTS, Field
 from trunkline.console.locale_zh.fields import FIELDS
 from trunkline.console.parts.formatting import policy_name
 from trunkline.console.parts.state import BY_CODE

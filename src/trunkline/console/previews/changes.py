@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from trunkline.console.forms.field_names import change_line, field_title
 from trunkline.console.i18n import Translator
+from trunkline.console.labels.field_names import change_line, field_title
 from trunkline.console.parts.formatting import document_title, domain_list
 from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, join_markup, span
 from trunkline.console.parts.widgets import Text, named

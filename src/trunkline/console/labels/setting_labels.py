@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from trunkline.console.forms import layout
+from trunkline.console.labels import layout
 
 EVENTS = {**layout.EVENTS, "node_problem": "Node problem", "node_recovered": "Node problem solved"}
 

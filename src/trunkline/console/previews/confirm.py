@@ -8,13 +8,13 @@ from typing import TypeVar
 from nicegui import ui
 
 from trunkline.client.answer_groups import AnswerGroup, answer_text, group_answers
-from trunkline.console.drafts.preview import draw_documents, draw_records
 from trunkline.console.i18n import Translator
 from trunkline.console.page import PageContext, Written
 from trunkline.console.parts.data_table import Cell, draw_row, draw_table
 from trunkline.console.parts.formatting import document_title, domain_list, shorten_list
 from trunkline.console.parts.markup import MarkupElement, icon, span
 from trunkline.console.parts.widgets import Text, dialog_buttons, dialog_result, titled_dialog
+from trunkline.console.previews.changes import draw_documents, draw_records
 from trunkline.console.traffic import draw_changed_loads
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.errors import Problem

@@ -1,0 +1,1 @@
+"""Previews of changes, and the dialogs in which users confirm them."""
