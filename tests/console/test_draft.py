@@ -152,19 +152,3 @@ def test_applied_documents_leave_the_draft_and_conflicts_remain() -> None:
     draft = draft.with_document(world(POOL, other), changed(other, policy="weight"))
     now = world(changed(POOL, policy="weight"), changed(other, remark="theirs"))
     assert draft.without_applied(now).conflicts(now) == {("pool", "Telecom"): ("remark",)}
-
-
-@pytest.mark.parametrize(
-    ("now", "after"),
-    [
-        ({"policy": "weight"}, {"policy": "sequence"}),
-        ({"policy": "weight", "remark": "theirs"}, {"policy": "sequence", "remark": "theirs"}),
-        ({"policy": "round_robin"}, None),
-        (None, None),
-    ],
-    ids=["as it was written", "another field changed since", "the same field changed since", "deleted since"],
-)
-def test_only_own_changes_are_reverted(now: dict[str, Any] | None, after: dict[str, Any] | None) -> None:
-    written = Draft().with_document(world(POOL), changed(POOL, policy="weight"))
-    back = written.reverted_on(world(changed(POOL, **now)) if now else world())
-    assert {id: change.after for id, change in back.changes.items()} == ({ID: changed(POOL, **after)} if after else {})

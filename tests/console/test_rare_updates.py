@@ -64,6 +64,20 @@ def test_undo_after_writes_of_others_reverts_only_the_own_changes(open_page: Ope
     assert client.get("address", "server-unicom").body["remark"] == "theirs"
 
 
+def test_undo_is_refused_if_others_changed_the_same_field(open_page: Open, client: Client) -> None:
+    page = open_page(CANVAS)
+    choose(page, "Pools", "Global").get_by_role("button", name="Edit …").click()
+    form = page.get_by_role("dialog", name="Edit Global")
+    form.get_by_text("More", exact=True).click()
+    form.get_by_label("Remark").fill("ours")
+    form.get_by_role("button", name="Save", exact=True).click()
+    expect(page.get_by_text(re.compile("^Applied as revision"))).to_be_visible()
+    client.patch("pool", "Global", {"remark": "theirs"})
+    page.get_by_role("button", name="Undo").click()
+    expect(page.get_by_role("alertdialog")).to_contain_text("remark: it was changed again later")
+    assert client.get("pool", "Global").body["remark"] == "theirs"
+
+
 def test_a_write_of_others_can_be_reverted_before_the_page_is_updated(open_page: Open, client: Client) -> None:
     page = open_page(CANVAS)
     client.patch("pool", "Unicom", {"remark": "new"}, why="a better text")

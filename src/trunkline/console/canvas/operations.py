@@ -14,14 +14,13 @@ from trunkline.console.drafts.bulk import delete_used_pool
 from trunkline.console.drafts.draft import (
     REFERENCES,
     USER_KINDS,
-    Change,
     Draft,
     members,
     move_by,
     values_of,
     with_members,
 )
-from trunkline.console.drafts.session import AppliedDraft, DraftSession, Update
+from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.forms.dialog import FormDialog, SavedForm
 from trunkline.console.forms.related import RelatedDocuments
 from trunkline.console.i18n import Translator
@@ -40,6 +39,7 @@ from trunkline.documents.reading.read import read_document
 from trunkline.documents.reference import MonitorReference
 from trunkline.errors import DocumentError, Problem
 from trunkline.reasons.reason import text
+from trunkline.results.documents import ApplyResult
 from trunkline.results.status import AddressStatus
 
 Action = Callable[[], object]
@@ -261,7 +261,7 @@ def _draw_override(t: Translator, name: str, state: Forced, meaning: str, fields
     return read
 
 
-async def override_address(ctx: PageContext, name: str, state: Forced = "drain") -> AppliedDraft | None:
+async def override_address(ctx: PageContext, name: str, state: Forced = "drain") -> ApplyResult | None:
     """Writes an override after one dialog, which asks for the reason and shows what changes. None if the user
     cancelled."""
     t = ctx.t
@@ -269,15 +269,14 @@ async def override_address(ctx: PageContext, name: str, state: Forced = "drain")
     title, action, meaning = _override_texts(t, name, state)
     plan = await ctx.call(client.plan, [Override(name=name, state=state, reason="…")])
 
-    def draw(fields: Fields) -> Callable[[], Awaitable[AppliedDraft]]:
+    def draw(fields: Fields) -> Callable[[], Awaitable[ApplyResult]]:
         read = _draw_override(t, name, state, meaning, fields)
         draw_answers(t, plan.answers)
         draw_consequences(t, plan)
 
-        async def write() -> AppliedDraft:
+        async def write() -> ApplyResult:
             override = read()
-            done = await ctx.write(client.put, override, why=override.reason, expected=0)
-            return AppliedDraft(Draft().with_change(Change(None, override)), done.revision, plan.revision)
+            return await ctx.write(client.put, override, why=override.reason, expected=0)
 
         return write
 

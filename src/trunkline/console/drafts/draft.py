@@ -95,18 +95,6 @@ class Draft:
             draft = draft.with_document(state, parse_document(id[0], change.values_on(state.documents.get(id))))
         return draft
 
-    def reverted_on(self, state: ConsoleState) -> Draft:
-        """A draft that undoes this one on the node's current documents. It leaves new documents, and fields that others
-        changed since. Raises DocumentError."""
-        draft = Draft()
-        for id, change in self.changes.items():
-            if change.before and (now := state.documents.get(id)):
-                own = {*change.fields} - {*Change(change.after, now).fields}
-                others = {name: value for name, value in values_of(now).items() if name not in own}
-                back = {name: value for name, value in values_of(change.before).items() if name in own}
-                draft = draft.with_document(state, parse_document(id[0], others | back))
-        return draft
-
     def without_applied(self, state: ConsoleState) -> Draft:
         """Without documents that the node already has in this form."""
         return Draft({id: change for id, change in self.changes.items() if state.documents.get(id) != change.after})

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
 from functools import partial
 
 from nicegui import ui
@@ -18,10 +17,11 @@ from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
 from trunkline.console.parts.widgets import Text, named
 from trunkline.console.previews.confirm import confirm_plan, confirm_write
+from trunkline.console.previews.undo import undo_revision
 from trunkline.documents.document import Document
-from trunkline.documents.pool import Override
 from trunkline.errors import Conflict
 from trunkline.reasons.reason import Reason
+from trunkline.results.documents import ApplyResult, ChangeKind
 
 Update = Callable[[ConsoleState], None]
 """Updates a part of a page."""
@@ -38,7 +38,7 @@ class DraftSession:
         self._stored = KeptDraft(ctx, object_path(*id), lambda saved: self._show_draft(Draft.from_json(saved)))
         self.state = ConsoleState()
         self.draft = Draft.from_json(self._stored.read())
-        self.applied: AppliedDraft | None = None
+        self.applied: ApplyResult | None = None
         self._dialog = asyncio.Lock()
         self._is_writing = False
         """While the draft is written, the page does not show the new state yet: buttons would act on the old draft."""
@@ -85,13 +85,14 @@ class DraftSession:
         self.replace_draft(self.draft.with_change(change))
         self._bar.focus()
 
-    def replace_draft(self, draft: Draft, applied: AppliedDraft | None = None) -> None:
+    def replace_draft(self, draft: Draft, applied: ApplyResult | None = None) -> None:
         """Replaces the whole draft. `applied` is what was written just now; the user can undo it."""
-        self.applied = applied
+        # A write without changes returns the current revision, which may be another user's.
+        self.applied = applied if applied and _has_changes(applied) else None
         self._stored.save(draft.to_json())
         self._show_draft(draft)
 
-    def offer_undo(self, applied: AppliedDraft) -> None:
+    def offer_undo(self, applied: ApplyResult) -> None:
         """For what was written apart from the draft, unless the bar has a draft to show."""
         if not self.draft.changes:
             self.replace_draft(self.draft, applied)
@@ -108,9 +109,9 @@ class DraftSession:
         await self._run(self._review)
 
     async def undo(self) -> None:
-        """Undoes the last applied draft, and only that, after a preview. Overrides are removed or restored."""
+        """Undoes the revision that was applied last on this page, after a preview."""
         if self.applied is not None:
-            await self._run(partial(self._undo, self.applied))
+            await self._run(partial(self._undo, self.applied.revision))
 
     async def delete(self, id: DocumentId) -> None:
         """Deletes the document after a preview."""
@@ -139,48 +140,14 @@ class DraftSession:
             self._redraw()
         self.replace_draft(Draft(), applied)
 
-    async def _undo(self, applied: AppliedDraft) -> None:
-        reason = self.ctx.t("undo revision {revision}", revision=applied.revision)
-        overrides = {id: change for id, change in applied.draft.changes.items() if id[0] == Override.kind}
-        if len(overrides) < len(applied.draft.changes) and not await self._roll_back(applied, reason):
-            return
-        for id, change in overrides.items():
-            if not await self._restore_override(id, change, reason):
-                return
-        self.applied = None
-        self._redraw()
+    async def _undo(self, revision: int) -> None:
+        if await undo_revision(self.ctx, revision):
+            self.applied = None
+            self._redraw()
 
-    async def _roll_back(self, applied: AppliedDraft, reason: str) -> bool:
-        """Undoes the draft by a rollback, which also deletes new documents; or field by field, if others have written
-        since. Returns whether the user agreed."""
-        ctx = self.ctx
-        client = self.ctx.client
-        plan = await ctx.call(client.plan_rollback, applied.before)
-        if plan.revision != applied.revision:
-            return await self._revert_fields(applied.draft, reason)
-        return await confirm_write(ctx, plan, client.rollback, applied.before, reason=reason, expected=applied.revision)
-
-    async def _revert_fields(self, draft: Draft, reason: str) -> bool:
-        """Undoes the changes of the draft that nobody has changed since. Returns False if that is not done."""
-        now = await self.ctx.read_documents(draft.used())
-        back = draft.reverted_on(now)
-        if not back.changes:
-            self.ctx.show_error_text(self.ctx.t("There is nothing to undo: other users have changed all of it since."))
-            return False
-        plan = await self.ctx.call(self.ctx.client.plan, back.documents())
-        return await confirm_plan(self.ctx.t, plan, partial(apply_draft, self.ctx, back, now), reason) is not None
-
-    async def _restore_override(self, id: DocumentId, change: Change, reason: str) -> bool:
-        """Restores an override, because a rollback does not change them. Returns whether the user agreed."""
-        if change.before is None:
-            return await self._delete(id, reason)
-        plan = await self.ctx.call(self.ctx.client.plan, [change.before])
-        return await confirm_write(self.ctx, plan, self.ctx.client.put, change.before, reason=reason)
-
-    async def _delete(self, id: DocumentId, reason: str = "") -> bool:
+    async def _delete(self, id: DocumentId) -> None:
         plan = await self.ctx.call(self.ctx.client.plan_deletion, *id)
-        client = self.ctx.client
-        return await confirm_write(self.ctx, plan, client.delete, *id, reason=reason)
+        await confirm_write(self.ctx, plan, self.ctx.client.delete, *id)
 
 
 WHEN_NO_DIALOG_HOLDS_IT = (
@@ -252,25 +219,18 @@ MAX_ATTEMPTS = 5
 """Attempts to write while others write other documents all the time."""
 
 
-@dataclass(frozen=True, slots=True)
-class AppliedDraft:
-    """A draft that was written, its revision, and the revision before, to which an undo leads."""
-
-    draft: Draft
-    revision: int
-    before: int
+def _has_changes(result: ApplyResult) -> bool:
+    return any(change.what != ChangeKind.UNCHANGED for change in result.documents)
 
 
-async def apply_draft(ctx: PageContext, draft: Draft, state: ConsoleState, why: str) -> AppliedDraft:
+async def apply_draft(ctx: PageContext, draft: Draft, state: ConsoleState, why: str) -> ApplyResult:
     """Writes the draft. Only changes of the same documents by others are a conflict; after any other write it tries
     again."""
     for _ in range(MAX_ATTEMPTS):
         if draft.conflicts(state):
             break
         try:
-            done = await ctx.write(ctx.client.apply, draft.documents(), why=why, expected=state.revision)
+            return await ctx.write(ctx.client.apply, draft.documents(), why=why, expected=state.revision)
         except Conflict:
             state = await ctx.read_documents(draft.used())
-        else:
-            return AppliedDraft(draft, done.revision, state.revision)
     raise Conflict(Reason("draft_outdated", revision=state.revision))

@@ -11,7 +11,7 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.console.console_state import ConsoleState, stored_document
 from trunkline.console.drafts.draft import Change, Draft, parse_document, values_of
-from trunkline.console.drafts.session import AppliedDraft, apply_draft
+from trunkline.console.drafts.session import apply_draft
 from trunkline.console.drafts.storage import KeptDraft
 from trunkline.console.forms.controls import Controls
 from trunkline.console.forms.related import FormContent, RelatedDocuments, references
@@ -25,7 +25,7 @@ from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
 from trunkline.errors import Conflict, DocumentError, NotFound, Problem, TrunklineError
 from trunkline.reasons.reason import Reason, text
-from trunkline.results.documents import Plan
+from trunkline.results.documents import ApplyResult, Plan
 
 
 async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
@@ -47,7 +47,7 @@ class SavedForm:
 
     key: str
     changes: Draft
-    applied: AppliedDraft | None = None
+    applied: ApplyResult | None = None
 
 
 class FormDialog:

@@ -44,7 +44,6 @@ WORDS = {
     "no": "否",
     # The canvas of an access domain
     "{why}; active: {name}": "{why}；当前成员：{name}",
-    "There is nothing to undo: other users have changed all of it since.": "没有可撤销的内容：相关配置此后都已被他人修改。",
     "Related pages": "相关页面",
     "Lines": "线路",
     "Pools": "地址池",
@@ -106,7 +105,6 @@ WORDS = {
     "Use their version": "采用对方的修改",
     "Discard": "放弃",
     "Undo": "撤销",
-    "undo revision {revision}": "撤销配置版本 {revision}",
     "Review and apply": "预览并应用",
     "Change history": "变更历史",
     "Restore previous version": "恢复到变更前",

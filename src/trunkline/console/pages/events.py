@@ -18,16 +18,16 @@ from trunkline.console.parts.data_table import Rows
 from trunkline.console.parts.markup import Markup, MarkupElement
 from trunkline.console.parts.refresh import RefreshTask
 from trunkline.console.parts.relative_time import parse_time, time_zone_name
-from trunkline.console.parts.widgets import Text, dialog_result, row_button, search_input, section_links, titled_dialog
-from trunkline.console.previews.confirm import confirm_write, draw_rest, draw_warning
+from trunkline.console.parts.widgets import Text, row_button, search_input, section_links
+from trunkline.console.previews.confirm import confirm_write
+from trunkline.console.previews.undo import undo_revision
 from trunkline.console.timeline import Entry, Query, read_timeline
-from trunkline.errors import DocumentError
 
 ROWS = 25
 """Entries that are shown at first, and added on request."""
 
-MAX_SEARCH, MAX_PROBLEMS = 200, 10
-"""Characters of a search, and conflicts of an undo that are listed."""
+MAX_SEARCH = 200
+"""Characters of a search."""
 
 LOG_DELAY = 1.0
 """Seconds after a change until the logs are read once more: the node answers first, and then logs."""
@@ -148,7 +148,7 @@ class _Timeline:
             if entry.log == "writes" and self._ctx.may_use("POST /rollback"):
                 with ui.element("div").classes("event-actions"):
                     if entry.undone and all(map(self._ctx.may_change, entry.undone)):
-                        row_button(t("Undo revision {n}", n=n), partial(self._undo, n), t("Undo"))
+                        row_button(t("Undo revision {n}", n=n), partial(undo_revision, self._ctx, n), t("Undo"))
                     label = t("Roll back to revision {n}", n=n)
                     back = row_button(label, partial(self._roll_back, n), t("Roll back to this"))
 
@@ -158,23 +158,6 @@ class _Timeline:
                 back.set_visibility(n < self._ctx.state.revision)
 
         return fill
-
-    async def _undo(self, revision: int) -> None:
-        t = self._t
-        client = self._ctx.client
-        try:
-            plan = await self._ctx.call(client.plan_undo, revision)
-        except DocumentError as error:
-            with titled_dialog(t("Revision {n} cannot be undone", n=revision), role="alertdialog") as dialog:
-                for problem in error.problems[:MAX_PROBLEMS]:
-                    draw_warning(t.located_problem(problem))
-                draw_rest(t, len(error.problems) - MAX_PROBLEMS)
-                with ui.element("div").classes("actions"):
-                    ui.button(t("Close"), on_click=dialog.close).props("autofocus")
-            await dialog_result(dialog)
-            return
-        why = t("undo of revision {n}", n=revision)
-        await confirm_write(self._ctx, plan, client.undo, revision, reason=why, expected=plan.revision)
 
     async def _roll_back(self, revision: int) -> None:
         t = self._t
