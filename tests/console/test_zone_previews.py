@@ -65,8 +65,8 @@ def test_an_import_deletes_records_only_if_the_user_chooses_that(
     expect(preview(page, t).locator("strong")).to_be_in_viewport()
     assert serious(page, "[role=dialog]") == []
     button(page, t("Back")).click()
-    button(page, t("Discard draft")).click()
-    expect(button(page, t("Discard draft"))).to_be_hidden()
+    button(page, t("Discard")).click()
+    expect(button(page, t("Discard"))).to_be_hidden()
     upload()
     button(page, t("Preview")).click()
     expect(preview(page, t).locator("strong")).to_have_text(re.split(", |，", counts, maxsplit=1)[1])

@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Collection
 from functools import partial
 
 from nicegui import ui
 
 from trunkline.console.console_state import ConsoleState, DocumentId
+from trunkline.console.drafts.bar import DraftActions, DraftBar, DraftStatus
 from trunkline.console.drafts.draft import Change, Draft, members
 from trunkline.console.drafts.storage import KeptDraft
 from trunkline.console.drafts.summary import past_change, planned_change
 from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import object_path
 from trunkline.console.parts.refresh import DocumentUpdates, RefreshTask
-from trunkline.console.parts.widgets import Text, named
 from trunkline.console.previews.confirm import confirm_plan, confirm_write
 from trunkline.console.previews.undo import undo_revision
 from trunkline.documents.document import Document
@@ -43,7 +43,8 @@ class DraftSession:
         self._is_writing = False
         """While the draft is written, the page does not show the new state yet: buttons would act on the old draft."""
         self._page = ui.context.client
-        self._bar = DraftBar(self)
+        actions = DraftActions(self.review, self._discard, self._keep_mine, self._use_theirs, self.undo)
+        self._bar = DraftBar(ctx.t, actions)
         self.tasks: list[RefreshTask] = []
         """What else the page reads: before it is sent, and with each new state."""
 
@@ -62,7 +63,7 @@ class DraftSession:
             self._redraw()
 
     def _redraw(self) -> None:
-        self._bar.show()
+        self._bar.show(self._status())
         for task in self.tasks:
             task.request()
         self._redraw_page()
@@ -149,70 +150,36 @@ class DraftSession:
         plan = await self.ctx.call(self.ctx.client.plan_deletion, *id)
         await confirm_write(self.ctx, plan, self.ctx.client.delete, *id)
 
-
-WHEN_NO_DIALOG_HOLDS_IT = (
-    "const focus = (tries) => document.querySelector('.q-dialog') && tries"
-    " ? setTimeout(focus, 50, tries - 1) : getHtmlElement(%d)?.focus(); focus(40)"
-)
-"""A closing dialog returns the focus to the element that opened it, which may no longer exist; so wait until it is
-closed."""
-
-
-class DraftBar:
-    """Visible while there is a draft or an applied draft that can be undone."""
-
-    def __init__(self, session: DraftSession) -> None:
-        self._session = session
-        self._t = session.ctx.t
-        t = self._t
-        with named(ui.element("section"), t("Draft")).classes("draft-bar") as self._bar:
-            with ui.element("div").props("role=status"):
-                self._summary_text = Text("p")
-                self._conflict_text = Text("p", classes="refused")
-            with ui.element("div").classes("row"):
-                self._keep_button = ui.button(t("Keep my changes"), on_click=self._keep_own).props("flat")
-                self._drop_button = ui.button(t("Use their version"), on_click=self._drop_own).props("flat")
-                self._discard = ui.button(t("Discard"), on_click=lambda: session.replace_draft(Draft())).props("flat")
-                self._undo = ui.button(t("Undo"), icon="undo", on_click=session.undo).props("flat")
-                self._review = ui.button(t("Review and apply"), on_click=session.review)
-
-    def show(self) -> None:
-        """Updates the texts and buttons."""
-        draft = self._session.draft
-        applied = self._session.applied
-        conflicts = draft.conflicts(self._session.state)
-        self._bar.set_visibility(bool(draft.changes or applied))
-        for button in (self._keep_button, self._drop_button):
-            button.set_visibility(bool(conflicts))
-        self._discard.set_visibility(bool(draft.changes))
-        self._review.set_visibility(bool(draft.changes) and not conflicts)
-        self._undo.set_visibility(applied is not None)
-        self._summary_text.set_text(self._summary())
-        now = self._session.state.documents
-        theirs = "; ".join(past_change(self._t, *id, draft.changes[id].before, now.get(id)) for id in conflicts)
-        changed = self._t("Changed by another user in the meantime: {what}", what=theirs)
-        self._conflict_text.set_text(changed if conflicts else "")
-
-    def focus(self) -> None:
-        """Moves the keyboard focus to the next step: review or undo."""
-        button = self._review if self._review.visible else self._undo
-        if self._bar.visible and button.visible:
-            ui.run_javascript(WHEN_NO_DIALOG_HOLDS_IT % button.id)
+    def _status(self) -> DraftStatus:
+        conflicts = self.draft.conflicts(self.state)
+        return DraftStatus(
+            summary=self._summary(),
+            conflict=self._conflict_text(conflicts),
+            has_changes=bool(self.draft.changes),
+            is_outdated=bool(conflicts),
+            can_undo=self.applied is not None,
+        )
 
     def _summary(self) -> str:
-        draft = self._session.draft
-        applied = self._session.applied
-        if applied is not None:
-            return self._t("Applied as revision {revision}.", revision=applied.revision)
-        changes = "; ".join(planned_change(self._t, one.before, one.after) for one in draft.changes.values())
-        return self._t("Draft, not applied yet: {what}", what=changes)
+        t = self.ctx.t
+        if self.applied is not None:
+            return t("Applied as revision {revision}.", revision=self.applied.revision)
+        changes = [planned_change(t, change.before, change.after) for change in self.draft.changes.values()]
+        return t("Draft, not applied yet: {what}", what="; ".join(changes)) if changes else ""
 
-    def _keep_own(self) -> None:
-        self._session.replace_draft(self._session.draft.rebased_on(self._session.state))
+    def _conflict_text(self, conflicts: Collection[DocumentId]) -> str:
+        t = self.ctx.t
+        theirs = [past_change(t, *id, self.draft.changes[id].before, self.state.documents.get(id)) for id in conflicts]
+        return t("Changed by another user in the meantime: {what}", what="; ".join(theirs)) if theirs else ""
 
-    def _drop_own(self) -> None:
-        draft = self._session.draft
-        self._session.replace_draft(draft.without(*draft.conflicts(self._session.state)))
+    def _discard(self) -> None:
+        self.replace_draft(Draft())
+
+    def _keep_mine(self) -> None:
+        self.replace_draft(self.draft.rebased_on(self.state))
+
+    def _use_theirs(self) -> None:
+        self.replace_draft(self.draft.without(*self.draft.conflicts(self.state)))
 
 
 MAX_ATTEMPTS = 5

@@ -9,6 +9,7 @@ from nicegui import events, ui
 
 from trunkline.client import Fetched, Json
 from trunkline.console.console_state import ConsoleState
+from trunkline.console.drafts.bar import DraftActions, DraftBar, DraftStatus
 from trunkline.console.drafts.storage import KeptDraft
 from trunkline.console.drafts.zone import SIGNED, RecordInput, ZoneDraft
 from trunkline.console.page import Page, PageContext
@@ -63,8 +64,10 @@ class _ZonePage:
         self._signing = SigningSection(
             ctx, self._draft.name, lambda on: self._change_field("dnssec", SIGNED if on else ""), on=self._is_signed
         )
-        self._draw_bar()
-        self._show_conflicts(conflicts)
+        draft_actions = DraftActions(lambda: self._apply(), self._discard, self._move_to_new_version)
+        self._bar = DraftBar(self._t, draft_actions, "below-content")
+        self._conflict = self._conflict_text(conflicts)
+        self._is_outdated = False
         self._show()
 
     @property
@@ -76,10 +79,12 @@ class _ZonePage:
         self._table.forget()
         self._replace_draft(ZoneDraft.of(self._draft.zone, self._draft.revision).with_saved_changes(saved)[0])
 
-    def _show_conflicts(self, conflicts: Sequence[str]) -> None:
-        what = ", ".join(conflicts)
-        message = self._t("Another user has changed this, and your draft would replace it: {what}", what=what)
-        self._notice.set_text(message if conflicts else "")
+    def _conflict_text(self, conflicts: Sequence[str]) -> str:
+        if not conflicts:
+            return ""
+        return self._t(
+            "Another user has changed this, and your draft would replace it: {what}", what=", ".join(conflicts)
+        )
 
     async def start(self) -> None:
         """Marks the access domains, and follows later changes."""
@@ -107,7 +112,8 @@ class _ZonePage:
         try:
             found = await self._ctx.get(Zone, self._draft.name)
         except NotFound:
-            self._notice.set_text(self._t("Another user has deleted this zone."))
+            self._conflict = self._t("Another user has deleted this zone.")
+            self._show_bar()
             return
         if found.revision < self._draft.revision or found.body == self._draft.zone:
             return  # an older version does not contain what was written here
@@ -115,8 +121,9 @@ class _ZonePage:
             self._draft = replace(self._draft, zone=found.body, revision=found.revision)
             self._dynamic.show(found.body)
         elif self._draft.changes or self._table.editing:
-            self._notice.text = self._t("Another user has changed this zone. Your draft is based on the older version.")
-            self._merge_button.set_visibility(True)
+            self._conflict = self._t("Another user has changed this zone. Your draft is based on the older version.")
+            self._is_outdated = True
+            self._show_bar()
         else:
             self._show_version(found)
 
@@ -129,8 +136,8 @@ class _ZonePage:
             ui.navigate.reload()  # other parts of the page can be edited
             return
         draft, conflicts = ZoneDraft.of(found.body, found.revision).with_saved_changes(saved_draft)
-        self._show_conflicts(conflicts)
-        self._merge_button.set_visibility(False)
+        self._conflict = self._conflict_text(conflicts)
+        self._is_outdated = False
         self._table.forget()
         self._replace_draft(draft)
 
@@ -176,23 +183,14 @@ class _ZonePage:
         drawn.on_value_change(lambda event: self._change_field(field, event.value or ""))
         return drawn if self._may_write else drawn.props("readonly")
 
-    def _draw_bar(self) -> None:
-        t = self._t
-        with ui.element("div").classes("zone-bar"):
-            self._notice = Text("span", classes="refused").props("role=status")
-            self._count = Text("span").props("role=status")
-            ui.space()
-            self._merge_button = ui.button(t("Move my draft to the new version"), on_click=self._move_to_new_version)
-            self._merge_button.props("flat").set_visibility(False)
-            self._discard_button = ui.button(t("Discard draft"), on_click=self._discard).props("flat")
-            self._review_button = ui.button(t("Review and apply"), on_click=self._apply)
-
     def _show(self) -> None:
-        changes = self._draft.changes
         self._table.show(self._draft, self._access_domains)
-        self._count.set_text(self._t("Changes in the draft: {count}", count=changes) if changes else "")
-        self._discard_button.set_visibility(bool(changes))
-        self._review_button.set_visibility(bool(changes))
+        self._show_bar()
+
+    def _show_bar(self) -> None:
+        count = self._draft.changes
+        summary = self._t("Changes in the draft: {count}", count=count) if count else ""
+        self._bar.show(DraftStatus(summary, self._conflict, has_changes=count > 0, is_outdated=self._is_outdated))
 
     def _replace_draft(self, draft: ZoneDraft) -> None:
         self._draft = draft

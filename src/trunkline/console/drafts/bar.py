@@ -1,0 +1,82 @@
+"""The bar that says what a page's draft changes, with the buttons that apply, discard and undo it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from nicegui import ui
+
+from trunkline.console.i18n import Translator
+from trunkline.console.parts.widgets import Text, named
+
+FOCUS_AFTER_DIALOG = (
+    "const focus = (tries) => document.querySelector('.q-dialog') && tries"
+    " ? setTimeout(focus, 50, tries - 1) : getHtmlElement(%d)?.focus(); focus(40)"
+)
+"""Focuses an element once all dialogs are closed. A closing dialog would return the focus to the button that opened it,
+which may no longer exist."""
+
+Handler = Callable[[], object]
+
+
+@dataclass(frozen=True, slots=True)
+class DraftActions:
+    """The handlers of the buttons. A button without a handler is never shown.
+
+    `keep_mine` and `use_theirs` resolve conflicts with the changes of other users.
+    """
+
+    review: Handler
+    discard: Handler
+    keep_mine: Handler
+    use_theirs: Handler | None = None
+    undo: Handler | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class DraftStatus:
+    """What the bar shows. `summary` describes the draft or the last write, `conflict` the changes of other users.
+
+    A draft `is_outdated` if it is based on a version that the node no longer has, so it cannot be applied as it is.
+    """
+
+    summary: str
+    conflict: str
+    has_changes: bool
+    is_outdated: bool
+    can_undo: bool = False
+
+
+class DraftBar:
+    """The bar is hidden while it has nothing to say. `classes` are added to its element."""
+
+    def __init__(self, t: Translator, actions: DraftActions, classes: str = "") -> None:
+        self._actions = actions
+        with named(ui.element("section"), t("Draft")).classes(f"draft-bar {classes}") as self._bar:
+            with ui.element("div").props("role=status"):
+                self._summary = Text("p")
+                self._conflict = Text("p", classes="refused")
+            with ui.element("div").classes("row"):
+                self._keep_mine = ui.button(t("Keep my changes"), on_click=actions.keep_mine).props("flat")
+                self._use_theirs = ui.button(t("Use their version"), on_click=actions.use_theirs).props("flat")
+                self._discard = ui.button(t("Discard"), on_click=actions.discard).props("flat")
+                self._undo = ui.button(t("Undo"), icon="undo", on_click=actions.undo).props("flat")
+                self._review = ui.button(t("Review and apply"), on_click=actions.review)
+
+    def show(self, status: DraftStatus) -> None:
+        """Updates the texts and buttons."""
+        self._bar.set_visibility(bool(status.summary or status.conflict))
+        self._summary.set_text(status.summary)
+        self._conflict.set_text(status.conflict)
+        self._keep_mine.set_visibility(status.is_outdated)
+        self._use_theirs.set_visibility(status.is_outdated and self._actions.use_theirs is not None)
+        self._discard.set_visibility(status.has_changes)
+        self._undo.set_visibility(status.can_undo)
+        self._review.set_visibility(status.has_changes and not status.is_outdated)
+
+    def focus(self) -> None:
+        """Moves the keyboard focus to the next step: review or undo."""
+        button = self._review if self._review.visible else self._undo
+        if self._bar.visible and button.visible:
+            ui.run_javascript(FOCUS_AFTER_DIALOG % button.id)
