@@ -11,6 +11,7 @@ import threading
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from urllib.parse import quote
 
@@ -19,6 +20,11 @@ from playwright.sync_api import Page
 from tests.support.forked import ForkedProcess
 from tests.support.tutorial import Tutorial
 from tests.support.waiting import TIMEOUT
+from trunkline.console.pacing import Pacing
+from trunkline.console.process import Settings, run_console
+
+STEADY_PACING = Pacing(max_pause=Pacing().min_pause)
+"""Pages are updated as on an idle machine, although tests keep all cores busy."""
 
 READY = "window.did_handshake === true"
 """Of NiceGUI's script: the page is connected, so clicks have an effect."""
@@ -63,15 +69,24 @@ class TutorialConsole(Console):
 
 
 @contextmanager
-def running_console(node: str, state: Path, program: Sequence[str] = (), options: Sequence[str] = ()) -> Iterator[str]:
-    """Runs `trunkline console` with more options; its URL. `program` is what Python runs, if not ours."""
-    where = ["--listen", "127.0.0.1:0", "--url", node, "--state", str(state), "--log-format", "json", *options]
+def running_console(
+    node: str, state: Path, program: Sequence[str] = (), options: Sequence[str] = (), pacing: Pacing = STEADY_PACING
+) -> Iterator[str]:
+    """Runs a console and yields its URL.
+
+    With `options`, or with a `program` that Python runs in place of ours, it starts from the command line and has the
+    default pacing.
+    """
+    command = ["console", "--listen", "127.0.0.1:0", "--url", node, "--state", str(state), "--log-format", "json"]
     ours, theirs = os.pipe()
+    process: subprocess.Popen[bytes] | ForkedProcess
     if program:
-        command = [sys.executable, *program, "console", *where]
-        process: subprocess.Popen[bytes] | ForkedProcess = subprocess.Popen(command, stderr=theirs)
+        process = subprocess.Popen([sys.executable, *program, *command, *options], stderr=theirs)
+    elif options:
+        process = ForkedProcess([*command, *options], os.environ, theirs, theirs)
     else:
-        process = ForkedProcess(["console", *where], os.environ, theirs, theirs)
+        settings = Settings(("127.0.0.1", 0), node, state / "console", "json", pacing=pacing)
+        process = ForkedProcess([], os.environ, theirs, theirs, entry=partial(run_console, settings))
     os.close(theirs)
     with os.fdopen(ours) as log:
         output = ""

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from trunkline.console.feed import CpuIdle, pause_after
+from trunkline.console.pacing import CpuIdle, Pacing
 
 
 def test_the_idle_share_is_that_since_the_last_reading(tmp_path: Path) -> None:
@@ -28,12 +28,12 @@ def test_the_idle_time_of_this_machine_can_be_read() -> None:
 @pytest.mark.parametrize(
     ("spent", "spare", "pause"),
     [
-        (0.03, 1.0, 0.1),
+        (0.03, 1.0, 0.25),
         (0.03, 0.25, 0.4),
         (0.03, 0.05, 2.0),
-        (0.003, 0.05, 0.2),  # few pages are updated as often as on an idle machine
+        (0.003, 0.05, 0.25),  # few pages are updated as often as on an idle machine
         (0.03, 0.0, 5.0),
     ],
 )
 def test_updates_are_less_frequent_with_many_pages_and_a_busy_machine(spent: float, spare: float, pause: float) -> None:
-    assert pause_after(spent, spare) == pytest.approx(pause)
+    assert Pacing().pause_after(spent, spare) == pytest.approx(pause)

@@ -17,8 +17,11 @@ from trunkline.console import app, feed
 from trunkline.console.app import Feeds
 from trunkline.console.console_state import ConsoleState
 from trunkline.console.feed import Feed
+from trunkline.console.pacing import Pacing
 
 pytestmark = pytest.mark.anyio
+
+QUICK_PACING = Pacing(min_pause=0.01, max_pause=0.01)
 
 
 class Node:
@@ -59,9 +62,7 @@ class Node:
 async def node(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Node]:
     found = Node()
     monkeypatch.setattr(feed, "IDLE_TIMEOUT", 0.0)  # a feed without subscribers ends at once
-    monkeypatch.setattr(feed, "MIN_PAUSE", 0.01)
     monkeypatch.setattr(feed, "RETRY_DELAY", 0.01)
-    monkeypatch.setattr(feed, "MAX_PAUSE", 0.01)  # however busy the machine is
     transport = httpx.MockTransport(found)
     monkeypatch.setattr(app, "Client", partial(Client, transport=transport))
     yield found
@@ -97,7 +98,7 @@ async def end_of_feeds() -> None:
 
 @pytest.mark.usefixtures("node")
 async def test_a_page_that_subscribes_again_gets_the_state_despite_new_pages() -> None:
-    feeds = Feeds("http://127.0.0.1:1")
+    feeds = Feeds("http://127.0.0.1:1", QUICK_PACING)
     page = Page(feeds.of("mine"))
     page.feed.subscribe(page.update)
     await page.until(lambda world: world.status)
@@ -111,7 +112,7 @@ async def test_a_page_that_subscribes_again_gets_the_state_despite_new_pages() -
 
 
 async def test_a_page_keeps_the_last_state_while_the_node_is_unreachable(node: Node) -> None:
-    page = Page(Feeds("http://127.0.0.1:1").of("mine"))
+    page = Page(Feeds("http://127.0.0.1:1", QUICK_PACING).of("mine"))
     page.feed.subscribe(page.update)
     await page.until(lambda world: world.status)
     page.feed.unsubscribe(page.update)
@@ -123,7 +124,7 @@ async def test_a_page_keeps_the_last_state_while_the_node_is_unreachable(node: N
 
 
 async def test_a_page_that_subscribes_while_the_feed_ends_gets_updates(node: Node) -> None:
-    page = Page(Feeds("http://127.0.0.1:1").of("mine"))
+    page = Page(Feeds("http://127.0.0.1:1", QUICK_PACING).of("mine"))
     for _ in range(100):
         page.feed.subscribe(page.update)
         node.changes += 1
@@ -132,7 +133,7 @@ async def test_a_page_that_subscribes_while_the_feed_ends_gets_updates(node: Nod
 
 
 async def test_documents_are_read_again_only_after_a_write(node: Node) -> None:
-    page = Page(Feeds("http://127.0.0.1:1").of("mine"))
+    page = Page(Feeds("http://127.0.0.1:1", QUICK_PACING).of("mine"))
     page.feed.subscribe(page.update)
     await page.until(lambda world: world.status)
     node.read.clear()
@@ -150,7 +151,7 @@ async def test_pages_are_updated_once_more_some_time_after_a_change(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(feed, "SECOND_READ", 0.0)
-    page = Page(Feeds("http://127.0.0.1:1").of("mine"))
+    page = Page(Feeds("http://127.0.0.1:1", QUICK_PACING).of("mine"))
     page.feed.subscribe(page.update)
     await page.until(lambda world: world.status)
     node.changes = 1
@@ -162,7 +163,7 @@ async def test_pages_are_updated_once_more_some_time_after_a_change(
 async def test_the_last_response_of_a_hanging_node_is_known(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(feed, "TIMEOUT_CHECK_INTERVAL", 0.01)
     monkeypatch.setattr(feed, "POLL_MARGIN", 0.1 - feed.POLL_TIMEOUT)
-    page = Page(Feeds("http://127.0.0.1:1").of("mine"))
+    page = Page(Feeds("http://127.0.0.1:1", QUICK_PACING).of("mine"))
     page.feed.subscribe(page.update)
     await page.until(lambda world: world.status)
     began = time.time()
@@ -176,7 +177,7 @@ async def test_the_last_response_of_a_hanging_node_is_known(node: Node, monkeypa
 
 
 async def test_an_invalid_response_does_not_end_the_feed(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
-    page = Page(Feeds("http://127.0.0.1:1").of("mine"))
+    page = Page(Feeds("http://127.0.0.1:1", QUICK_PACING).of("mine"))
     with monkeypatch.context() as patched:
         patched.setattr(Feed, "_read", lambda self, before, known: {}["a field that older nodes lack"])
         page.feed.subscribe(page.update)

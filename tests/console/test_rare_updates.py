@@ -12,15 +12,16 @@ from tests.console.conftest import Open
 from tests.console.console_server import READY, TutorialConsole, running_console
 from tests.console.steps import CANVAS, agree, card, choose, plan
 from trunkline.client import Client
+from trunkline.console.pacing import Pacing
 
-RARE_UPDATES = "from trunkline.console import feed; feed.MIN_PAUSE = 60.0; from trunkline.__main__ import main; main()"
+RARE_UPDATES = Pacing(min_pause=60.0, max_pause=60.0)
 
 
 @pytest.fixture(scope="module")
 def slow_console(shared_console: TutorialConsole) -> Iterator[str]:
     """The URL of that console."""
     node = shared_console.tutorial.node
-    with running_console(f"http://127.0.0.1:{node.http}", node.state / "slow_console", ["-c", RARE_UPDATES]) as url:
+    with running_console(f"http://127.0.0.1:{node.http}", node.state / "slow_console", pacing=RARE_UPDATES) as url:
         yield url
 
 

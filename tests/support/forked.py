@@ -11,7 +11,7 @@ import signal
 import subprocess
 import sys
 import tempfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from multiprocessing import forkserver
 from multiprocessing.connection import Connection
@@ -51,7 +51,8 @@ def _start_fork_server() -> None:
 
 
 class ForkedProcess:
-    """One process; `output` and `errors` are file descriptors to write to, `folder` is its working directory."""
+    """One process; `output` and `errors` are file descriptors to write to, `folder` is its working directory.
+    `entry` runs in place of the command line."""
 
     def __init__(
         self,
@@ -60,9 +61,10 @@ class ForkedProcess:
         output: int,
         errors: int,
         folder: Path | None = None,
+        entry: Callable[[], None] = main,
     ) -> None:
         ends = [Connection(os.dup(end), readable=False) for end in (output, errors)]
-        args = (list(arguments), dict(environment), folder or Path.cwd(), *ends)
+        args = (entry, list(arguments), dict(environment), folder or Path.cwd(), *ends)
         _start_fork_server()
         self._process = _FORKS.Process(target=_run_main, args=args, daemon=True)
         self._process.start()
@@ -109,7 +111,12 @@ def _read(file: IO[str]) -> str:
 
 
 def _run_main(
-    arguments: list[str], environment: dict[str, str], folder: Path, output: Connection, errors: Connection
+    entry: Callable[[], None],
+    arguments: list[str],
+    environment: dict[str, str],
+    folder: Path,
+    output: Connection,
+    errors: Connection,
 ) -> None:
     """Runs in the new process."""
     assert embedded.cache_info().currsize, "the table was not composed before"
@@ -122,4 +129,4 @@ def _run_main(
     keep_priority()
     fork_workers()
     sys.argv = ["trunkline", *arguments]
-    main()
+    entry()

@@ -24,6 +24,7 @@ from trunkline.console.content_policy import SecurityMiddleware, allow_framework
 from trunkline.console.feed import READ_TIMEOUT, Feed
 from trunkline.console.frame import ASSETS, SHEET, add_prerendered_page, draw_frame
 from trunkline.console.login import login_routes, show_not_found, token_of
+from trunkline.console.pacing import Pacing
 from trunkline.console.page import Page, PageContext, browser_storage, client_host, translator_for
 from trunkline.console.pages import all_pages
 from trunkline.console.parts.formatting import OBJECT_PATHS, object_path
@@ -36,12 +37,12 @@ from trunkline.reasons.reason import Reason, reason_of
 from trunkline.results.security import Holder, Permissions
 
 
-def create_console(url: str, cookie_secret: str) -> ASGIApp:
+def create_console(url: str, cookie_secret: str, pacing: Pacing) -> ASGIApp:
     """`url` is the node's API. There can be only one console in a process, because the framework registers pages
     globally."""
     allow_framework_scripts()
     app = FastAPI(openapi_url=None, docs_url=None, redoc_url=None)
-    feeds = Feeds(url)
+    feeds = Feeds(url, pacing)
     pages = all_pages()
     pages_app.colors(primary="#0b5cad", positive="#17703a", negative="#b42318")
     ui.button.default_props("no-caps unelevated")
@@ -91,15 +92,16 @@ async def _redirect_health(address: str = "") -> Response:
 class Feeds:
     """One feed for each token. It exists as long as a page refers to it, even while the browser is disconnected."""
 
-    def __init__(self, url: str) -> None:
+    def __init__(self, url: str, pacing: Pacing) -> None:
         self._url = url
+        self._pacing = pacing
         self._feeds = WeakValueDictionary[str, Feed]()
 
     def of(self, token: str) -> Feed:
         """The feed of that token; created if there is none."""
         feed = self._feeds.get(token)
         if feed is None:
-            feed = self._feeds[token] = Feed(Client(self._url, token, keeps_json=False))
+            feed = self._feeds[token] = Feed(Client(self._url, token, keeps_json=False), self._pacing)
             finalize(feed, feed.client.close)
         return feed
 

@@ -13,13 +13,13 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
-from pathlib import Path
 from typing import Any, TypeVar
 
 import structlog
 
 from trunkline.client import Client, Json, Rows
 from trunkline.console.console_state import ConsoleState, stored_documents
+from trunkline.console.pacing import CpuIdle, Pacing
 from trunkline.console.readers import Meter, NodeReader, RecentActivityReader
 from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.line import CustomLine
@@ -42,13 +42,6 @@ POLL_MARGIN, READ_TIMEOUT = 4.0, 8.0
 TIMEOUT_CHECK_INTERVAL = 1.0
 """Seconds between two checks for an overdue response."""
 
-MIN_PAUSE = 0.25
-"""Seconds at least between two polls, so that pages are updated a few times a second while much changes."""
-
-CPU_SHARE, MAX_PAUSE = 0.3, 5.0
-"""Reading and updating pages uses at most this share of the machine's idle processor time, but pauses never last longer
-than so many seconds. On a busy machine, pages are updated less often."""
-
 WRITE_TIMEOUT = 2.0
 """Seconds that a user who changed something waits at most until the pages show it."""
 
@@ -65,25 +58,15 @@ location's last report change without being reported as changes."""
 FEW = ("line", "place", "contact_group", "settings", "maintenance")
 """Kinds with few documents. All of them are always in the state."""
 
-STAT = Path("/proc/stat")
-"""Processor time of all cores by use: proc_stat(5)."""
-
-IDLE, KINDS = 3, 8
-"""The column with the idle time, and the number of columns without those that are counted twice."""
-
 Listener = Callable[[ConsoleState], None]
-
-
-def pause_after(spent: float, idle: float) -> float:
-    """Seconds until the next poll. The last update took `spent` seconds; `idle` is the idle share of the processors."""
-    return min(MAX_PAUSE, spent / CPU_SHARE / max(idle, 0.01))
 
 
 class Feed:
     """A thread that polls the node. It calls the listeners in the event loop's thread."""
 
-    def __init__(self, client: Client) -> None:
+    def __init__(self, client: Client, pacing: Pacing) -> None:
         self.client = client
+        self._pacing = pacing
         self.meter = Meter(client)
         self.recent = RecentActivityReader(client)
         self.reader = NodeReader(client)
@@ -164,36 +147,44 @@ class Feed:
         version = ""
         state = self.state or ConsoleState()
         while self._should_run():
-            pause = MIN_PAUSE
+            started = math.inf  # only updates count for the pause: the first read is slow, but happens only once
+            retry_delay = 0.0
             try:
-                until_second = max(0.0, self._second_read_at - time.monotonic())
-                self._timer.start_poll(timeout := min(POLL_TIMEOUT, until_second))
-                changes = self._timer.received(self.client.changes(known=version, wait=timeout, rows=False))
-                if changes is None:
+                polled = self._poll(version)
+                if polled is None:
                     if time.monotonic() >= self._second_read_at:
                         version = ""
                     if self.state is state:
                         continue
-                    # _check_timeout reported an overdue response meanwhile: replace its state
-                    started = math.inf
+                    # _check_timeout reported an overdue response meanwhile, so its state must be replaced.
                     state = replace(state, read_at=time.time())
                 else:
-                    started = time.monotonic() if version else math.inf  # the first read is slow, but happens only once
-                    self._second_read_at = time.monotonic() + SECOND_READ if version else math.inf
-                    state = self._read(state, changes[0])
-                    version = changes[1]
+                    if version:
+                        started = time.monotonic()
+                    self._second_read_at = started + SECOND_READ
+                    changes, version = polled
+                    state = self._read(state, changes)
             except Exception as error:
                 if not isinstance(error, TrunklineError):
                     log.exception("internal error while reading the node's state; trying again")
                 state = self._with_error(state, reason_of(error), is_unauthorized=isinstance(error, Unauthorized))
                 version = ""
                 started = math.inf
-                pause = RETRY_DELAY
+                retry_delay = RETRY_DELAY
             self._timer.stop()
             self._publish_from_thread(state)
-            spent = time.monotonic() - started + self.reader.take_duration()
-            self._refresh_requested.wait(max(pause, pause_after(spent, self._cpu_idle.share())))
+            update_seconds = time.monotonic() - started + self.reader.take_duration()
+            pause = self._pacing.pause_after(update_seconds, self._cpu_idle.share())
+            self._refresh_requested.wait(max(pause, retry_delay))
             self._refresh_requested.clear()
+
+    def _poll(self, version: str) -> tuple[Changes, str] | None:
+        """Waits for a change since that version of the node's state. Returns the change with the new version, or None
+        if there was none in time."""
+        until_second_read = max(0.0, self._second_read_at - time.monotonic())
+        timeout = min(POLL_TIMEOUT, until_second_read)
+        self._timer.start_poll(timeout)
+        return self._timer.received(self.client.changes(known=version, wait=timeout, rows=False))
 
     def _check_timeout(self) -> None:
         """Reports an overdue response at once: the HTTP client itself would wait for a minute."""
@@ -274,22 +265,3 @@ class ResponseTimer:
     def stop(self) -> None:
         """Call it when no request is under way."""
         self._deadline = math.inf
-
-
-class CpuIdle:
-    """`share` refers to the time since its last call; the first call to the time since the machine started."""
-
-    def __init__(self, stat: Path = STAT) -> None:
-        self._stat = stat
-        self._before = (0,) * KINDS
-
-    def share(self) -> float:
-        """The idle share of all cores, from 0 to 1."""
-        now = self._read()
-        passed = [after - before for after, before in zip(now, self._before, strict=True)]
-        self._before = now
-        return passed[IDLE] / max(sum(passed), 1)
-
-    def _read(self) -> tuple[int, ...]:
-        with self._stat.open(encoding="ascii") as file:
-            return tuple(int(one) for one in file.readline().split()[1 : KINDS + 1])

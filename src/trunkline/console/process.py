@@ -12,10 +12,11 @@ import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from trunkline.client import plain_http_warning
+from trunkline.console.pacing import Pacing
 from trunkline.documents.ip_text import join_host_port
 from trunkline.errors import AddressInUse
 from trunkline.reasons.reason import Reason
@@ -53,6 +54,7 @@ class Settings:
     child: bool = False
     tls: TlsFiles | None = None
     insecure: bool = False
+    pacing: Pacing = field(default_factory=Pacing)
 
 
 def run_console(settings: Settings) -> None:
@@ -76,7 +78,7 @@ def run_console(settings: Settings) -> None:
     certificate = Certificate(settings.tls) if settings.tls else None
     with _open_port(settings.listen, START_TIMEOUT if settings.child else 0.0) as listener:
         remove_former_logins(settings.folder)  # an earlier process has stopped now
-        app = create_console(settings.url, _secret(settings.folder / "cookie_secret"))
+        app = create_console(settings.url, _secret(settings.folder / "cookie_secret"), settings.pacing)
         tune_gc()
         config = uvicorn.Config(
             app,

@@ -1,0 +1,54 @@
+"""How often pages are updated: less often with many open pages, and on a busy machine."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+
+CPU_SHARE = 0.3
+"""The share of the machine's idle processor time that reading and updating pages may use."""
+
+MIN_IDLE_SHARE = 0.01
+"""A busier machine counts as this idle, which avoids a division by zero."""
+
+PROC_STAT = Path("/proc/stat")
+"""The processor time of all cores, by use: proc_stat(5)."""
+
+TIME_COLUMNS = 8
+"""The columns of PROC_STAT that add up to the total. Later columns repeat parts of them."""
+
+IDLE_COLUMN = 3
+
+
+@dataclass(frozen=True, slots=True)
+class Pacing:
+    """The limits of the pause between two updates of the pages, in seconds."""
+
+    min_pause: float = 0.25
+    max_pause: float = 5.0
+
+    def pause_after(self, update_seconds: float, idle_share: float) -> float:
+        """The seconds to wait after an update that took so long, while this share of the processors was idle."""
+        usable_share = CPU_SHARE * max(idle_share, MIN_IDLE_SHARE)
+        pause = update_seconds / usable_share
+        return min(max(pause, self.min_pause), self.max_pause)
+
+
+class CpuIdle:
+    """Measures how idle the machine is."""
+
+    def __init__(self, stat: Path = PROC_STAT) -> None:
+        self._stat = stat
+        self._last_ticks = (0,) * TIME_COLUMNS
+
+    def share(self) -> float:
+        """The idle share of all cores, from 0 to 1, since the last call or else since the machine started."""
+        ticks = self._read_ticks()
+        elapsed = [now - before for now, before in zip(ticks, self._last_ticks, strict=True)]
+        self._last_ticks = ticks
+        return elapsed[IDLE_COLUMN] / max(sum(elapsed), 1)
+
+    def _read_ticks(self) -> tuple[int, ...]:
+        with self._stat.open(encoding="ascii") as file:
+            _, *columns = file.readline().split()
+        return tuple(int(column) for column in columns[:TIME_COLUMNS])
