@@ -14,7 +14,7 @@ from tests.console.accessibility import findings_in_both_themes
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from tests.console.steps import IS_AS_WIDE_AS_THE_WINDOW, PHONE
-from trunkline.console.charts import SHORTEST, Axis, Curve, Mark, round_up, time_chart
+from trunkline.console.charts import MIN_STEPS, Axis, Curve, Mark, round_up, time_chart
 from trunkline.console.i18n import Translator, zone_of
 from trunkline.console.series_panels import line_curves, name_curves, uptime_strip
 from trunkline.results.series import Day, Series, SeriesKind
@@ -31,7 +31,7 @@ def test_the_axis_ends_at_the_next_round_number(value: float, top: float) -> Non
     assert round_up(value) == pytest.approx(top)
 
 
-@pytest.mark.parametrize(("known", "steps"), [(1, SHORTEST), (50, 50), (STEPS, STEPS)])
+@pytest.mark.parametrize(("known", "steps"), [(1, MIN_STEPS), (50, 50), (STEPS, STEPS)])
 def test_the_axis_begins_with_the_data_but_covers_an_hour(known: int, steps: int) -> None:
     curve = Curve("", [None] * (STEPS - known) + [1.0] * known)
     assert Axis.of(DAY, [curve]) == Axis((STEPS - steps) * 300, 300, steps)

@@ -10,9 +10,9 @@ from playwright.sync_api import expect
 
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
+from trunkline.console.diagnostics.flow_chart import flow_chart
 from trunkline.console.i18n import Translator
 from trunkline.console.pages.explain import NOT_SELECTED, SELECTED, UNAVAILABLE, explain_graph
-from trunkline.console.pages.simulate import sankey
 from trunkline.reasons.reason import text
 from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Considered, Explanation
@@ -83,14 +83,16 @@ def test_without_an_access_domain_the_explanation_shows_zone_and_response_code()
 
 
 def test_the_diagram_connects_the_answers_before_and_after_of_each_line() -> None:
-    row = AnswerChange("www.example.com/A", "mobile", ("a",), (), "", text(""))
-    (series,) = sankey([row], ("before", "after", "nothing"), "#000")["series"]
-    assert [(one["name"], one["depth"]) for one in series["data"]] == [
-        ("www.example.com/A · mobile", 1), ("before: a", 0), ("after: nothing", 2),
+    changes = [
+        AnswerChange("www.example.com/A", "mobile", ("a",), (), "", text("")),
+        AnswerChange("www.example.com/A", "unicom", ("a",), ("b",), "", text("")),
+    ]
+    chart = flow_chart(Translator(), changes)
+    assert re.findall(r">([^<]+)</span>", chart) == [
+        "Before", "a", "Line", "www.example.com/A · mobile", "www.example.com/A · unicom", "After", "no records", "b",
     ]  # fmt: skip
-    assert [(one["source"], one["target"], one["value"]) for one in series["links"]] == [
-        ("before: a", "www.example.com/A · mobile", 1), ("www.example.com/A · mobile", "after: nothing", 1),
-    ]  # fmt: skip
+    connected_rows = re.findall(r'd="M0 (\d)\.5C.*? 1 (\d)\.5"', chart)
+    assert connected_rows == [("0", "0"), ("0", "1"), ("0", "0"), ("1", "1")]
 
 
 def test_an_answer_is_explained_by_keyboard_and_the_url_contains_the_query(open_page: Open) -> None:

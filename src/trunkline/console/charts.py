@@ -7,25 +7,26 @@ from __future__ import annotations
 
 import math
 import zlib
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
 
 from trunkline.console.i18n import Translator
-from trunkline.console.parts.markup import Markup, html_tag, item, join_markup, span
-from trunkline.console.parts.relative_time import HOUR, format_time
+from trunkline.console.parts.markup import Markup, MarkupElement, html_tag, item, join_markup, span
+from trunkline.console.parts.relative_time import HOUR, MINUTE, format_time
+from trunkline.console.parts.widgets import named
 from trunkline.results.series import Day
 
 NAMED_COLORS = ("telecom", "unicom", "mobile", "edu", "default")
 """Lines with a colour of their own in the style sheet."""
 
-SHORTEST = 12
+MIN_STEPS = 12
 """Steps that the axis covers at least. Until a node has data for the whole range, its chart is shorter."""
 
-MARKS = 5
-"""Events that are listed below the chart; it has a line for each."""
+MAX_LISTED_MARKS = 5
+"""Events that are listed below a chart. The chart itself has a line for every event."""
 
 HEIGHT = 100.0
-"""Of the drawing, in its own unit. The style sheet sets the height on the page."""
+"""The height of a drawing in SVG units. The style sheet sets the height on the page."""
 
 SHOW_VALUES = """(event) => {
   const plot = event.currentTarget.querySelector(".chart-plot"), keys = {ArrowLeft: -1, ArrowRight: 1};
@@ -40,6 +41,9 @@ SHOW_VALUES = """(event) => {
 """Handles events of the pointer and of keys in the element around a chart: shows the values of one step."""
 
 Values = Sequence[float | None]
+
+Formatter = Callable[[float], str]
+"""Writes a value with its unit."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,10 +73,10 @@ class Axis:
 
     @classmethod
     def of(cls, day: Day, curves: Sequence[Curve]) -> Axis:
-        """Begins where the data does."""
-        count = len(curves[0].values) if curves else SHORTEST
-        begins = min((first for one in curves if (first := _first(one.values)) is not None), default=count)
-        steps = max(SHORTEST, count - begins)
+        """The axis for curves of that day. It begins with their first value."""
+        count = len(curves[0].values) if curves else MIN_STEPS
+        empty_steps = min((_leading_gap(curve.values) for curve in curves), default=count)
+        steps = max(MIN_STEPS, count - empty_steps)
         return cls(day.start + (count - steps) * day.step, day.step, steps)
 
     @property
@@ -81,36 +85,61 @@ class Axis:
         return self.start + self.step * self.steps
 
     @property
-    def form(self) -> str:
-        """How its times are written: with the date if its range is longer than a day."""
-        return "%m-%d %H:%M" if self.step >= HOUR else "%H:%M"
+    def time_format(self) -> str:
+        """The format of its times: with seconds for short steps, and with the date for long ones."""
+        if self.step < MINUTE:
+            return "%H:%M:%S"
+        return "%H:%M" if self.step < HOUR else "%m-%d %H:%M"
 
     def position(self, at: float) -> float:
         """The time in steps since the start. The node begins a step up to a minute late: until then it is the end."""
         return min((at - self.start) / self.step, self.steps)
 
 
-def time_chart(
-    t: Translator, day: Day, curves: Sequence[Curve], marks: Sequence[Mark], text: Callable[[float], str]
-) -> Markup:
-    """Areas on top of each other. `day` is a response of /v1/series; `text` writes a value with its unit."""
+def chart_element(t: Translator) -> MarkupElement:
+    """Draws the element for a chart over time. The pointer and the arrow keys show the chart's values."""
+    element = MarkupElement("div", classes="chart").props("role=group tabindex=0")
+    for event in ("pointermove", "pointerdown", "keydown"):
+        element.on(event, js_handler=SHOW_VALUES)
+    return named(element, t("Chart; the arrow keys show its values"))
+
+
+def time_chart(t: Translator, day: Day, curves: Sequence[Curve], marks: Sequence[Mark], with_unit: Formatter) -> Markup:
+    """The curves as stacked areas. `day` is a response of /v1/series."""
     axis = Axis.of(day, curves)
-    shown = [Curve(one.title, one.values[-axis.steps :], one.color) for one in curves]
-    totals = [sum(value or 0.0 for value in values) for values in zip(*(one.values for one in shown), strict=True)]
+    curves = [replace(curve, values=curve.values[-axis.steps :]) for curve in curves]
+    marks = [mark for mark in marks if axis.start <= mark.at]
+    values_by_step = zip(*(curve.values for curve in curves), strict=True)
+    totals = [sum(filter(None, values)) for values in values_by_step]
     top = round_up(max(totals, default=0.0))
-    seen = [mark for mark in marks if axis.start <= mark.at]
-    scale = span(text(top), "chart-top"), span(text(top / 2), "chart-middle")
-    attributes = {"class": "chart-plot", "aria-hidden": "true", "data-steps": str(axis.steps)}
-    plot = html_tag("div", attributes, _drawing(axis, shown, seen, top), *scale, _values(t, axis, shown, text))
-    return join_markup(plot, _times(t, axis), _legend(t, axis, shown, text), _events(t, axis, seen))
+    shapes = [*_stacked_areas(axis, curves, top), *(_mark_line(axis, mark) for mark in marks)]
+    notes = [_latest_and_maximum(t, axis, curve, with_unit) for curve in curves]
+    plot = _plot(t, axis, curves, shapes, top, with_unit)
+    return join_markup(plot, _times(t, axis), _legend(curves, notes), _events(t, axis, marks))
+
+
+def line_chart(
+    t: Translator, axis: Axis, curves: Sequence[Curve], notes: Sequence[str], with_unit: Formatter
+) -> Markup:
+    """The curves as lines, with a gap for each missing value. The legend has a note for each curve."""
+    values = [value for curve in curves for value in curve.values if value is not None]
+    top = round_up(max(values, default=0.0))
+    plot = _plot(t, axis, curves, [_line(curve, top) for curve in curves], top, with_unit)
+    return join_markup(plot, _times(t, axis), _legend(curves, notes))
 
 
 def line_color(line: str) -> str:
-    """The same in every chart, whatever the other lines are."""
+    """The colour of a line, which is the same in every chart."""
     if line in NAMED_COLORS:
         return f"var(--line-{line})"
-    number = zlib.crc32(line.encode())
-    return f"hsl({number % 360} 55% {(38, 52, 66)[number // 360 % 3]}%)"
+    rest, hue = divmod(zlib.crc32(line.encode()), 360)
+    lightness = (38, 52, 66)[rest % 3]
+    return f"hsl({hue} 55% {lightness}%)"
+
+
+def nth_color(index: int) -> str:
+    """A colour for a curve that is not about a line. Neighbours in a list get clearly different colours."""
+    return f"hsl({(210 + 137 * index) % 360} 60% 50%)"
 
 
 def round_up(value: float) -> float:
@@ -121,82 +150,108 @@ def round_up(value: float) -> float:
     return next(unit * factor for factor in range(1, 11) if value <= unit * factor * (1 + 1e-9))
 
 
-def _first(values: Values) -> int | None:
-    return next((index for index, value in enumerate(values) if value is not None), None)
+def _leading_gap(values: Values) -> int:
+    """The number of steps before the first value."""
+    return next((step for step, value in enumerate(values) if value is not None), len(values))
 
 
-def _drawing(axis: Axis, curves: Sequence[Curve], marks: Sequence[Mark], top: float) -> Markup:
-    below = [0.0] * axis.steps
-    areas = []
+def _plot(
+    t: Translator, axis: Axis, curves: Sequence[Curve], shapes: Sequence[Markup], top: float, with_unit: Formatter
+) -> Markup:
+    """The shapes with a grid and a scale up to `top`, and the box for the values of the curves."""
+    grid = html_tag("path", {"class": "chart-grid", "d": f"M0,{HEIGHT / 2:g}H{axis.steps}"})
+    size = {"viewBox": f"0 0 {axis.steps} {HEIGHT:g}", "preserveAspectRatio": "none"}
+    drawing = html_tag("svg", size, grid, *shapes)
+    scale = span(with_unit(top), "chart-top"), span(with_unit(top / 2), "chart-middle")
+    attributes = {"class": "chart-plot", "aria-hidden": "true", "data-steps": str(axis.steps)}
+    return html_tag("div", attributes, drawing, *scale, _value_box(t, axis, curves, with_unit))
+
+
+def _stacked_areas(axis: Axis, curves: Sequence[Curve], top: float) -> Iterator[Markup]:
+    lower_edge = [0.0] * axis.steps
     for curve in curves:
-        above = [low + (value or 0.0) for low, value in zip(below, curve.values, strict=True)]
-        areas.append(html_tag("path", {"style": f"fill: {curve.color}", "d": _area(below, above, top)}))
-        below = above
-    lines = [
-        html_tag("path", {"class": "chart-mark", "d": f"M{axis.position(mark.at):.2f},0V{HEIGHT:g}"}) for mark in marks
-    ]
-    middle = html_tag("path", {"class": "chart-grid", "d": f"M0,{HEIGHT / 2:g}H{axis.steps}"})
-    box = {"viewBox": f"0 0 {axis.steps} {HEIGHT:g}", "preserveAspectRatio": "none"}
-    return html_tag("svg", box, middle, *areas, *lines)
+        upper_edge = [base + (value or 0.0) for base, value in zip(lower_edge, curve.values, strict=True)]
+        yield html_tag("path", {"style": f"fill: {curve.color}", "d": _outline(lower_edge, upper_edge, top)})
+        lower_edge = upper_edge
 
 
-def _area(below: Sequence[float], above: Sequence[float], top: float) -> str:
-    """The outline: each value lasts for a step."""
+def _outline(lower_edge: Sequence[float], upper_edge: Sequence[float], top: float) -> str:
+    """The SVG path around an area. Each value lasts for one step."""
+    forward = [f"V{_y(value, top)}H{step + 1}" for step, value in enumerate(upper_edge)]
+    backward = [f"V{_y(value, top)}H{step}" for step, value in enumerate(lower_edge)]
+    backward.reverse()
+    return "".join([f"M0,{_y(lower_edge[0], top)}", *forward, *backward, "Z"])
 
-    def height(value: float) -> str:
-        return f"{HEIGHT * (1 - value / top):.1f}"
 
-    out = "".join(f"V{height(value)}H{index + 1}" for index, value in enumerate(above))
-    back = "".join(f"V{height(value)}H{index}" for index, value in reversed([*enumerate(below)]))
-    return f"M0,{height(below[0])}{out}{back}Z"
+def _line(curve: Curve, top: float) -> Markup:
+    path = ""
+    previous = None
+    for step, value in enumerate(curve.values):
+        if value is not None:
+            start = f"M{step}," if previous is None else "V"
+            path += f"{start}{_y(value, top)}H{step + 1}"
+        previous = value
+    return html_tag("path", {"class": "chart-line", "style": f"stroke: {curve.color}", "d": path})
+
+
+def _mark_line(axis: Axis, mark: Mark) -> Markup:
+    return html_tag("path", {"class": "chart-mark", "d": f"M{axis.position(mark.at):.2f},0V{HEIGHT:g}"})
+
+
+def _y(value: float, top: float) -> str:
+    """The vertical coordinate of a value. In SVG it grows downwards."""
+    return f"{HEIGHT * (1 - value / top):.1f}"
 
 
 def _times(t: Translator, axis: Axis) -> Markup:
-    """The time at the ends of the axis and between them."""
-    times = (axis.start + (axis.end - axis.start) * part / 4 for part in range(5))
-    return html_tag(
-        "div", {"class": "chart-times", "aria-hidden": "true"}, *(span(format_time(t, at, axis.form)) for at in times)
-    )
+    """The times at both ends of the axis and at each quarter."""
+    times = [axis.start + (axis.end - axis.start) * quarter / 4 for quarter in range(5)]
+    labels = [span(format_time(t, at, axis.time_format)) for at in times]
+    return html_tag("div", {"class": "chart-times", "aria-hidden": "true"}, *labels)
 
 
-def _values(t: Translator, axis: Axis, curves: Sequence[Curve], text: Callable[[float], str]) -> Markup:
-    """The box for the values of one step, with those of all steps for SHOW_VALUES. Curves are listed as they lie."""
-    starts = [axis.start + index * axis.step for index in range(axis.steps)]
-    times = (f"{format_time(t, at, '%m-%d %H:%M')} – {format_time(t, at + axis.step, '%H:%M')}" for at in starts)
-    rows = [html_tag("div", {"class": "quiet", "data-values": "|".join(times)})]
+def _value_box(t: Translator, axis: Axis, curves: Sequence[Curve], with_unit: Formatter) -> Markup:
+    """The box in which SHOW_VALUES shows one step. It carries the values of all steps, the top curve first."""
+    periods = [_period(t, axis, step) for step in range(axis.steps)]
+    rows = [html_tag("div", {"class": "quiet", "data-values": "|".join(periods)})]
     for curve in reversed(curves):
-        values = "|".join("–" if one is None else text(one) for one in curve.values)
-        rows.append(html_tag("div", {}, _color(curve), span(curve.title), html_tag("b", {"data-values": values})))
+        values = "|".join("–" if value is None else with_unit(value) for value in curve.values)
+        rows.append(html_tag("div", {}, _swatch(curve), span(curve.title), html_tag("b", {"data-values": values})))
     return html_tag("div", {"class": "chart-values"}, *rows)
 
 
-def _color(curve: Curve) -> Markup:
+def _period(t: Translator, axis: Axis, step: int) -> str:
+    start = axis.start + step * axis.step
+    if axis.step < MINUTE:
+        return format_time(t, start, axis.time_format)
+    return f"{format_time(t, start, '%m-%d %H:%M')} – {format_time(t, start + axis.step, '%H:%M')}"
+
+
+def _swatch(curve: Curve) -> Markup:
     return html_tag("span", {"class": "chart-color", "style": f"background: {curve.color}"})
 
 
-def _legend(t: Translator, axis: Axis, curves: Sequence[Curve], text: Callable[[float], str]) -> Markup:
-    """For each curve its colour, the newest value, and the largest with its time."""
-    rows = []
-    for curve in curves:
-        largest, index = max((value or 0.0, index) for index, value in enumerate(curve.values))
-        now = next((one for one in curve.values[:-3:-1] if one is not None), None)  # a step may have just begun
-        when = format_time(t, axis.start + index * axis.step, axis.form)
-        newest = "–" if now is None else text(now)
-        facts = t(
-            "now {now}, maximum {largest} at {when}"
-            if axis.step < HOUR
-            else "latest {now}, maximum {largest} at {when}",
-            now=newest,
-            largest=text(largest),
-            when=when,
-        )
-        rows.append(item(_color(curve), span(curve.title, "chart-title"), span(facts, "quiet")))
+def _legend(curves: Sequence[Curve], notes: Sequence[str]) -> Markup:
+    rows = [
+        item(_swatch(curve), span(curve.title, "chart-title"), span(note, "quiet"))
+        for curve, note in zip(curves, notes, strict=True)
+    ]
     return html_tag("ul", {"class": "chart-legend"}, *rows)
 
 
+def _latest_and_maximum(t: Translator, axis: Axis, curve: Curve, with_unit: Formatter) -> str:
+    maximum, peak_step = max((value or 0.0, step) for step, value in enumerate(curve.values))
+    peak_time = format_time(t, axis.start + peak_step * axis.step, axis.time_format)
+    recent = [value for value in curve.values[-2:] if value is not None]  # the last step may have just begun
+    latest = with_unit(recent[-1]) if recent else "–"
+    if axis.step < HOUR:
+        return t("now {now}, maximum {largest} at {when}", now=latest, largest=with_unit(maximum), when=peak_time)
+    return t("latest {now}, maximum {largest} at {when}", now=latest, largest=with_unit(maximum), when=peak_time)
+
+
 def _events(t: Translator, axis: Axis, marks: Sequence[Mark]) -> Markup:
-    newest = sorted(marks, key=lambda mark: -mark.at)
-    rows = [item(span(format_time(t, mark.at, axis.form), "chart-when"), span(mark.text)) for mark in newest[:MARKS]]
-    if len(newest) > MARKS:
-        rows.append(item(span(t("… and {count} more", count=len(newest) - MARKS)), classes="quiet"))
+    newest = sorted(marks, key=lambda mark: mark.at, reverse=True)[:MAX_LISTED_MARKS]
+    rows = [item(span(format_time(t, mark.at, axis.time_format), "chart-when"), span(mark.text)) for mark in newest]
+    if left_out := len(marks) - len(newest):
+        rows.append(item(span(t("… and {count} more", count=left_out)), classes="quiet"))
     return html_tag("ul", {"class": "chart-events"}, *rows) if rows else Markup()

@@ -5,11 +5,10 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from statistics import median
 
 from nicegui import ui
 
-from trunkline.client import Json, StatusPage
+from trunkline.client import StatusPage
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.i18n import Translator
@@ -21,7 +20,7 @@ from trunkline.console.parts.relative_time import duration, format_time
 from trunkline.console.parts.state import DOWN, UNKNOWN, UP, State, chip, line_health_state, state_of, task_state
 from trunkline.console.parts.widgets import Text
 from trunkline.console.series_panels import strip_part
-from trunkline.results.checks import Check, CheckedTask, LocationStatus
+from trunkline.results.checks import CheckedTask, LocationStatus
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import AddressStatus, LineHealth, LocationReport, PoolStatus
 
@@ -33,12 +32,6 @@ Result = tuple[str, LocationReport]
 
 MAX_PERIODS = 20
 """Listed periods, the newest first."""
-
-EVERY = 2.0
-"""Seconds between two updates of the latencies."""
-
-GREY = "#75818d"
-"""Colour of axes and legends, readable in both themes."""
 
 
 def draw_checks(t: Translator, id: DocumentId, section: ui.element) -> Callable[[ConsoleState], None]:
@@ -193,62 +186,3 @@ def periods(t: Translator, log: Sequence[LoggedStatus], now: float) -> tuple[Per
 def _period(t: Translator, one: Period) -> Markup:
     start = html_tag("time", {"class": "quiet number"}, format_time(t, one.start))
     return item(start, chip(t, one.state), span(one.because))
-
-
-def draw_latencies(session: DraftSession, id: DocumentId) -> None:
-    """A chart of the latencies of an address's last checks, and the same numbers as text. Checks without a response are
-    gaps."""
-    ctx = session.ctx
-    t = session.ctx.t
-    with ui.element("section"):
-        Text("h3", t("Latency"))
-        chart = ui.echart(_options()).classes("curve").props("aria-hidden=true")
-        texts = MarkupElement("ul", classes="chart-text")
-        Text("p", t("The last 120 checks. A restart of the node clears them."), "quiet block")
-
-    async def update() -> None:
-        found = {_title(one): one.checks for one in await ctx.call(ctx.client.checks, [id[1]])}
-        chart.options["series"] = [_series(title, checks) for title, checks in found.items()]
-        chart.update()
-        texts.show(*(item(_summary(t, title, checks)) for title, checks in found.items()))
-
-    RefreshTask(update).request()
-    ctx.run_every(EVERY, update)
-
-
-def _title(one: CheckedTask) -> str:
-    return f"{one.monitor}:{one.port} · {one.place}" if one.port else f"{one.monitor} · {one.place}"
-
-
-def _summary(t: Translator, title: str, checks: Sequence[Check]) -> str:
-    answered = [one.latency * 1e3 for one in checks if one.latency is not None]
-    if not answered:
-        return t("{what}: no response to {count} checks", what=title, count=len(checks))
-    return t(
-        "{what}: median {median} ms, maximum {maximum} ms; no response to {lost} of {count} checks",
-        what=title,
-        median=f"{median(answered):.1f}",
-        maximum=f"{max(answered):.1f}",
-        lost=len(checks) - len(answered),
-        count=len(checks),
-    )
-
-
-def _series(title: str, checks: Sequence[Check]) -> Json:
-    points = [[one.at * 1e3, None if one.latency is None else round(one.latency * 1e3, 2)] for one in checks]
-    return {"name": title, "type": "line", "showSymbol": False, "data": points}
-
-
-def _options() -> Json:
-    axis = {
-        "axisLabel": {"color": GREY, "hideOverlap": True},
-        "splitLine": {"lineStyle": {"color": GREY, "opacity": 0.25}},
-    }
-    return {
-        "animation": False,
-        "grid": {"left": 44, "right": 8, "top": 28, "bottom": 24},
-        "legend": {"top": 0, "textStyle": {"color": GREY}},
-        "xAxis": {"type": "time", **axis, "splitLine": {"show": False}},
-        "yAxis": {"type": "value", "min": 0, "name": "ms", "nameTextStyle": {"color": GREY}, **axis},
-        "series": [],
-    }

@@ -15,9 +15,10 @@ from trunkline.console.drafts.session import DraftSession, Update
 from trunkline.console.drafts.summary import past_fields
 from trunkline.console.event_markup import change_kind
 from trunkline.console.forms.related import RelatedDocuments, failover_time
-from trunkline.console.health import draw_checks, draw_health_history, draw_latencies, draw_monitor_checks
+from trunkline.console.health import draw_checks, draw_health_history, draw_monitor_checks
 from trunkline.console.i18n import Translator
 from trunkline.console.labels.layout import LAYOUTS, Field, Values
+from trunkline.console.latency_chart import draw_latencies
 from trunkline.console.parts.data_table import ListPager, Rows, StatusPager
 from trunkline.console.parts.formatting import display_name, object_path
 from trunkline.console.parts.markup import MarkupElement, facts, html_tag, span

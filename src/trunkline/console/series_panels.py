@@ -9,7 +9,7 @@ from itertools import groupby
 from nicegui import ui
 
 from trunkline.client import Client
-from trunkline.console.charts import SHOW_VALUES, Axis, Curve, Mark, Values, line_color, time_chart
+from trunkline.console.charts import Axis, Curve, Mark, Values, chart_element, line_color, time_chart
 from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.session import DraftSession
 from trunkline.console.i18n import Translator
@@ -58,10 +58,7 @@ class RangedChart:
                 code: Text("button", title).props("type=button").on("click", partial(self._choose, code))
                 for code, title in zip(RANGES, titles, strict=True)
             }
-        self._chart = MarkupElement("div", classes="chart").props("role=group tabindex=0")
-        named(self._chart, t("Chart; the arrow keys show its values"))
-        for event in ("pointermove", "pointerdown", "keydown"):
-            self._chart.on(event, js_handler=SHOW_VALUES)
+        self._chart = chart_element(t)
         nothing = nothing or t("No queries in this time range. The chart is updated every minute.")
         self._nothing = Text("p", nothing, "quiet").set_visibility(False)
         self._mark_range()

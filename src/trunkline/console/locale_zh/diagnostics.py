@@ -23,8 +23,6 @@ WORDS = {
     "Nothing selected.": "未选择任何故障。",
     "{count} answers would change": "{count} 条应答将发生变化",
     "No answers would change.": "应答不会变化。",
-    "before": "之前",
-    "after": "之后",
     "Addresses down": "不可用的地址",
     "Pools down": "不可用的地址池",
     "Forced up by an override": "因强制上线而保持可用",

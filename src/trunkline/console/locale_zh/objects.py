@@ -219,8 +219,8 @@ WORDS = {
     "Health history": "健康状态历史",
     "Latency": "延迟",
     "The last 120 checks. A restart of the node clears them.": "最近 120 次检查，节点重启后清空。",
-    "{what}: no response to {count} checks": "{what}：{count} 次检查均无响应",
-    "{what}: median {median} ms, maximum {maximum} ms; no response to {lost} of {count} checks": "{what}：中位数 {median} ms，最大 {maximum} ms；{count} 次检查中 {lost} 次无响应",
+    "no response to {count} checks": "{count} 次检查均无响应",
+    "median {median} ms, maximum {maximum} ms; no response to {lost} of {count} checks": "中位数 {median} ms，最大 {maximum} ms；{count} 次检查中 {lost} 次无响应",
     "No access domain uses it.": "未被任何接入域名使用。",
     # Charts
     "Last 24 hours": "最近 24 小时",

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from typing import Any
 
 from nicegui import ui
 
 from trunkline.client.answer_groups import AnswerGroup, group_answers
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState
+from trunkline.console.diagnostics.flow_chart import flow_chart
 from trunkline.console.diagnostics.query_form import Inquiry, names_by_endpoint, read_names, set_page_url
 from trunkline.console.forms.members import LineNames
 from trunkline.console.forms.picker import Option, Picker
@@ -29,12 +29,6 @@ from trunkline.results.status import AddressStatus
 
 DRAWN = 60
 """Answers in the diagram; the table beside it has all of them."""
-
-HEIGHT = 28
-"""Height of each answer in pixels."""
-
-INK = "var(--text)"
-"""A CSS variable, so that the diagram follows the theme."""
 
 
 async def build(ctx: PageContext) -> None:
@@ -100,7 +94,7 @@ class _Simulate:
         with panel(t("Traffic that moves")).set_visibility(False) as self._traffic:
             self._loads = MarkupElement("div")
         with panel(t("Answers that change")).set_visibility(False) as self._answers:
-            self._chart = ui.echart({}, renderer="svg").classes("sankey").props("aria-hidden=true")
+            self._chart = MarkupElement("div", classes="flow-chart").props("aria-hidden=true")
             self._rows = draw_answer_table(t, t("Answers that change"))
             self._pager = ListPager(t, self._draw_rows)
         with panel(t("Side effects")).set_visibility(False) as self._effects:
@@ -142,9 +136,7 @@ class _Simulate:
         self._effects.set_visibility(True)
         self._pager.show(groups, restart=True)
         drawn = [_named(t, group, names) for group in groups[:DRAWN]]
-        self._chart.options.clear()
-        self._chart.options.update(sankey(drawn, (t("before"), t("after"), t("no records")), INK))
-        self._chart.style(f"height: {80 + HEIGHT * len(drawn)}px").set_visibility(bool(count)).update()
+        self._chart.set_visibility(bool(count)).show(flow_chart(t, drawn))
         self._show_effects(found)
         self._loads.show(loads_markup(t, found.traffic))
         self._traffic.set_visibility(bool(found.traffic.addresses or found.traffic.pools))
@@ -190,45 +182,6 @@ def _named(t: Translator, group: AnswerGroup[AnswerChange], state: ConsoleState)
 def _names(access_domains: Sequence[str]) -> str:
     others = len(access_domains) - 1
     return access_domains[0] + (f" +{others}" if others else "")
-
-
-def sankey(rows: Sequence[AnswerChange], labels: tuple[str, str, str], ink: str) -> dict[str, Any]:
-    """Options for a diagram of ECharts: answer before, line, answer after. The rows can have names in place of
-    endpoints.
-
-    `labels` are the words for before, after and no answer; `ink` is the colour of text.
-    """
-    before, after, nothing = labels
-    nodes: dict[str, dict[str, Any]] = {}
-    links: list[dict[str, Any]] = []
-
-    def node(depth: int, name: str) -> str:
-        nodes.setdefault(name, {"name": name, "depth": depth})
-        return name
-
-    for row in rows:
-        middle = node(1, f"{row.access_domain} · {row.line}")
-        for answer in row.before or [""]:
-            source = node(0, f"{before}: {answer or nothing}")
-            links.append({"source": source, "target": middle, "value": 1 / max(len(row.before), 1)})
-        for answer in row.after or [""]:
-            target = node(2, f"{after}: {answer or nothing}")
-            links.append({"source": middle, "target": target, "value": 1 / max(len(row.after), 1)})
-    series = {
-        "type": "sankey",
-        "data": [*nodes.values()],
-        "links": links,
-        "nodeGap": 10,
-        "left": 8,
-        "right": 140,
-        "top": 8,
-        "bottom": 8,
-        "draggable": False,
-        "emphasis": {"focus": "adjacency"},
-        "label": {"color": ink},
-        "lineStyle": {"color": "gradient", "opacity": 0.4},
-    }
-    return {"series": [series], "animation": False, "backgroundColor": "transparent"}
 
 
 PAGE = Page("/simulate", "Simulate failures", "call_split", build, position=22, group=Group.DIAGNOSTICS)
