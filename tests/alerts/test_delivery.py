@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from tests.alerts.sent_alerts import Clock, Results, alert, group, running
 from trunkline.alerts.attempt import Write
-from trunkline.alerts.delivery import GAPS, MAX_WAITING, Delivery
+from trunkline.alerts.delivery import MAX_WAITING, RETRY_DELAYS, Delivery
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.pace import BURST, INTERVAL, Pace
 from trunkline.alerts.text import Alert
@@ -94,7 +94,7 @@ async def test_a_failing_channel_is_retried_at_growing_intervals_and_then_given_
     clock = Clock()
     async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, monotonic=clock.monotonic)):
         delivery.take(alert(), [OPS])
-        for gap in GAPS:
+        for gap in RETRY_DELAYS:
             assert await clock.sleeping() == gap
             clock.wake()
         assert await results.next() == [DeliveryResult(1, "ops", "0", False, 5, "it answered 500")]

@@ -1,1 +1,1 @@
-"""Sends alerts to contact groups, by way of Apprise."""
+"""Sends alerts to contact groups with Apprise."""

@@ -1,4 +1,4 @@
-"""One attempt to send a message through one channel, in its own thread; and test messages, which have only one."""
+"""One attempt to send a message through one channel, in its own thread. Test messages get a single attempt."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ Write = Callable[[TextLimit], Message]
 """Writes the message for a service with that text limit."""
 
 Send = Callable[[str, Write, bool | None], str | None]
-"""Takes the URL, the message and whether it is good news; returns the error as text, or None. Blocks."""
+"""Takes the URL, the message and whether it is good news. Blocks, and returns the error as text, or None."""
 
 
 def sender(destinations: Destinations) -> Send:
@@ -31,13 +31,13 @@ def sender(destinations: Destinations) -> Send:
     Apprise is imported for the first message: most nodes never send one, and the import is slow.
     """
 
-    def send(url: str, write: Write, good: bool | None) -> str | None:
+    def send(url: str, write: Write, is_good_news: bool | None) -> str | None:
         if not has_alerts():
             return f"alerts are not installed on this node: pip install {ALERTS}"
         from trunkline.alerts.send import error_of, guarding
 
         with guarding(destinations):
-            return error_of(url, write, good)
+            return error_of(url, write, is_good_news)
 
     return send
 
@@ -46,12 +46,12 @@ send = sender(DEFAULT)
 """Sends to all destinations that are allowed by default."""
 
 
-def begin(send: Send, url: str, write: Write, good: bool | None) -> asyncio.Future[str | None]:
+def begin(send: Send, url: str, write: Write, is_good_news: bool | None) -> asyncio.Future[str | None]:
     """Starts an attempt. The future has the error as text, or None."""
 
     def attempt() -> str | None:
         try:
-            return send(url, write, good)
+            return send(url, write, is_good_news)
         except Exception as error:  # its text may contain secrets of the URL
             return f"internal error: {type(error).__name__}"
 
@@ -59,21 +59,23 @@ def begin(send: Send, url: str, write: Write, good: bool | None) -> asyncio.Futu
 
 
 async def error_within(seconds: float, attempt: asyncio.Future[str | None]) -> str | None:
-    """The error of the attempt, or that it has not ended in time."""
+    """The error of the attempt, which may be a timeout; None if the message was sent."""
     await asyncio.wait({attempt}, timeout=seconds)
     if not attempt.done():
         return f"no answer within {seconds:g} s"
-    return "no thread can be started" if attempt.exception() else attempt.result()
+    if attempt.exception():
+        return "no thread can be started"
+    return attempt.result()
 
 
 async def send_test(group: ContactGroup, *, limit: float = TIMEOUT, send: Send = send) -> tuple[DeliveryResult, ...]:
-    """The result for each channel after one attempt, in order; the alert's number is 0."""
+    """Sends a test message to each channel once. Returns the results in order, with 0 as the alert's number."""
     text = f"This is a test: alerts for the contact group {group.name} are sent to this channel."
 
     def write(limit: TextLimit) -> Message:
         return fitted("a test", limit, lambda fits: cut(text, fits))
 
-    async def result(channel: Channel) -> DeliveryResult:
+    async def send_to(channel: Channel) -> DeliveryResult:
         url = url_of(channel)
         title = title_of(channel)
         if url is None:
@@ -81,4 +83,4 @@ async def send_test(group: ContactGroup, *, limit: float = TIMEOUT, send: Send =
         error = await error_within(limit, begin(send, url, write, None))
         return DeliveryResult(0, group.name, title, error is None, 1, error or "sent")
 
-    return tuple(await asyncio.gather(*map(result, group.channels)))
+    return tuple(await asyncio.gather(*map(send_to, group.channels)))

@@ -28,19 +28,20 @@ FORMS = {
 
 _SCHEME = re.compile(r"([A-Za-z][A-Za-z0-9+.-]{0,31})://")
 
-_CUT_OFF = re.compile(r";(?!&|$|[\w+-]+=)")
+_SEMICOLON_IN_VALUE = re.compile(r";(?!&|$|[\w+-]+=)")
 """Apprise ends a value at a semicolon, so it would ignore the second of two recipients."""
 
 _AUTHORITY = re.compile(r"[^/?#]*")
 
-_IN_QUERY = re.compile(r"[?&](user|pass)=((?:[^&]|&(?![\w+-]+=))*)")
+_CREDENTIAL_IN_QUERY = re.compile(r"[?&](user|pass)=((?:[^&]|&(?![\w+-]+=))*)")
 """A value ends at an & only if another field follows it."""
 
-_SPECIAL, _SPECIAL_IN_QUERY = "#?/:@[]%", "&;"
+_SPECIAL_IN_AUTHORITY = "#?/:@[]%"
+_SPECIAL_IN_QUERY = "&;"
 _ESCAPE = re.compile("%[0-9a-fA-F]{2}")
 
-_BROKEN = "\ufffd"
-"""What a % becomes before two digits that were not meant as an escape."""
+_REPLACEMENT_CHARACTER = "\ufffd"
+"""The result of decoding a % and two digits that were not meant as an escape."""
 
 
 def url_of(channel: Channel) -> str | None:
@@ -54,112 +55,134 @@ def missing_url(channel: Channel) -> str:
 
 
 def title_of(channel: Channel) -> str:
-    """The channel's name in logs: its title, the variable that contains its URL, or the scheme; no other part of the
-    URL."""
+    """The channel's name in logs: its title, its environment variable, or its scheme. The rest of the URL is secret."""
     return channel.title or channel.url_env or scheme_of(channel.url) or "a channel without a title"
 
 
 def scheme_of(url: str) -> str:
     """The scheme in lower case; empty if there is none."""
-    found = _SCHEME.match(url)
-    return found[1].lower() if found else ""
+    match = _SCHEME.match(url)
+    return match[1].lower() if match else ""
 
 
 def channel_problems(group: ContactGroup) -> list[Problem]:
     """The channels of a group whose URL Apprise does not accept. URLs in environment variables are not checked.
 
-    Imports Apprise, which takes half a second the first time: not for the event loop's thread.
+    This imports Apprise, which takes half a second the first time, so do not call it in the event loop's thread.
     """
+    source = f"{group.kind} {group.key}"
     if not has_alerts():
-        return [Problem(f"{group.kind} {group.key}", "channels", Reason("alerts_missing", name=ALERTS))]
-    found = ((place, url_problem(channel.url)) for place, channel in enumerate(group.channels) if channel.url)
-    place_of = f"{group.kind} {group.key}"
-    return [Problem(place_of, f"channels.{place}.url", reason) for place, reason in found if reason]
+        return [Problem(source, "channels", Reason("alerts_missing", name=ALERTS))]
+    problems = []
+    for index, channel in enumerate(group.channels):
+        reason = url_problem(channel.url) if channel.url else None
+        if reason:
+            problems.append(Problem(source, f"channels.{index}.url", reason))
+    return problems
 
 
 def url_problem(url: str) -> Reason | None:
     """Why no message can be sent with this URL; None if it is valid.
 
-    The reason contains no more of the URL than its scheme, and special characters.
+    The reason quotes only the scheme and special characters of the URL.
     """
     from trunkline.alerts.send import plugin_of
 
     plugin = plugin_of(url)
     if misread := misread_credentials(url, plugin):
         return misread
-    if plugin is not None and _CUT_OFF.search(url.partition("?")[2]):
+    if plugin is None:
+        return _refusal_reason(url)
+    query = url.partition("?")[2]
+    if _SEMICOLON_IN_VALUE.search(query):
         return Reason("semicolon_in_query")
-    return _why_refused(url) if plugin is None or getattr(plugin, "smtp_host", None) == "" else None
+    if getattr(plugin, "smtp_host", None) == "":
+        return _refusal_reason(url)
+    return None
 
 
-def _why_refused(url: str) -> Reason:
+def _refusal_reason(url: str) -> Reason:
     from trunkline.alerts.send import known_schemes
 
     scheme = scheme_of(url)
     if scheme in ("http", "https"):
-        return Reason("webhook", remedy=Reason("write", name=FORMS[service_of(url) or "json"]))
+        form = FORMS[service_of(url) or "json"]
+        return Reason("webhook", remedy=Reason("write", name=form))
     if not scheme:
         return Reason("scheme_missing")
     if scheme in known_schemes():
-        form = FORMS.get(scheme.removesuffix("s"))
-        return Reason("url_incomplete", scheme=scheme, remedy=Reason("write", name=form) if form else None)
-    close = get_close_matches(scheme, known_schemes(), n=1)
+        form = FORMS.get(scheme.removesuffix("s"), "")
+        remedy = Reason("write", name=form) if form else None
+        return Reason("url_incomplete", scheme=scheme, remedy=remedy)
+    similar = get_close_matches(scheme, known_schemes(), n=1)
     reason = Reason("scheme_unknown", scheme=scheme)
-    return reason.with_remedy(Reason("did_you_mean", name=f"{close[0]}://")) if close else reason
+    return reason.with_remedy(Reason("did_you_mean", name=f"{similar[0]}://")) if similar else reason
 
 
 def misread_credentials(url: str, plugin: Any) -> Reason | None:
-    """What to write instead of special characters that end a user name or password in the URL too early; None if
-    Apprise uses both. Otherwise it would use a part of the text, or connect to another host, without an error.
+    """How to escape special characters that end a user name or password too early; None if Apprise reads both whole.
 
-    `plugin` is Apprise's for this URL, None if it accepts none.
+    Apprise would otherwise use a part of the password, or connect to another host, without an error.
+    `plugin` is Apprise's plugin for this URL, or None if Apprise does not accept the URL.
     """
-    rest = url.partition("://")[2]
-    authority = _AUTHORITY.match(rest)[0]  # type: ignore[index]  # it matches the empty text
-    typed = _cut_off(authority, rest[len(authority) :], plugin) or _before_host(authority, plugin)
-    if found := [one for one in _SPECIAL if one in typed]:
-        return _special(found)
-    for value in _misread_in_query(rest, plugin):
-        found = [one for one in _SPECIAL_IN_QUERY if one in value]
-        return _special(found) if found else Reason("percent_in_query")
+    after_scheme = url.partition("://")[2]
+    authority = _AUTHORITY.match(after_scheme)[0]  # type: ignore[index]  # the pattern also matches an empty text
+    after_authority = after_scheme[len(authority) :]
+    misread = _lost_end_of_password(authority, after_authority, plugin) or _misread_before_host(authority, plugin)
+    special = [character for character in _SPECIAL_IN_AUTHORITY if character in misread]
+    if special:
+        return _escape_reason(special)
+    for value in _misread_in_query(after_scheme, plugin):
+        special = [character for character in _SPECIAL_IN_QUERY if character in value]
+        return _escape_reason(special) if special else Reason("percent_in_query")
     return None
 
 
-def _cut_off(authority: str, following: str, plugin: Any) -> str:
-    """The characters that end the password too early, as in USER:PASS#WORD@HOST."""
-    typed, at, host = following.partition("@")
-    if not at or "=" in typed:
+def _lost_end_of_password(authority: str, after_authority: str, plugin: Any) -> str:
+    """The end of a password that a special character cuts off: #WORD in USER:PASS#WORD@HOST. Empty if there is none."""
+    lost_end, at_sign, host = after_authority.partition("@")
+    if not at_sign or "=" in lost_end:
         return ""
-    if typed[0] != "/":
-        return typed
-    name, colon, begun = authority.partition(":")
+    if lost_end[0] != "/":
+        return lost_end
+    name, colon, port_or_password = authority.partition(":")
     if not colon:
         return ""
-    if not begun.isdecimal():
-        return "" if getattr(plugin, "host", "") else typed  # services have tokens with a colon
-    is_path = ("." in name and "@" not in name) or name in ("localhost", "[") or not re.match(r"[\w-]*[.:]", host)
+    if not port_or_password.isdecimal():
+        return "" if getattr(plugin, "host", "") else lost_end  # some services have tokens with a colon
+    begins_with_host = ("." in name and "@" not in name) or name in ("localhost", "[")
+    ends_with_host = re.match(r"[\w-]*[.:]", host) is not None
+    is_path = begins_with_host or not ends_with_host
     is_recipient = hasattr(plugin, "smtp_host") and "to=" not in host
-    return "" if is_path or is_recipient else typed
+    return "" if is_path or is_recipient else lost_end
 
 
-def _before_host(authority: str, plugin: Any) -> str:
-    """What is misread in USER:PASSWORD@HOST."""
-    user, _, password = authority.rpartition("@")[0].partition(":")
-    used = getattr(plugin, "password", None)
-    meant = unquote(password)
-    if _BROKEN in meant:
+def _misread_before_host(authority: str, plugin: Any) -> str:
+    """The unescaped characters of USER:PASSWORD@HOST if Apprise misreads the credentials; otherwise empty."""
+    credentials = authority.rpartition("@")[0]
+    user, _, password = credentials.partition(":")
+    parsed = getattr(plugin, "password", None)
+    intended = unquote(password)
+    if _REPLACEMENT_CHARACTER in intended:
         return "%"
-    is_used = plugin is not None and (not isinstance(used, str) or used == meant)
-    return "" if is_used and "@" not in user + password else _ESCAPE.sub("", user + password)
+    is_read_correctly = plugin is not None and (not isinstance(parsed, str) or parsed == intended)
+    if is_read_correctly and "@" not in user + password:
+        return ""
+    return _ESCAPE.sub("", user + password)
 
 
-def _misread_in_query(rest: str, plugin: Any) -> Iterator[str]:
-    for name, value in _IN_QUERY.findall(rest) if plugin is not None else ():
-        used = getattr(plugin, "user" if name == "user" else "password", None)
-        meant = unquote(value)
-        if isinstance(used, str) and (used != meant or _BROKEN in meant):
+def _misread_in_query(after_scheme: str, plugin: Any) -> Iterator[str]:
+    """The values of `user=` and `pass=` that Apprise does not read as they were meant."""
+    if plugin is None:
+        return
+    for name, value in _CREDENTIAL_IN_QUERY.findall(after_scheme):
+        attribute = "user" if name == "user" else "password"
+        parsed = getattr(plugin, attribute, None)
+        intended = unquote(value)
+        if isinstance(parsed, str) and (parsed != intended or _REPLACEMENT_CHARACTER in intended):
             yield value
 
 
-def _special(found: list[str]) -> Reason:
-    return Reason("special_in_credentials", spelled=tuple(f"{one} as %{ord(one):02X}" for one in found))
+def _escape_reason(characters: list[str]) -> Reason:
+    escapes = tuple(f"{character} as %{ord(character):02X}" for character in characters)
+    return Reason("special_in_credentials", spelled=escapes)

@@ -1,4 +1,4 @@
-"""Makes alerts of changes of status: what happened, what it means for clients, how severe it is, and who gets it."""
+"""Turns changes of status into alerts: what happened, what it means for clients, how severe it is, and who gets it."""
 
 from __future__ import annotations
 
@@ -36,12 +36,12 @@ from trunkline.results.traffic import Load
 from trunkline.runtime.logs import log
 
 NODE = "node"
-"""The kind of alerts about a node itself. Each node sends its own."""
+"""The kind of the alerts that a node sends about itself."""
 
 NOT_URGENT = frozenset({"certificate_ends", "clocks_differ", "locations_cut_off"})
 """The reasons of node problems that can wait until the morning."""
 
-_numbers = count(-1, -1)
+_temporary_numbers = count(-1, -1)
 """Temporary numbers for alerts that are not in the log yet. They are negative, unlike numbers in the log."""
 
 
@@ -62,89 +62,110 @@ class Situation:
 
     @cached_property
     def overloaded(self) -> Sequence[Load]:
-        """The result of `overloads`, for all alerts of one moment."""
+        """The result of `overloads`, computed once for all simultaneous alerts."""
         return self.overloads()
 
     @cached_property
     def effects(self) -> Mapping[str, Reason]:
-        """What clients get, by the address that is not available."""
-        return {one.name: one.effect_reason for one in self.incidents() if one.kind == "address"}
+        """What clients get instead, for each address that is not available."""
+        return {incident.name: incident.effect_reason for incident in self.incidents() if incident.kind == "address"}
 
 
 def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate, now: float) -> list[Alert]:
-    """The alerts for these changes, and for earlier ones that are due. If an internal error prevents one, the others
-    are still returned."""
+    """The alerts for these changes, and for earlier changes that are now due.
+
+    An internal error in one alert does not prevent the others.
+    """
     ready = gate.ready(changes, situation.config, situation.availability, now)
-    events = {one.subject: one.event for one in ready}
-    users = cache(partial(users_of, config=situation.config))  # many addresses of a pool may fail at once
-    found = []
+    events = {change.subject: change.event for change in ready}
+    users_of_pools = cache(partial(users_of, config=situation.config))  # many addresses of a pool may fail at once
+    alerts = []
     for change in ready:
         try:
-            found.append(_alert(change, users(pools_of(change.subject, situation.config)), events, situation, gate))
+            users = users_of_pools(pools_of(change.subject, situation.config))
+            alerts.append(_alert(change, users, events, situation, gate))
         except Exception:
             log.exception(f"internal error: no alert can be made of {change.event} of {' '.join(change.subject)}")
-    return found
+    return alerts
 
 
 def node_alert(event: Event, node: str, key: str, problem: Reason, config: Config, at: float) -> Alert:
     """The alert about a problem of a node, or about its end."""
     severity = Severity.WARNING if problem.code in NOT_URGENT else Severity.CRITICAL
-    groups = _wanting(node_recipients(event, config), event, severity, config)
-    return Alert.of(next(_numbers), at, event, NODE, key, node_message(event, node, problem), groups, severity)
+    groups = _subscribed_groups(node_recipients(event, config), event, severity, config)
+    message = node_message(event, node, problem)
+    return Alert.of(next(_temporary_numbers), at, event, NODE, key, message, groups, severity)
 
 
 Events = Mapping[SubjectKey, Event]
-"""The events of one moment, by kind and name."""
+"""Simultaneous events, by the kind and name of their subject."""
 
 
 def _alert(change: StatusChange, users: Users, events: Events, situation: Situation, gate: Gate) -> Alert:
     config = situation.config
     event = change.event
-    (kind, key) = change.subject
+    kind, key = change.subject
     impact = _impact(change, users, events, situation)
     window = config.settings.alerts.flapping_seconds
     is_critical = impact.without_server or (change.status.held and event in BAD)
-    decision = gate.decide(change, Severity.CRITICAL if is_critical else Severity.WARNING, window)
-    message = alert_message(
-        change, config, users, impact, window if decision.is_flapping and not decision.not_sent else None
-    )
-    groups = () if decision.not_sent else recipients(event, users, config)
-    wanting = _wanting(groups, event, decision.severity, config)
-    alert = Alert.of(next(_numbers), change.status.at, event, kind, key, message, wanting, decision.severity)
-    causes = [name for name in _members(change, config) if ("address", name) in events]
-    alike = tuple(name for name in causes if (events["address", name] in BAD) == (event in BAD))
-    return replace(alert, not_sent=decision.not_sent, follows=alike, is_flapping=decision.is_flapping)
+    severity = Severity.CRITICAL if is_critical else Severity.WARNING
+    decision = gate.decide(change, severity, window)
+    announces_flapping = decision.is_flapping and not decision.not_sent
+    message = alert_message(change, config, users, impact, window if announces_flapping else None)
+    candidates = () if decision.not_sent else recipients(event, users, config)
+    groups = _subscribed_groups(candidates, event, decision.severity, config)
+    alert = Alert.of(next(_temporary_numbers), change.status.at, event, kind, key, message, groups, decision.severity)
+    causes = _causing_addresses(change, events, config)
+    return replace(alert, not_sent=decision.not_sent, follows=causes, is_flapping=decision.is_flapping)
+
+
+def _causing_addresses(change: StatusChange, events: Events, config: Config) -> tuple[str, ...]:
+    """The addresses of a pool that failed together with it, or recovered together with it."""
+    is_problem = change.event in BAD
+    changed = [name for name in _members(change, config) if ("address", name) in events]
+    return tuple(name for name in changed if (events["address", name] in BAD) == is_problem)
 
 
 def _members(change: StatusChange, config: Config) -> list[str]:
     """The addresses of a pool; none for an address."""
     kind, key = change.subject
-    return [ref.address for ref in config.pools[key].addresses] if kind == "pool" and key in config.pools else []
+    if kind != "pool" or key not in config.pools:
+        return []
+    return [ref.address for ref in config.pools[key].addresses]
+
+
+def _addresses(change: StatusChange, config: Config) -> list[str]:
+    """The addresses of a pool, or the address itself."""
+    kind, key = change.subject
+    return _members(change, config) if kind == "pool" else [key]
 
 
 def _impact(change: StatusChange, users: Users, events: Events, situation: Situation) -> Impact:
-    config = situation.config
     pools = situation.availability.pools
-    (kind, key) = change.subject
+    kind, _ = change.subject
     is_problem = change.event in BAD
-    was_split = change.before is not None and bool(change.before.lines)
+    differed_by_line = change.before is not None and bool(change.before.lines)
     if is_problem and is_degraded(kind, change.status):
         return Impact()
-    if was_split and not is_problem:
+    if differed_by_line and not is_problem:
         return Impact(unconfirmed_lines=_unconfirmed_lines(change, situation))
 
     def lacks_server(settings: SteeringSettings) -> bool:
-        """After a failure, or before a recovery."""
-        up = [ref.pool for ref in settings.pools if ref.pool in pools and pools[ref.pool].anywhere.available]
+        """Whether no pool is available after this failure, or none was before this recovery."""
+        available = [ref.pool for ref in settings.pools if ref.pool in pools and pools[ref.pool].anywhere.available]
         if is_problem:
-            return not up
-        return bool(up) and all(events.get(("pool", name)) is Event.ADDR_POOL_AVAILABLE for name in up)
+            return not available
+        return bool(available) and all(events.get(("pool", name)) is Event.ADDR_POOL_AVAILABLE for name in available)
 
-    without_server = sum(domains for one, domains in users.settings.items() if one.enabled and lacks_server(one))
-    addresses = (_members(change, config) if kind == "pool" else [key]) if is_problem else []
-    effects = [situation.effects[name] for name in addresses if name in situation.effects]
-    overloads = _overloads(users, situation) if is_problem else ()
-    return Impact(without_server, effects[0] if len(set(effects)) == 1 else None, overloads)
+    without_server = sum(
+        domain_count for settings, domain_count in users.settings.items() if settings.enabled and lacks_server(settings)
+    )
+    if not is_problem:
+        return Impact(without_server, None, ())
+    addresses = _addresses(change, situation.config)
+    effects = {situation.effects[name] for name in addresses if name in situation.effects}
+    common_effect = effects.pop() if len(effects) == 1 else None
+    return Impact(without_server, common_effect, _overloads(users, situation))
 
 
 def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:
@@ -154,15 +175,15 @@ def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:
     pools = {ref.pool for settings in users.settings for ref in settings.pools}
     pools_of_address = situation.config.pools_of_address
     related = (load for load in situation.overloaded if not pools.isdisjoint(pools_of_address.get(load.name, ())))
-    return tuple(load.warning for load in related if load.warning)[:MAX_NAMED]
+    warnings = tuple(load.warning for load in related if load.warning)
+    return warnings[:MAX_NAMED]
 
 
 def _unconfirmed_lines(change: StatusChange, situation: Situation) -> tuple[str, ...]:
     """The lines for which the subject counts as up again only because their locations no longer decide."""
     if change.before is None:
         return ()
-    kind, key = change.subject
-    addresses = _members(change, situation.config) if kind == "pool" else [key]
+    addresses = _addresses(change, situation.config)
     unconfirmed = []
     for code in main_lines(change.before.down_lines):
         lines = lines_in(code)
@@ -173,7 +194,7 @@ def _unconfirmed_lines(change: StatusChange, situation: Situation) -> tuple[str,
     return tuple(unconfirmed)
 
 
-def _wanting(groups: Sequence[str], event: Event, severity: Severity, config: Config) -> tuple[str, ...]:
+def _subscribed_groups(names: Sequence[str], event: Event, severity: Severity, config: Config) -> tuple[str, ...]:
     """The groups that have a channel for such an alert."""
-    known = (config.contact_groups[name] for name in groups if name in config.contact_groups)
-    return tuple(group.name for group in known if any(one.wants(event, severity) for one in group.channels))
+    groups = (config.contact_groups[name] for name in names if name in config.contact_groups)
+    return tuple(group.name for group in groups if any(channel.wants(event, severity) for channel in group.channels))

@@ -1,6 +1,6 @@
-"""Decides which changes of status are sent: not those of planned work, and not each one of a flapping server.
+"""Decides which changes of status are sent as alerts: none for planned work, and only some for a flapping server.
 
-It has no clock: times are arguments, in seconds since the epoch.
+This module has no clock: times are arguments, in seconds since the epoch.
 """
 
 from __future__ import annotations
@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 from trunkline.alerts.text import Alert
 from trunkline.documents.config import Config
@@ -22,7 +23,10 @@ _RECOVERIES = {"address": Event.ADDR_RESUME, "pool": Event.ADDR_POOL_AVAILABLE}
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """`not_sent` says why an alert is only logged. `is_flapping`: those that follow are too, until it is stable."""
+    """How an alert is treated.
+
+    `not_sent` says why it is only logged. With `is_flapping`, later alerts are only logged until the subject is stable.
+    """
 
     severity: Severity
     not_sent: Reason | None = None
@@ -31,76 +35,98 @@ class Decision:
 
 @dataclass(slots=True)
 class _Sent:
-    """What was last sent about a subject. `severity` is the worst since it failed, None after its recovery."""
+    """What was last sent about a subject. `severity` is the worst since its failure, or None after its recovery."""
 
     severity: Severity | None = None
     recovered: float = -math.inf
     is_flapping: bool = False
 
     def note(self, is_problem: bool, severity: Severity, at: float) -> Severity:
-        """Called for an alert that is sent. Returns the worst severity since the failure."""
+        """Records an alert that is sent. Returns the worst severity since the failure."""
         worst = Severity.CRITICAL if Severity.CRITICAL in (severity, self.severity) else severity
-        self.severity, self.recovered = (worst, self.recovered) if is_problem else (None, at)
+        if is_problem:
+            self.severity = worst
+        else:
+            self.severity = None
+            self.recovered = at
         return worst
 
 
+class _Delayed(NamedTuple):
+    """The last change of a subject, and when it is due unless another change follows."""
+
+    due: float
+    change: StatusChange
+
+
 class Gate:
-    """Pass all changes through `ready`, and what it returns to `decide`. Call `ready` also at the time `next_due`,
-    and after changes of documents unless it `is_empty`."""
+    """Delays and suppresses alerts.
+
+    Pass all changes to `ready`, and each change that it returns to `decide`. Also call `ready` at the time `next_due`,
+    and after documents have changed unless the gate `is_empty`.
+    """
 
     def __init__(self) -> None:
         self._sent: dict[SubjectKey, _Sent] = {}
-        self._degraded: dict[SubjectKey, tuple[float, StatusChange]] = {}
-        self._flapping: dict[SubjectKey, tuple[float, StatusChange]] = {}
-        """Both have the last change of a subject, and when it is due unless another one follows."""
+        self._degraded: dict[SubjectKey, _Delayed] = {}
+        self._flapping: dict[SubjectKey, _Delayed] = {}
         self._short_failures: dict[SubjectKey, float] = {}
-        """When the last failure on some lines ended that was too short for an alert."""
+        """When each subject last recovered from a failure on some lines that was too short for an alert."""
 
     @property
     def is_empty(self) -> bool:
-        """Whether it remembers nothing."""
+        """Whether the gate remembers nothing."""
         return not (self._sent or self._degraded)
 
     @property
     def next_due(self) -> float | None:
         """When `ready` has more to return; None if nothing waits."""
-        return min((due for due, _ in (*self._degraded.values(), *self._flapping.values())), default=None)
+        waiting = [*self._degraded.values(), *self._flapping.values()]
+        return min((delayed.due for delayed in waiting), default=None)
 
     def ready(
         self, changes: Iterable[StatusChange], config: Config, availability: Availability, now: float
     ) -> list[StatusChange]:
-        """The changes to make alerts of now.
+        """The changes that become alerts now.
 
-        The monitors of a server do not notice a failure or recovery at the same time. So it counts as degraded only
-        when all have had the time for it. Nor do locations, so the same applies to one that is down for some lines.
+        The monitors of a server do not notice a failure or recovery at the same time, so a server counts as degraded
+        only when all of them have had time to notice. Locations differ too, so a server that is down for only some
+        lines waits just as long.
         """
         self._forget_disabled(config)
-        found = []
+        ready = []
         for change in changes:
-            if waiting := self._degraded.pop(change.subject, None):
-                before = waiting[1].before
-                event = alert_event(change.subject[0], before, change.status)
+            kind, _ = change.subject
+            if delayed := self._degraded.pop(change.subject, None):
+                before = delayed.change.before
+                event = alert_event(kind, before, change.status)
                 if event is None:
-                    found += self._short_failure(waiting[1], change, config.settings.alerts.flapping_seconds)
+                    ready += self._short_failure(delayed.change, change, config.settings.alerts.flapping_seconds)
                     continue
                 change = replace(change, event=event, before=before)
             if change.status.lines:
-                self._degraded[change.subject] = now + _detection_time(change.subject, config), change
+                self._delay(change, now, config)
                 continue
-            degraded = is_degraded(change.subject[0], change.status)
+            degraded = is_degraded(kind, change.status)
             if not (degraded and change.event in BAD):
-                found.append(change)
+                ready.append(change)
             if degraded:
-                later = replace(change, event=Event.ADDR_ALERT, before=replace(change.status, health=Health.OK))
-                self._degraded[change.subject] = now + _detection_time(change.subject, config), later
-        changed = {one.subject for one in found}
-        return [*found, *(one for one in self._due(config, availability, now) if one.subject not in changed)]
+                healthy = replace(change.status, health=Health.OK)
+                self._delay(replace(change, event=Event.ADDR_ALERT, before=healthy), now, config)
+        subjects = {change.subject for change in ready}
+        due = [change for change in self._due(config, availability, now) if change.subject not in subjects]
+        return ready + due
+
+    def _delay(self, change: StatusChange, since: float, config: Config) -> None:
+        """Holds a change back until all monitors have had time to notice it."""
+        due = since + _detection_time(change.subject, config)
+        self._degraded[change.subject] = _Delayed(due, change)
 
     def _short_failure(self, failure: StatusChange, recovery: StatusChange, window: float) -> list[StatusChange]:
         """The changes to report for a failure that ended while its alert waited.
 
-        On some lines it has changed answers. A single one is only in the event log, but the next within `window`
-        seconds shows that the subject is flapping.
+        A failure on some lines has changed answers. A single one is only in the event log, but a second one within
+        `window` seconds shows that the subject is flapping.
         """
         if not failure.status.lines or failure.event not in BAD:
             return []
@@ -112,28 +138,34 @@ class Gate:
         self._short_failures[failure.subject] = now
         if not sent.is_flapping and now - last_recovery >= window:
             return []
-        return [replace(failure, status=replace(failure.status, at=now), recovery=recovery)]
+        status = replace(failure.status, at=now)
+        return [replace(failure, status=status, recovery=recovery)]
 
     def _forget_disabled(self, config: Config) -> None:
-        """Their statuses change without events, so what is known of them would no longer be true."""
-        for known in (self._sent, self._degraded, self._flapping, self._short_failures):
-            for subject in [one for one in known if not getattr(config.documents.get(one), "enabled", False)]:
-                del known[subject]
+        """Forgets disabled and deleted subjects, because their statuses change without events."""
+        for by_subject in (self._sent, self._degraded, self._flapping, self._short_failures):
+            for subject in list(by_subject):
+                document = config.documents.get(subject)
+                if not getattr(document, "enabled", False):
+                    del by_subject[subject]
 
     def _due(self, config: Config, availability: Availability, now: float) -> Iterator[StatusChange]:
-        """One change for each subject; a degraded state is newer than the last change of flapping. A drain may have
-        begun while they waited."""
-        stable, degraded = (
-            {subject: waiting.pop(subject)[1] for subject, (due, _) in [*waiting.items()] if due <= now}
-            for waiting in (self._flapping, self._degraded)
-        )
+        """The delayed changes that are due, one for each subject.
+
+        A degraded state is newer than the last change of flapping, so it wins. A drain may have begun meanwhile.
+        """
+        stable = _take_due(self._flapping, now)
+        degraded = _take_due(self._degraded, now)
         for subject, change in (stable | degraded).items():
             status = replace(change.status, at=now, planned=in_maintenance(*subject, config, availability))
             yield replace(change, status=status, is_stable=subject in stable)
 
     def decide(self, change: StatusChange, severity: Severity, window: float) -> Decision:
-        """A recovery has the severity of its failure, so that it reaches the same channels. A subject flaps if it fails
-        within `window` seconds after a recovery, and until it has not changed for as long."""
+        """Decides whether a change is sent, and with which severity.
+
+        A recovery has the severity of its failure, so that it reaches the same channels. A subject flaps if it fails
+        within `window` seconds after a recovery, and is stable again after `window` seconds without a change.
+        """
         sent = self._sent.setdefault(change.subject, _Sent())
         at = change.status.at
         is_problem = change.event in BAD
@@ -147,54 +179,74 @@ class Gate:
             sent.is_flapping = False
             return Decision(severity, Reason("unsent_in_maintenance"))
         was_flapping = sent.is_flapping
-        is_new = is_problem and sent.severity is None and not _remains_degraded(change, sent.recovered)
-        sent.is_flapping |= (is_new and at - sent.recovered < window) or change.recovery is not None
+        is_new_failure = is_problem and sent.severity is None and not _remains_degraded(change, sent.recovered)
+        is_relapse = is_new_failure and at - sent.recovered < window
+        if is_relapse or change.recovery is not None:
+            sent.is_flapping = True
         if sent.is_flapping:
-            self._flapping[change.subject] = at + window, change.recovery or change
+            self._flapping[change.subject] = _Delayed(at + window, change.recovery or change)
         is_worse = is_problem and is_critical and sent.severity is not Severity.CRITICAL
         if was_flapping and not is_worse:
             return Decision(severity, Reason("unsent_while_flapping"), is_flapping=True)
-        worst = sent.note(is_problem, severity, -math.inf if change.is_planned else at)
-        return Decision(severity, is_flapping=sent.is_flapping) if is_problem else Decision(worst)
+        recovered_at = -math.inf if change.is_planned else at  # the end of planned work does not count for flapping
+        worst = sent.note(is_problem, severity, recovered_at)
+        if is_problem:
+            return Decision(severity, is_flapping=sent.is_flapping)
+        return Decision(worst)
 
     def restore(
         self, alerts: Iterable[Alert], statuses: Mapping[SubjectKey, StatusRecord], since: float, config: Config
     ) -> None:
-        """Continues where an earlier process ended: with its alerts since that time, oldest first, and its last
-        statuses. What this process knows already stays."""
-        of_subject: dict[tuple[str, str], list[Alert]] = {}
+        """Continues where an earlier process ended. What this process already knows is kept.
+
+        `alerts` are those logged after `since`, oldest first. `statuses` are the last ones of the earlier process.
+        """
+        alerts_by_subject: dict[tuple[str, str], list[Alert]] = {}
         for alert in alerts:
-            of_subject.setdefault((alert.kind, alert.key), []).append(alert)
+            alerts_by_subject.setdefault((alert.kind, alert.key), []).append(alert)
         for subject, status in statuses.items():
-            logged = of_subject.get(subject, ())
-            sent = _Sent()
-            may_wait = bool(status.lines) or is_degraded(subject[0], status)
-            if subject in self._sent or subject in self._degraded or not (logged or may_wait):
+            kind, _ = subject
+            logged = alerts_by_subject.get(subject, ())
+            is_known = subject in self._sent or subject in self._degraded
+            may_be_delayed = bool(status.lines) or is_degraded(kind, status)
+            if is_known or not (logged or may_be_delayed):
                 continue
+            sent = _Sent()
             for alert in logged:
                 self._sent[subject] = sent
                 sent.is_flapping = alert.is_flapping
                 if not alert.not_sent:
                     sent.note(alert.event in BAD, alert.severity, alert.at)
-            well = replace(status, health=Health.OK, available=True, lines=())
-            problem = alert_event(subject[0], well, status)
-            last = logged[-1].at if logged else since
+            healthy = replace(status, health=Health.OK, available=True, lines=())
+            problem = alert_event(kind, healthy, status)
+            last_alert_at = logged[-1].at if logged else since
             if sent.is_flapping:
-                change = StatusChange(problem or _RECOVERIES[subject[0]], subject, status)
-                self._flapping[subject] = last + config.settings.alerts.flapping_seconds, change
-            elif problem and may_wait and not sent.severity and last <= status.at:
-                change = StatusChange(problem, subject, status, well)
-                self._degraded[subject] = status.at + _detection_time(subject, config), change
+                change = StatusChange(problem or _RECOVERIES[kind], subject, status)
+                self._flapping[subject] = _Delayed(last_alert_at + config.settings.alerts.flapping_seconds, change)
+            elif problem and may_be_delayed and not sent.severity and last_alert_at <= status.at:
+                self._delay(StatusChange(problem, subject, status, healthy), status.at, config)
 
 
-def _remains_degraded(change: StatusChange, since: float) -> bool:
-    return is_degraded(change.subject[0], change.status) and change.before is not None and change.before.at == since
+def _take_due(waiting: dict[SubjectKey, _Delayed], now: float) -> dict[SubjectKey, StatusChange]:
+    """Removes and returns the changes that are due."""
+    due = {subject: delayed.change for subject, delayed in waiting.items() if delayed.due <= now}
+    for subject in due:
+        del waiting[subject]
+    return due
+
+
+def _remains_degraded(change: StatusChange, recovered_at: float) -> bool:
+    """Whether the subject has been degraded ever since its recovery."""
+    kind, _ = change.subject
+    return is_degraded(kind, change.status) and change.before is not None and change.before.at == recovered_at
 
 
 def _detection_time(subject: SubjectKey, config: Config) -> float:
-    """Seconds in which all monitors of an address, or of those in a pool, notice a failure."""
+    """Seconds in which all monitors of an address, or of the addresses in a pool, notice a failure."""
     kind, key = subject
-    names = [ref.address for ref in config.pools[key].addresses] if kind == "pool" and key in config.pools else [key]
+    is_pool = kind == "pool" and key in config.pools
+    names = [ref.address for ref in config.pools[key].addresses] if is_pool else [key]
     addresses = (config.addresses[name] for name in names if name in config.addresses)
     monitors = (config.monitors[ref.monitor] for address in addresses for ref in address.monitors)
-    return max((detection_time(one.interval, one.timeout, one.evaluation_count) for one in monitors), default=0.0)
+    times = (detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count) for monitor in monitors)
+    return max(times, default=0.0)

@@ -6,6 +6,7 @@ Apprise declares limits, in characters. This module corrects those that are too 
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
@@ -17,7 +18,7 @@ Size = Callable[[str], int]
 
 
 def characters(text: str) -> int:
-    """Characters above U+FFFF count as two, as Telegram and LINE count them. Services that count one accept more."""
+    """Characters above U+FFFF count as two, as in Telegram and LINE. This is on the safe side for other services."""
     return len(text) + sum(letter > "\uffff" for letter in text)
 
 
@@ -35,23 +36,25 @@ _GSM = frozenset(
     "@£$¥èéùìòÇ\nØø\rÅåΔ_ΦΓΛΩΠΨΣΘΞÆæßÉ !\"#¤%&'()*+,-./0123456789:;<=>?"
     "¡ABCDEFGHIJKLMNOPQRSTUVWXYZÄÖÑÜ§¿abcdefghijklmnopqrstuvwxyzäöñüà"
 )
-_GSM_TWICE = frozenset("^{}\\[~]|€")
+_GSM_EXTENSION = frozenset("^{}\\[~]|€")
+"""Characters that take twice the space in an SMS."""
 
 
 def sms_size(text: str) -> int:
     """Size relative to the 160 characters of an SMS. Outside the GSM alphabet it has only 70, so each counts 160/70."""
     if _GSM.issuperset(text):
         return len(text)
-    if all(letter in _GSM or letter in _GSM_TWICE for letter in text):
-        return len(text) + sum(letter in _GSM_TWICE for letter in text)
-    return -(-characters(text) * 160 // 70)
+    if all(letter in _GSM or letter in _GSM_EXTENSION for letter in text):
+        return len(text) + sum(letter in _GSM_EXTENSION for letter in text)
+    return math.ceil(characters(text) * 160 / 70)
 
 
 @dataclass(frozen=True, slots=True)
 class TextLimit:
-    """The limits of a service for title and body. `title` 0: it has no title, so the title begins the body.
+    """The limits of a service for title and body.
 
-    `shared`: title and body share the limit of the body.
+    If `title` is 0, the service has no titles, and the title becomes the first line of the body. With `shared`, title
+    and body share the limit of the body.
     """
 
     title: int
@@ -107,9 +110,10 @@ def limit_of(plugin: NotifyBase) -> TextLimit:
     title = max(0, plugin.title_maxlen or 0)
     body = plugin.body_maxlen
     if not title and body <= ONE_SMS:
-        as_declared = plugin.overflow_mode.value != "upstream"
-        return TextLimit(0, body if as_declared else _JOINED_SMS.get(name, body), sms_size)
+        uses_declared_limit = plugin.overflow_mode.value != "upstream"
+        max_length = body if uses_declared_limit else _JOINED_SMS.get(name, body)
+        return TextLimit(0, max_length, sms_size)
     if plugin.resolve_format("text").value != "text":
         body -= body // 8  # Markdown and HTML need more than the text that they are made of
-    most, size = _LOWER.get(name, (body, characters))
-    return TextLimit(title, min(body, most), size, plugin.overflow_amalgamate_title)
+    max_body, size = _LOWER.get(name, (body, characters))
+    return TextLimit(title, min(body, max_body), size, plugin.overflow_amalgamate_title)

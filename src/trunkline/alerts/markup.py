@@ -1,4 +1,4 @@
-"""Keeps the text of an alert from becoming markup: it quotes users and the responses of monitored servers.
+"""Keeps the text of an alert from becoming markup, because alerts quote users and monitored servers.
 
 Chat services read mentions and links even in plain messages, such as `<at user_id="all">` in Feishu or `@everyone` in
 Discord. Many have no way to escape them, so the characters are replaced with ones that look alike.
@@ -41,14 +41,14 @@ CHATS = frozenset(
         "Zulip",
     }
 )
-"""By Apprise's class name."""
+"""The chat services, by Apprise's class name."""
 
 _LOOK_ALIKES = {"<": "＜", "@": "＠", "](": "]（"}
 """The start of a tag, of a mention, and of the target of a link in Markdown. The length stays the same."""
 
 
 def as_plain_text(service: str, text: str) -> str:
-    """The text in a form that this service only displays."""
+    """The text in a form that this service displays without interpreting it."""
     if service in CHATS:
         for markup, look_alike in _LOOK_ALIKES.items():
             text = text.replace(markup, look_alike)

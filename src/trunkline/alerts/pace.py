@@ -13,7 +13,7 @@ BURST = 4
 """Messages that a quiet channel gets without a pause."""
 
 CRITICAL_BURST = 6
-"""The same for critical alerts. The difference is a reserve that warnings cannot use up."""
+"""Messages that a quiet channel gets without a pause if they are critical. Warnings cannot use up the extra ones."""
 
 
 class Pace:
@@ -23,7 +23,7 @@ class Pace:
         self._full_at: dict[str, float] = {}
 
     def pause(self, channel: str, now: float, *, is_critical: bool) -> float:
-        """Seconds until the channel may get its next message; 0 if it may now."""
+        """Seconds until the channel may get its next message; 0 if it need not wait."""
         burst = CRITICAL_BURST if is_critical else BURST
         until_full = self._full_at.get(channel, now) - now
         return max(0.0, until_full - (burst - 1) * INTERVAL)

@@ -1,5 +1,7 @@
-"""Recognizes messages that a service rejects with HTTP status 200 and an error code in the body. Apprise does not read
-all of them."""
+"""Recognizes messages that a service rejects with HTTP status 200 and an error code in the body.
+
+Apprise overlooks some of these codes.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +11,7 @@ from typing import Any
 
 import requests
 
-_DONE: Mapping[str, Mapping[str, Container[str]]] = {
+_SUCCESS_VALUES: Mapping[str, Mapping[str, Container[str]]] = {
     "Bale": {"ok": {"true"}},
     "ClickSend": {"data.messages.*.status": {"success"}},
     "Clickatell": {"messages.*.accepted": {"true"}},
@@ -32,63 +34,68 @@ _DONE: Mapping[str, Mapping[str, Container[str]]] = {
     "WeComBot": {"errcode": {"0"}},
     "XBMC": {"error.code": ()},
 }
-"""By Apprise's class name: paths of values in the response (* is each entry of a list), and their values for success. A
-path that the response does not have is ignored."""
+"""For each of Apprise's class names: paths in the response, with the values that mean success.
 
-_CODES = ("errcode", "error_code", "code", "StatusCode", "error.code", "error", "errors.*", "retcode", "status")
-"""Where services put the reason, for messages that Apprise itself found rejected."""
+A * in a path stands for each entry of a list. A path that the response does not have is ignored.
+"""
+
+_CODE_PATHS = ("errcode", "error_code", "code", "StatusCode", "error.code", "error", "errors.*", "retcode", "status")
+"""The paths at which services put the reason for a rejection that Apprise has noticed."""
+
+_NOT_ERROR_CODES = ("0", "200", "ok", "success", "none", "false", "true")
 
 _CODE = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.:-]{0,39}")
-"""Only a short code of a response is shown: a sentence might repeat secrets."""
+"""A short code. Nothing else of a response is shown, because a sentence might repeat secrets."""
 
 
 def refusal_of(service: str, responses: Iterable[requests.Response], url: str) -> str | None:
     """Why the service rejected a message that Apprise considers sent; None if it did not."""
-    for answer in _answers(responses):
-        for path, done in _DONE.get(service, {}).items():
-            for value in _values(answer, path.split(".")):
-                if str(value).lower() not in done:
+    for body in _bodies(responses):
+        for path, success_values in _SUCCESS_VALUES.get(service, {}).items():
+            for value in _values(body, path.split(".")):
+                if str(value).lower() not in success_values:
                     return _refused(value, url)
     return None
 
 
 def reason_of(service: str, responses: Iterable[requests.Response], url: str) -> str | None:
-    """Why the service rejected a message that Apprise considers rejected; None if no response says."""
-    seen = list(responses)
-    if refusal := refusal_of(service, seen, url):
+    """Why the service rejected a message that Apprise considers rejected; None if no response has a reason."""
+    received = list(responses)
+    if refusal := refusal_of(service, received, url):
         return refusal
-    for answer in _answers(seen):
-        for path in _CODES:
-            for value in _values(answer, path.split(".")):
-                if str(value).lower() not in ("0", "200", "ok", "success", "none", "false", "true"):
+    for body in _bodies(received):
+        for path in _CODE_PATHS:
+            for value in _values(body, path.split(".")):
+                if str(value).lower() not in _NOT_ERROR_CODES:
                     return _refused(value, url)
     return None
 
 
 def _refused(code: Any, url: str) -> str:
-    written = str(code)
-    shown = isinstance(code, int | str) and not isinstance(code, bool)
-    secret = len(written) > 7 and written in url
-    if shown and not secret and _CODE.fullmatch(written):
-        return f"the service rejected it with code {written}"
+    text = str(code)
+    is_number_or_text = isinstance(code, int | str) and not isinstance(code, bool)
+    may_be_secret = len(text) > 7 and text in url
+    if is_number_or_text and not may_be_secret and _CODE.fullmatch(text):
+        return f"the service rejected it with code {text}"
     return "the service rejected it"
 
 
-def _answers(responses: Iterable[requests.Response]) -> Iterator[Any]:
-    """The parsed bodies: JSON, or a single word, which is the name of an error, as from Slack's webhooks."""
+def _bodies(responses: Iterable[requests.Response]) -> Iterator[Any]:
+    """The parsed bodies: JSON, or a single word that names an error, as Slack's webhooks return it."""
     for response in responses:
         try:
             yield response.json()
         except ValueError:
-            yield {"error": response.text.strip()} if _CODE.fullmatch(response.text.strip()) else None
+            word = response.text.strip()
+            yield {"error": word} if _CODE.fullmatch(word) else None
 
 
-def _values(answer: Any, path: list[str]) -> Iterator[Any]:
+def _values(body: Any, path: list[str]) -> Iterator[Any]:
     """All values at that path."""
     if not path:
-        yield answer
-    elif path[0] == "*" and isinstance(answer, list):
-        for entry in answer:
+        yield body
+    elif path[0] == "*" and isinstance(body, list):
+        for entry in body:
             yield from _values(entry, path[1:])
-    elif isinstance(answer, Mapping) and path[0] in answer:
-        yield from _values(answer[path[0]], path[1:])
+    elif isinstance(body, Mapping) and path[0] in body:
+        yield from _values(body[path[0]], path[1:])

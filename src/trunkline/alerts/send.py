@@ -1,7 +1,7 @@
 """Sends one message through one Apprise URL, in the calling thread. Only this module imports Apprise.
 
 Apprise returns whether a message was sent, and logs the reason if not. That log may contain secrets of the URL, so it
-is discarded; the reason is worked out here from the exceptions and HTTP responses that occur on the way.
+is discarded. This module derives the reason from the exceptions and HTTP responses that occur while Apprise sends.
 """
 
 from __future__ import annotations
@@ -41,15 +41,14 @@ _ASSET = AppriseAsset(
     service_timeout=0,  # otherwise it uses a thread pool, which the process waits for at its exit
 )
 
-_EVENTS = ("socket.connect", "socket.sendto")
+_AUDIT_EVENTS = ("socket.connect", "socket.sendto")
 _DESTINATIONS: ContextVar[Destinations | None] = ContextVar("destinations", default=None)
 
 
-def error_of(url: str, write: Write, good: bool | None) -> str | None:
-    """Sends what `write` returns for this service; returns None, or why it was not accepted, without any part of the
-    URL.
+def error_of(url: str, write: Write, is_good_news: bool | None) -> str | None:
+    """Sends what `write` returns for this service. Returns None, or the error, which has no part of the URL.
 
-    `good` is whether it is good news, for channels that show that; None is neither.
+    Some channels show whether a message `is_good_news`; None is neither good nor bad.
     """
     plugin = plugin_of(url)
     if plugin is None:
@@ -62,12 +61,14 @@ def error_of(url: str, write: Write, good: bool | None) -> str | None:
     captured: list[Any] = []
     _CAPTURED.set(captured)
     try:
-        done = channel.notify(message.body, message.title, _TYPES[good], body_format=NotifyFormat.TEXT)
+        is_sent = channel.notify(
+            message.body, message.title, _NOTIFY_TYPES[is_good_news], body_format=NotifyFormat.TEXT
+        )
     except Exception as error:
-        done = None
+        is_sent = None
         captured.append(error)
-    responses = [one for one in captured if isinstance(one, requests.Response)]
-    if done:
+    responses = [item for item in captured if isinstance(item, requests.Response)]
+    if is_sent:
         return refusal_of(service, responses, url)
     return _cause(captured) or reason_of(service, responses, url) or "it was not accepted"
 
@@ -92,14 +93,14 @@ def known_schemes() -> list[str]:
     return sorted(NotificationManager().schemas())  # type: ignore[no-untyped-call]
 
 
-_TYPES = {True: NotifyType.SUCCESS, False: NotifyType.WARNING, None: NotifyType.INFO}
+_NOTIFY_TYPES = {True: NotifyType.SUCCESS, False: NotifyType.WARNING, None: NotifyType.INFO}
 
 _CAPTURED: ContextVar[list[Any] | None] = ContextVar("captured", default=None)
 """Exceptions and HTTP responses that occurred while a message was sent."""
 
 
 class DestinationDenied(OSError):
-    """This process may not connect there."""
+    """This process may not connect to that address."""
 
 
 class _LogCapture(logging.Handler):
@@ -109,10 +110,10 @@ class _LogCapture(logging.Handler):
         _capture(sys.exc_info()[1])
 
 
-def _capture(one: object) -> None:
+def _capture(error_or_response: object) -> None:
     captured = _CAPTURED.get()
-    if captured is not None and one is not None:
-        captured.append(one)
+    if captured is not None and error_or_response is not None:
+        captured.append(error_or_response)
 
 
 def _send_and_capture(
@@ -131,20 +132,22 @@ requests.Session.send = _send_and_capture  # type: ignore[method-assign, assignm
 
 
 def _cause(captured: list[Any]) -> str | None:
-    """Why it failed: the first cause that has a text in `_TEXTS`."""
-    for one in captured:
-        if isinstance(one, requests.Response) and not one.ok:
-            return f"it answered {one.status_code}"
-        for error in _causes(one) if isinstance(one, BaseException) else ():
+    """Why sending failed: the first HTTP or SMTP error, or the first exception that `_ERROR_TEXTS` describes."""
+    for item in captured:
+        if isinstance(item, requests.Response) and not item.ok:
+            return f"it answered {item.status_code}"
+        if not isinstance(item, BaseException):
+            continue
+        for error in _causes(item):
             if isinstance(error, smtplib.SMTPResponseException):
                 return f"the mail server answered {error.smtp_code}"
-            for kind, text in _TEXTS:
-                if isinstance(error, kind):
+            for error_class, text in _ERROR_TEXTS:
+                if isinstance(error, error_class):
                     return text
     return None
 
 
-_TEXTS: tuple[tuple[type[BaseException], str], ...] = (
+_ERROR_TEXTS: tuple[tuple[type[BaseException], str], ...] = (
     (DestinationDenied, "the start options of this node deny connections to its address"),
     (ssl.SSLError, "the TLS certificate is not trusted"),
     (socket.gaierror, "its name cannot be resolved"),
@@ -156,7 +159,7 @@ _TEXTS: tuple[tuple[type[BaseException], str], ...] = (
     (ConnectionError, "the connection was closed"),
     (OSError, "no connection"),
 )
-"""More specific classes first."""
+"""The message for each class of errors, more specific classes first."""
 
 
 def _causes(error: BaseException) -> Iterator[BaseException]:
@@ -182,8 +185,11 @@ def guarding(destinations: Destinations) -> Iterator[None]:
         _DESTINATIONS.reset(token)
 
 
-def _check(event: str, arguments: tuple[Any, ...]) -> None:
-    if event not in _EVENTS or (destinations := _DESTINATIONS.get()) is None:
+def _check_destination(event: str, arguments: tuple[Any, ...]) -> None:
+    if event not in _AUDIT_EVENTS:
+        return
+    destinations = _DESTINATIONS.get()
+    if destinations is None:
         return
     connection, target = arguments
     if isinstance(target, tuple):
@@ -201,4 +207,4 @@ def _addresses(connection: socket.socket, host: str) -> Iterator[str]:
         yield str(address[0])
 
 
-sys.addaudithook(_check)
+sys.addaudithook(_check_destination)
