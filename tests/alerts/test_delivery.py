@@ -9,11 +9,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.alerts.sent_alerts import Clock, Results, alert, group, running
-from trunkline.alerts.attempt import Write
 from trunkline.alerts.delivery import MAX_WAITING, RETRY_DELAYS, Delivery
 from trunkline.alerts.limits import TextLimit
 from trunkline.alerts.pace import BURST, INTERVAL, Pace
-from trunkline.alerts.text import Alert
+from trunkline.alerts.text import Alert, Write
 from trunkline.documents.contact_group import Channel, ContactGroup, Event, Severity
 from trunkline.health.events import Message
 from trunkline.results.logs import DeliveryResult

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from trunkline.alerts.channels import missing_url, title_of, url_of
 from trunkline.alerts.limits import TextLimit
-from trunkline.alerts.text import cut, fitted
+from trunkline.alerts.text import Write, cut, fitted
 from trunkline.documents.contact_group import Channel, ContactGroup
 from trunkline.health.events import Message
 from trunkline.results.logs import DeliveryResult
@@ -17,9 +17,6 @@ from trunkline.runtime.threads import in_daemon_thread
 
 TIMEOUT = 20.0
 """Seconds for one attempt. A Lark message alone takes six, because Apprise respects its rate limit."""
-
-Write = Callable[[TextLimit], Message]
-"""Writes the message for a service with that text limit."""
 
 Send = Callable[[str, Write, bool | None], str | None]
 """Takes the URL, the message and whether it is good news. Blocks, and returns the error as text, or None."""

@@ -24,11 +24,11 @@ from apprise import Apprise, AppriseAsset, NotifyBase, NotifyFormat, NotifyType
 from apprise.logger import logger
 from apprise.manager_plugins import NotificationManager
 
-from trunkline.alerts.attempt import Write
-from trunkline.alerts.channels import misread_credentials
+from trunkline.alerts.credentials import misread_credentials
 from trunkline.alerts.limits import TextLimit, limit_of
 from trunkline.alerts.markup import as_plain_text
 from trunkline.alerts.refusals import reason_of, refusal_of
+from trunkline.alerts.text import Write
 from trunkline.health.events import Message
 from trunkline.runtime.destinations import Destinations
 

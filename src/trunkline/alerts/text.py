@@ -95,7 +95,11 @@ _NODE_EVENTS = frozenset({Event.NODE_PROBLEM, Event.NODE_RECOVERED})
 
 PREFIX_LENGTH = len("trunkline: ")
 
+Write = Callable[[TextLimit], Message]
+"""Writes the message for a service with that text limit."""
+
 Fits = Callable[[str], bool]
+"""Whether a text is within the limit."""
 
 
 def message_of_all(alerts: Sequence[Alert], limit: TextLimit) -> Message:

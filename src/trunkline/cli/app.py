@@ -8,8 +8,11 @@ from typing import Annotated
 import typer
 
 from trunkline import __version__
-from trunkline.cli.command_list import ABOUT, CONTEXT_SETTINGS, Entry, Groups, list_of
+from trunkline.cli.command_list import Entry, Groups, list_of
 from trunkline.cli.errors import EXIT_CODES
+from trunkline.cli.usage import CONTEXT_SETTINGS
+
+ABOUT = "Authoritative DNS: each user gets a healthy address on their carrier's network."
 
 COMMANDS: Groups = {
     "Inspect": {

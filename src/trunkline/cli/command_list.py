@@ -1,10 +1,7 @@
-"""The root of the command line: imports a command only when it is used, and lists all of them on one screen. Usage
-errors have none of the jargon of Typer and Pydantic.
-"""
+"""The root of the command line: imports a command only when it is used, and lists all of them on one screen."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from importlib import import_module
@@ -14,6 +11,8 @@ from typing import Any
 
 import typer
 from typer.core import TyperCommand, TyperGroup
+
+from trunkline.cli.usage import PlainCommand, group_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,42 +107,3 @@ def _import_command(name: str, source: str, *, hidden: bool) -> Any:
     else:
         app.command(name, cls=PlainCommand, hidden=hidden)(found)
     return typer.main.get_command(app)
-
-
-ABOUT = "Authoritative DNS: each user gets a healthy address on their carrier's network."
-
-CONTEXT_SETTINGS = {"help_option_names": ["-h", "--help"]}
-
-_PLAIN_MESSAGES = (
-    (r"^Value error, ", ""),
-    (r"^Input should be a valid integer\b.*", "should be a whole number"),
-    (r"^Input should be a valid number\b.*", "should be a number"),
-    (r"^Input should be greater than or equal to (\S+)$", r"should be \1 or more"),
-    (r"^Input should be less than or equal to (\S+)$", r"should be \1 or less"),
-    (r"^Input ", ""),
-)
-"""Terms that only programmers know, and what replaces them."""
-
-
-class PlainCommand(TyperCommand):
-    """A command whose usage errors read like errors in documents."""
-
-    def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
-        """The remaining arguments; raises BadParameter."""
-        try:
-            return super().parse_args(ctx, args)
-        except typer.BadParameter as error:
-            for pattern, replacement in _PLAIN_MESSAGES:
-                error.message = re.sub(pattern, replacement, error.message or "")
-            raise
-
-
-def group_of(about: str) -> typer.Typer:
-    """A group of commands, still empty."""
-    return typer.Typer(
-        help=about,
-        no_args_is_help=True,
-        add_completion=False,
-        pretty_exceptions_enable=False,
-        context_settings=CONTEXT_SETTINGS,
-    )

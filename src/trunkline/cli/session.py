@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from trunkline.cli import node_address
-from trunkline.cli.command_list import PlainCommand, group_of
 from trunkline.cli.errors import escape, escape_quoted, exit_codes, print_error
+from trunkline.cli.usage import PlainCommand, group_of
 from trunkline.errors import NotFound, Unauthorized
 from trunkline.runtime.destinations import plain_http_warning
 
