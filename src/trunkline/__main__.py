@@ -43,23 +43,26 @@ def main() -> None:
     collect_rarely()
     sys.modules.setdefault("httpx._main", None)  # type: ignore[arg-type]  # its optional command line is slow to import
     try:
+        app = command_line()
         if is_asked_by_zsh():
-            print(zsh_code(command_line()))
+            print(zsh_code(app))
         else:
-            command_line()()
+            app()
     except Exception as error:
         if os.environ.get(TRACEBACK):
             raise
         from trunkline.cli.errors import print_error  # slow to import
 
-        first = _first(error)
-        print_error(f"unexpected {type(first).__name__}: {first} (internal error; {TRACEBACK}=1 shows the traceback)")
+        cause = _first_error(error)
+        print_error(f"unexpected {type(cause).__name__}: {cause} (internal error; {TRACEBACK}=1 shows the traceback)")
         sys.exit(1)
 
 
-def _first(error: Exception) -> Exception:
-    """The first error of an exception group, whose own message says nothing."""
-    return _first(error.exceptions[0]) if isinstance(error, ExceptionGroup) else error
+def _first_error(error: Exception) -> Exception:
+    """The error itself, or the first one in an exception group, because the message of a group says nothing."""
+    while isinstance(error, ExceptionGroup):
+        error = error.exceptions[0]
+    return error
 
 
 def command_line() -> typer.Typer:

@@ -41,17 +41,19 @@ DEFAULT_CONSOLE = "127.0.0.1:8301"
 
 @contextmanager
 def _logged_errors(log_format: str) -> Iterator[None]:
-    """As `exit_codes`. If a program reads the log, the error that ends the process is a line of the log too."""
+    """Like `exit_codes`, but if a program reads the log, the error that ends the process is logged instead."""
     with exit_codes():
         try:
             yield
         except Exception as error:
             from trunkline.runtime.logs import is_journal  # slow to import
 
-            if isinstance(error, typer.BadParameter) or (log_format == LogFormat.TEXT and not is_journal()):
+            is_read_by_program = log_format != LogFormat.TEXT or is_journal()
+            if isinstance(error, typer.BadParameter) or not is_read_by_program:
                 raise
             _log(log_format).error(str(error), exc_info=not isinstance(error, TrunklineError))
-            raise typer.Exit(exit_code_of(error) if isinstance(error, TrunklineError) else 1) from None
+            exit_code = exit_code_of(error) if isinstance(error, TrunklineError) else 1
+            raise typer.Exit(exit_code) from None
 
 
 def _log(log_format: str) -> Any:
@@ -80,7 +82,7 @@ serve.__signature__ = inspect.signature(Settings, eval_str=True)  # type: ignore
 
 def agent(
     context: typer.Context,
-    place: Annotated[
+    location: Annotated[
         str, typer.Option("--place", help="The name of its location, one of `places` in the configuration.")
     ],
     checks_at_once: ChecksAtOnce = 512,
@@ -107,15 +109,17 @@ def agent(
 
     For example: trunkline agent --place beijing-telecom --url https://gtm.example.com
     """
-    prober = read_references(reference), read_destinations(allow_destination, deny_destination)
+    prober_options = read_references(reference), read_destinations(allow_destination, deny_destination)
     token = given_token(context, token, token_file)
-    others = read_other_nodes(other_node or [], token)
+    other_urls = read_other_nodes(other_node or [], token)
     from trunkline.agents.agent import run_agent  # slow to import
 
     with _logged_errors(log_format):
         node, secret = wait_for_node(context, url, token, state, lambda text: _log(log_format).warning(text))
-        urls = (node.url, *others)
-        run_agent(place, urls, secret, prober, checks_at_once, log_format=log_format.value, insecure=insecure)
+        urls = (node.url, *other_urls)
+        run_agent(
+            location, urls, secret, prober_options, checks_at_once, log_format=log_format.value, insecure=insecure
+        )
 
 
 def console(
@@ -139,7 +143,7 @@ def console(
 
     For example: trunkline console --listen 127.0.0.1:8301 --url http://127.0.0.1:8300
     """
-    place = read_listen(listen)
+    address = read_listen(listen)
     tls = read_tls(tls_cert, tls_key, tls_client_ca)
     with _logged_errors(log_format):
         require_console()
@@ -147,7 +151,7 @@ def console(
 
         node = find_node(context, url, state)
         folder = state / "console"
-        run_console(Settings(place, node.url, folder, log_format.value, child=child, tls=tls, insecure=insecure))
+        run_console(Settings(address, node.url, folder, log_format.value, child=child, tls=tls, insecure=insecure))
 
 
 def demo(
@@ -226,7 +230,7 @@ def move_store(
 
     with exit_codes():
         copy = move(state / "store.sqlite", EtcdUrl.parse(url), dry_run=dry_run)
-        done = "would be moved" if dry_run else f"are moved: start the node with --store {url}"
-        kinds = Counter(one.kind.replace("_", " ") for one in copy.contents.documents)
+        outcome = "would be moved" if dry_run else f"are moved: start the node with --store {url}"
+        kinds = Counter(document.kind.replace("_", " ") for document in copy.contents.documents)
         counted = ", ".join(count(number, kind) for kind, number in sorted(kinds.items()))
-        print(f"revision {copy.contents.revision}: {counted} {done}")
+        print(f"revision {copy.contents.revision}: {counted} {outcome}")

@@ -13,11 +13,11 @@ from trunkline.cli.files import read_paths
 def test_progress_is_shown_on_terminals_only(tmp_path, monkeypatch, capsys, is_terminal):
     for name in ("a", "b"):
         (tmp_path / f"{name}.yaml").write_text(f"addresses: [{{name: {name}, endpoint: 192.0.2.1}}]")
-    monkeypatch.setattr(progress, "LARGE", 1)
+    monkeypatch.setattr(progress, "SLOW_TEXT_LENGTH", 1)
     monkeypatch.setattr(Console, "is_terminal", is_terminal)
     monkeypatch.setattr(sys.stdout, "isatty", lambda: is_terminal)
     assert [one.document.name for one in read_paths([tmp_path])] == ["a", "b"]
-    with progress.waiting_for_node(progress.MANY):
+    with progress.waiting_for_node(progress.SLOW_DOCUMENT_COUNT):
         pass
     shown = capsys.readouterr()
     assert shown.out == ""

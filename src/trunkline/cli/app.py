@@ -62,7 +62,7 @@ COMMANDS: Groups = {
 """Each command with a few words that fit on one line."""
 
 SYNONYMS: Mapping[str, str] = {"get": "show", "list": "show", "ls": "show"}
-"""What users of other tools type. These are not listed."""
+"""Names that users of other tools type. `--help` does not list them."""
 
 DETAILS = """\
 ╭─ Options ────────────────────────────────────────────────────────────────────╮
@@ -78,11 +78,11 @@ Exit codes:
 
 def create_cli(local: Groups | None = None) -> typer.Typer:
     """All commands that use the API of a node, and `local` ones that do not."""
-    groups = {title: {**commands, **(local or {}).get(title, {})} for title, commands in COMMANDS.items()}
-    app = typer.Typer(
-        cls=list_of(groups, SYNONYMS, ABOUT, DETAILS), pretty_exceptions_enable=False, context_settings=CONTEXT_SETTINGS
-    )
-    app.callback()(about)
+    local = local or {}
+    groups = {title: {**commands, **local.get(title, {})} for title, commands in COMMANDS.items()}
+    root_class = list_of(groups, SYNONYMS, ABOUT, DETAILS)
+    app = typer.Typer(cls=root_class, pretty_exceptions_enable=False, context_settings=CONTEXT_SETTINGS)
+    app.callback()(root_options)
     return app
 
 
@@ -92,7 +92,7 @@ def _show_version(wanted: bool) -> None:
         raise typer.Exit
 
 
-def about(
+def root_options(
     version: Annotated[
         bool, typer.Option("--version", help="Show the version.", is_eager=True, callback=_show_version)
     ] = False,

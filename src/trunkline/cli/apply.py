@@ -10,6 +10,7 @@ from typing import Annotated
 import typer
 
 from trunkline.cli.changes import ListAll, print_change, render_applied, render_plan
+from trunkline.cli.errors import HAS_CHANGES
 from trunkline.cli.files import located, read_paths, reading_warnings
 from trunkline.cli.options import AllNodes, IfRevision, Origin, Paths, Reason
 from trunkline.cli.progress import waiting_for_node
@@ -48,7 +49,8 @@ def apply(
         documents = documents_to_apply(session.client, parsed)
         result = session.client.apply(documents, why=reason, prune=prune, expected=if_revision)
     result = session.client.replace(result, warnings=(*reading_warnings(parsed), *result.warnings))
-    print_change(session, result, wait, partial(render_applied, locate=partial(located, parsed=parsed)))
+    locate = partial(located, parsed=parsed)
+    print_change(session, result, wait, partial(render_applied, locate=locate))
 
 
 @gc_paused()
@@ -67,16 +69,18 @@ def plan(
     session.refuse_without_token()
     parsed = read_paths(paths, origin)
     with problems_located(parsed), waiting_for_node(len(parsed)):
-        found = session.client.plan(documents_to_apply(session.client, parsed), prune=prune)
-    found = session.client.replace(found, warnings=(*reading_warnings(parsed), *found.warnings))
-    session.print(found, render_plan(found, partial(located, parsed=parsed), list_all=list_all))
-    if detailed and (found.documents or found.answers):
-        raise typer.Exit(10)
+        documents = documents_to_apply(session.client, parsed)
+        result = session.client.plan(documents, prune=prune)
+    result = session.client.replace(result, warnings=(*reading_warnings(parsed), *result.warnings))
+    locate = partial(located, parsed=parsed)
+    session.print(result, render_plan(result, locate, list_all=list_all))
+    if detailed and (result.documents or result.answers):
+        raise typer.Exit(HAS_CHANGES)
 
 
 @contextmanager
 def problems_located(parsed: tuple[ParsedDocument, ...]) -> Iterator[None]:
-    """Adds file and line to the errors that the node returns inside."""
+    """Adds file and line to the problems that the node reports within this block."""
     try:
         yield
     except DocumentError as error:

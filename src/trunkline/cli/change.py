@@ -1,4 +1,4 @@
-"""Commands that change documents on the node: enable, disable, override, delete, rename, rollback."""
+"""Commands that change documents on the node: enable, disable, override, delete, rename, rollback, undo."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from trunkline.cli.changes import effect_of, print_change, print_plan
 from trunkline.cli.drain import Addresses, Duration, OverrideReason, Pools, chosen_addresses, put_overrides
 from trunkline.cli.kinds import (
     CAN_BE_DISABLED,
+    enable_arguments,
     find_by_name,
     full_key,
     kinds_only,
     name_after_kind,
     read_kind,
-    switched,
 )
 from trunkline.cli.node_client import NodeClient
 from trunkline.cli.options import AllNodes, DryRun, IfRevision, Reason
@@ -33,7 +33,7 @@ KindAndName = Annotated[
     typer.Argument(
         metavar="[KIND] NAME",
         help="An access domain, pool or address. The kind is needed only if several of them have this name.",
-        autocompletion=switched,
+        autocompletion=enable_arguments,
     ),
 ]
 Kind = Annotated[
@@ -96,14 +96,16 @@ def override(
 def _clear(client: NodeClient, names: Sequence[str], reason: str) -> ApplyResult:
     """Deletes the overrides of these addresses. Raises NotFound if none of them has one."""
     results: list[ApplyResult] = []
-    for index, name in enumerate(names, 1):
+    for number, name in enumerate(names, 1):
         try:
             results.append(client.delete(Override.kind, name, why=reason))
         except NotFound:
-            if index == len(names) and not results:
+            is_last = number == len(names)
+            if is_last and not results:
                 raise
-    documents = tuple(document for one in results for document in one.documents)
-    return client.replace(results[-1], documents=documents, published=all(one.published for one in results))
+    documents = tuple(document for result in results for document in result.documents)
+    published = all(result.published for result in results)
+    return client.replace(results[-1], documents=documents, published=published)
 
 
 def delete(
@@ -128,9 +130,11 @@ def _set_enabled(session: Session, document: list[str], enabled: bool, reason: s
 
     def render(result: ApplyResult) -> Output:
         state = state_text("enabled" if enabled else "disabled")
-        already, effect = ("", f": {effect_of(result)}") if result.documents else (" already", "")
         title = document_title(kind, key)
-        yield Text.assemble(f"{title} is{already} ", state, f"; revision {result.revision}{effect}")
+        if result.documents:
+            yield Text.assemble(f"{title} is ", state, f"; revision {result.revision}: {effect_of(result)}")
+        else:
+            yield Text.assemble(f"{title} is already ", state, f"; revision {result.revision}")
 
     print_change(session, result, wait, render)
 

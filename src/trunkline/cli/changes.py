@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Annotated
 
@@ -22,7 +23,7 @@ from trunkline.results.nodes import Member, RolloutState
 SIGNS = {"created": "+", "changed": "~", "deleted": "-"}
 
 MAX_FIELDS = 20
-"""Fields that are printed of one changed document at most. `--json` has all of them."""
+"""The most fields that are printed for one changed document. `--json` has all of them."""
 
 NODES_TIMEOUT = 30.0
 """Seconds to wait for all nodes."""
@@ -40,10 +41,11 @@ def print_change(
 ) -> None:
     """Prints what a write did, and waits for all nodes if the user wants that."""
     if wait:
-        is_override = {one.kind for one in result.documents} == {"override"}
-        answer = _wait_for_nodes(session, result.revision, is_override=is_override)
-        result = session.client.replace(result, published=result.published or answer)
-    session.print(result, (render or render_applied)(result))
+        is_override = {change.kind for change in result.documents} == {"override"}
+        all_use_it = _wait_for_nodes(session, result.revision, is_override=is_override)
+        result = session.client.replace(result, published=result.published or all_use_it)
+    render = render or render_applied
+    session.print(result, render(result))
 
 
 def render_applied(result: ApplyResult, locate: Locate = list) -> Output:
@@ -87,16 +89,20 @@ def render_plan(plan: Plan, locate: Locate = list, *, list_all: bool = False) ->
 
 
 def changed_answers(answers: Sequence[AnswerChange], *, list_all: bool) -> Output:
-    """The answers that a plan or a simulation changes: one row for all access domains that change in the same way, or
-    one for each."""
+    """The answers that a plan or a simulation changes.
+
+    Access domains that change in the same way share a row. With `list_all`, each has its own.
+    """
     if not answers:
         return
     groups = groups_of(answers, list_all=list_all)
+    shown_groups = groups if list_all else groups[:MAX_ROWS]
     rows = table("access domain", "line", "now", "then", "reason")
-    for group in groups if list_all else groups[:MAX_ROWS]:
-        texts = (answer_text(group.row, after=after) for after in (False, True))
-        answers_then = (Text(text) if text else Text("no record", "dim") for text in texts)
-        rows.add_row(first_names(group.access_domains), group.row.line, *answers_then, group.row.because)
+    for group in shown_groups:
+        change = group.row
+        before = _answer_cell(answer_text(change, after=False))
+        after = _answer_cell(answer_text(change, after=True))
+        rows.add_row(first_names(group.access_domains), change.line, before, after, change.because)
     yield ""
     yield rows
     if not list_all:
@@ -105,10 +111,14 @@ def changed_answers(answers: Sequence[AnswerChange], *, list_all: bool) -> Outpu
             yield Text("  --all lists every access domain", "dim")
 
 
+def _answer_cell(answer: str) -> Text:
+    return Text(answer) if answer else Text("no record", "dim")
+
+
 def groups_of(answers: Iterable[R], *, list_all: bool) -> Sequence[AnswerGroup[R]]:
-    """The groups of these answers; with `list_all` one for each answer."""
+    """The groups of these answers. With `list_all`, each answer is a group of its own."""
     if list_all:
-        return [group for one in answers for group in group_answers([one]).groups]
+        return [group for answer in answers for group in group_answers([answer]).groups]
     return group_answers(answers).groups
 
 
@@ -117,7 +127,8 @@ def _document_changes(changes: Iterable[DocumentChange]) -> Iterator[Text]:
     changed = [change for change in changes if change.what in SIGNS]
     for change in changed[:MAX_ROWS]:
         title = f"{SIGNS[change.what]} {document_title(change.kind, change.key)}"
-        yield Text.assemble((title, STYLES[change.what]), f": {change.timing}" if change.timing else "")
+        timing = f": {change.timing}" if change.timing else ""
+        yield Text.assemble((title, STYLES[change.what]), timing)
         fields = difference_lines(change.differences, change.fields)
         yield from (Text(f"    {line}") for line in fields[:MAX_FIELDS])
         yield from (Text(f"  {line}", "dim") for line in more(len(fields) - MAX_FIELDS))
@@ -125,9 +136,10 @@ def _document_changes(changes: Iterable[DocumentChange]) -> Iterator[Text]:
 
 
 def _summary(changes: Sequence[DocumentChange]) -> str:
-    """2 created, 1 changed."""
-    counts = {what: sum(change.what == what for change in changes) for what in SIGNS}
-    return ", ".join(f"{number:,} {what}" for what, number in counts.items() if number) or "no changes"
+    """The numbers of changes, such as "2 created, 1 changed"."""
+    counts: Counter[str] = Counter(change.what for change in changes)
+    parts = [f"{counts[action]:,} {action}" for action in SIGNS if counts[action]]
+    return ", ".join(parts) or "no changes"
 
 
 def _warnings(warnings: Sequence[Problem], locate: Locate) -> Iterator[Text]:
@@ -137,18 +149,25 @@ def _warnings(warnings: Sequence[Problem], locate: Locate) -> Iterator[Text]:
 
 
 def _wait_for_nodes(session: Session, revision: int, *, is_override: bool) -> bool:
-    """Waits until all reachable nodes answer from that revision, and names those that do not. Overrides never wait for
-    other nodes."""
+    """Waits until all reachable nodes answer from that revision, and names the nodes that do not.
+
+    Returns whether all of them do. An override takes effect on a node as soon as the node has received it.
+    """
+
+    def is_behind(node: Member) -> bool:
+        in_effect = node.followed if is_override else node.published
+        return node.reachable and in_effect < revision
+
     while True:
         nodes = session.client.nodes(revision, NODES_TIMEOUT)
-        behind = [one for one in nodes if one.reachable and (one.followed if is_override else one.published) < revision]
-        if not any(one.rollout is RolloutState.WAITING for one in behind):
+        behind = [node for node in nodes if is_behind(node)]
+        if not any(node.rollout is RolloutState.WAITING for node in behind):
             break
-    for one in nodes:
-        if not one.reachable:
-            print_error(f"node {one.name} cannot be reached: it gets the change when it is back")
-    for one in behind:
-        print_error(f"node {one.name} still uses revision {one.published}")
+    for node in nodes:
+        if not node.reachable:
+            print_error(f"node {node.name} cannot be reached: it gets the change when it is back")
+    for node in behind:
+        print_error(f"node {node.name} still uses revision {node.published}")
     for reason in reasons_of(behind):
         print_error(reason)
     return not behind
@@ -156,8 +175,8 @@ def _wait_for_nodes(session: Session, revision: int, *, is_override: bool) -> bo
 
 def reasons_of(nodes: Iterable[Member]) -> list[str]:
     """Why nodes do not answer from the newest documents, each reason once."""
-    found: dict[str, list[str]] = {}
-    for one in nodes:
-        if one.because:
-            found.setdefault(one.because, []).append(one.name)
-    return [f"{', '.join(names)}: {because}" for because, names in found.items()]
+    names_by_reason: dict[str, list[str]] = {}
+    for node in nodes:
+        if node.because:
+            names_by_reason.setdefault(node.because, []).append(node.name)
+    return [f"{', '.join(names)}: {reason}" for reason, names in names_by_reason.items()]

@@ -33,25 +33,38 @@ def check_paths(
 ) -> None:
     """Prints the number of documents, and warnings; raises DocumentError with file and line of each problem.
 
-    `check_channels` finds invalid URLs, if alerts are installed here.
+    `check_channels` finds invalid URLs, if alerts are installed on this machine.
     """
     parsed = read_paths(paths, origin)
     config = Config.of(documents_of(parsed))
     documents = config.documents.values()
-    elsewhere = {f"{one.kind} {one.key}" for one in config.zones.values() if has_only_settings(one)}
-    found = check(config, known_lines)
-    without = [one for one in found if one.place in elsewhere and one.reason.code == "no_ns_records"]
-    problems = (
-        texts_too_long(documents, {}) or refused_names(documents, {}) or [one for one in found if one not in without]
-    )
-    if problems := problems or [one for group in config.contact_groups.values() for one in check_channels(group)]:
+    problems, without_records = _split_off_zones_without_records(config, check(config, known_lines))
+    problems = texts_too_long(documents, {}) or refused_names(documents, {}) or problems
+    if not problems:
+        problems = [problem for group in config.contact_groups.values() for problem in check_channels(group)]
+    if problems:
         raise DocumentError(located(problems, parsed))
-    others = [Problem(one.place, one.field, Reason("records_elsewhere")) for one in without]
-    warnings = [*reading_warnings(parsed), *located([*others, *warn(config), *warn_of_lines(config)], parsed)]
+    config_warnings = [*without_records, *warn(config), *warn_of_lines(config)]
+    warnings = reading_warnings(parsed) + located(config_warnings, parsed)
     if as_json:
-        print_json({"documents": len(parsed), "warnings": [asdict(one.texts) for one in warnings]})
+        print_json({"documents": len(parsed), "warnings": [asdict(warning.texts) for warning in warnings]})
         return
-    for one in warnings:
-        print(escape(f"warning: {one}"))
+    for warning in warnings:
+        print(escape(f"warning: {warning}"))
     summary = f", {count(len(warnings), 'warning')}" if warnings else ""
     print(f"{count(len(parsed), 'object')}, no errors{summary}")
+
+
+def _split_off_zones_without_records(
+    config: Config, problems: Iterable[Problem]
+) -> tuple[Sequence[Problem], Sequence[Problem]]:
+    """Returns errors and warnings. A zone with only settings lacks NS records, but a node may have its records."""
+    settings_only = {f"{zone.kind} {zone.key}" for zone in config.zones.values() if has_only_settings(zone)}
+    errors = []
+    warnings = []
+    for problem in problems:
+        if problem.place in settings_only and problem.reason.code == "no_ns_records":
+            warnings.append(Problem(problem.place, problem.field, Reason("records_elsewhere")))
+        else:
+            errors.append(problem)
+    return errors, warnings

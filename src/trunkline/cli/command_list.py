@@ -31,15 +31,16 @@ class LazyCommands(Mapping[str, Any]):
     """Commands by name, as Typer expects them."""
 
     def __init__(self, entries: Mapping[str, Entry], synonyms: Mapping[str, str]) -> None:
-        self._sources = {name: one.source for name, one in entries.items()}
-        self._sources |= {name: entries[meant].source for name, meant in synonyms.items()}
+        self._sources = {name: entry.source for name, entry in entries.items()}
+        self._sources |= {name: entries[command].source for name, command in synonyms.items()}
         self._hidden = synonyms.keys()
         self._imported: dict[str, Any] = {}
 
     def __getitem__(self, name: str) -> Any:
         source = self._sources[name]
         if name not in self._imported:
-            self._imported[name] = _import_command(name, source, hidden=name in self._hidden)
+            is_hidden = name in self._hidden
+            self._imported[name] = _import_command(name, source, hidden=is_hidden)
         return self._imported[name]
 
     def __iter__(self) -> Iterator[str]:
@@ -55,7 +56,7 @@ def list_of(groups: Groups, synonyms: Mapping[str, str], about: str, details: st
     `--help` ends with `details`; without arguments, the list of commands is enough.
     """
     entries = dict(chain.from_iterable(group.items() for group in groups.values()))
-    column = max(map(len, entries)) + 2
+    name_width = max(map(len, entries)) + 2
 
     class CommandList(TyperGroup):
         """Prints its help without Rich, which takes longer to import than all the rest."""
@@ -65,7 +66,7 @@ def list_of(groups: Groups, synonyms: Mapping[str, str], about: str, details: st
             self.commands = LazyCommands(entries, synonyms)  # type: ignore[assignment]
 
         def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
-            """Without arguments it lists the commands."""
+            """Lists the commands if there are no arguments."""
             if args or ctx.resilient_parsing:
                 return super().parse_args(ctx, args)
             typer.echo(self._list(ctx), nl=False)
@@ -80,14 +81,15 @@ def list_of(groups: Groups, synonyms: Mapping[str, str], about: str, details: st
             parts = [f"Usage: {ctx.command_path} COMMAND [ARGS]...\n{about}\n"]
             for title, group in groups.items():
                 parts.append(typer.style(f"\n{title}\n", bold=True))
-                parts += (f"  {name:<{column}}{one.about}\n" for name, one in group.items())
-            return "".join((*parts, f"\nDetails and an example of each command: {ctx.command_path} COMMAND --help\n"))
+                parts += (f"  {name:<{name_width}}{entry.about}\n" for name, entry in group.items())
+            parts.append(f"\nDetails and an example of each command: {ctx.command_path} COMMAND --help\n")
+            return "".join(parts)
 
         def shell_complete(self, ctx: Any, incomplete: str) -> Any:
             """Completes the names of commands without importing them."""
-            named = [TyperCommand(name, help=one.about) for name, one in entries.items()]
-            listed = TyperGroup(name=self.name, commands=named, params=self.params)
-            return listed.shell_complete(typer.Context(listed), incomplete)
+            placeholders = [TyperCommand(name, help=entry.about) for name, entry in entries.items()]
+            group = TyperGroup(name=self.name, commands=placeholders, params=self.params)
+            return group.shell_complete(typer.Context(group), incomplete)
 
     return CommandList
 
@@ -96,14 +98,14 @@ def _import_command(name: str, source: str, *, hidden: bool) -> Any:
     from trunkline.cli.session import add_command  # slow to import
 
     module, _, attribute = source.partition(":")
-    found: typer.Typer | Callable[..., None] = getattr(import_module(module), attribute)
-    if isinstance(found, typer.Typer):
-        group = typer.main.get_group(found)  # also if it has only one command
+    command: typer.Typer | Callable[..., None] = getattr(import_module(module), attribute)
+    if isinstance(command, typer.Typer):
+        group = typer.main.get_group(command)  # also if it has only one command
         group.name = name
         return group
     app = group_of("")
-    if "session" in signature(found).parameters:
-        add_command(app, found, name, hidden=hidden)
+    if "session" in signature(command).parameters:
+        add_command(app, command, name, hidden=hidden)
     else:
-        app.command(name, cls=PlainCommand, hidden=hidden)(found)
+        app.command(name, cls=PlainCommand, hidden=hidden)(command)
     return typer.main.get_command(app)

@@ -1,7 +1,7 @@
-"""Gives completions to the shell as text: whoever may name an object must not get a command into an admin's shell.
+"""Passes completions to the shell as plain text, so that the name of an object cannot run a command in that shell.
 
-The scripts in the shells are Typer's. Bash inserts what it gets into the command line as it is, Zsh runs it as code,
-and Fish quotes it by itself.
+The completion scripts are Typer's. Bash inserts a completion into the command line unchanged, Zsh runs it as code, and
+Fish quotes it.
 """
 
 from __future__ import annotations
@@ -20,13 +20,15 @@ _SPECIAL = re.compile(r"[^\w./+,@\x80-\U0010ffff-]")
 
 
 def offered(names: Iterable[str]) -> list[str]:
-    """The names in the form that the shell needs. Those that would be read as options, or control the terminal, are
-    left out."""
+    """The names in the form that the shell needs.
+
+    Names that would be read as options, or would control the terminal, are left out.
+    """
     usable = [name for name in names if name.isprintable() and not name.startswith("-")]
     match os.environ.get(REQUEST):
         case "complete_bash":
             return [_SPECIAL.sub(r"\\\g<0>", name) for name in usable]
-        case "complete_fish":  # it does not quote a tilde, and reads it as a home folder
+        case "complete_fish":  # Fish does not quote a tilde, and reads it as a home folder
             return [name for name in usable if not name.startswith("~")]
         case _:
             return [name for name in usable if name.replace("-", "").replace(".", "").replace("_", "").isalnum()]
@@ -40,14 +42,16 @@ def is_asked_by_zsh() -> bool:
 def zsh_code(run_command_line: Callable[[], object]) -> str:
     """The code that offers the completions in Zsh.
 
-    Typer's own would let Zsh evaluate names. So this asks Typer as Fish does, which gets a line for each completion,
-    with a description after a tab.
+    Typer's code for Zsh would evaluate names. So this asks Typer for Fish's format instead: a line for each
+    completion, with a description after a tab.
     """
     os.environ.update({REQUEST: "complete_fish", "_TYPER_COMPLETE_FISH_ACTION": "get-args"})
     with redirect_stdout(io.StringIO()) as printed, suppress(SystemExit):
         run_command_line()
     items = [_zsh_item(line) for line in printed.getvalue().split("\n") if line]
-    return f"local -a items; items=({' '.join(items)}); _describe value items" if items else "_files"
+    if not items:
+        return "_files"
+    return f"local -a items; items=({' '.join(items)}); _describe value items"
 
 
 def _zsh_item(line: str) -> str:

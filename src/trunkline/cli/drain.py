@@ -44,13 +44,13 @@ COUNTDOWN_INTERVAL = 10.0
 def put_overrides(
     client: Client, addresses: Iterable[str], state: str, reason: str, duration: str | None, *, alert: bool = False
 ) -> ApplyResult:
-    """Writes the overrides of these addresses, all or none; raises NotFound for one that does not exist."""
+    """Writes the overrides of these addresses, all or none; raises NotFound if an address does not exist."""
     for name in addresses:
-        _override_document(name, state, reason, duration, time.time())  # reports what is invalid
+        _override_document(name, state, reason, duration, time.time())  # raises if an option is invalid
         require_address(client, name)
-    now = client.node_time()  # known from its answers
+    now = client.node_time()  # the responses above have shown the node's clock
     overrides = (_override_document(name, state, reason, duration, now) for name in addresses)
-    return client.apply([one.model_copy(update={"alert": alert}) for one in overrides], why=reason)
+    return client.apply([override.model_copy(update={"alert": alert}) for override in overrides], why=reason)
 
 
 def drain(
@@ -77,7 +77,7 @@ def drain(
     if at is not None:
         if wait or duration is None:
             raise typer.BadParameter("--at needs --for, and cannot wait: write --at 02:00 --for 2h")
-        _plan_maintenance(session, names, reason, (at, duration), alert)
+        _plan_maintenance(session, names, reason, at, duration, alert)
         return
     earlier = _overrides(session.client, names)
     result = put_overrides(session.client, names, "drain", reason, duration, alert=alert)
@@ -85,27 +85,34 @@ def drain(
         if change.key in earlier:
             print_error(_replacement_notice(change.key, earlier[change.key]))
     drains = _drains(session.client, names)
-    ahead = session.client.node_time() - time.time()
-    while wait and (remaining := _drained_at(drains) - time.time() - ahead) > 0:
+    clock_offset = session.client.node_time() - time.time()
+    while wait:
+        remaining = _drained_at(drains) - time.time() - clock_offset
+        if remaining <= 0:
+            break
         print_error(f"{_title(names)}: expires from caches in {math.ceil(remaining)} s")
         time.sleep(min(remaining, COUNTDOWN_INTERVAL))
         drains = _drains(session.client, names)
-    bodies = [{"address": name, **session.client.json_of(one)} for name, one in drains.items()]
-    is_one = bool(addresses) and len(names) == 1 and not pools
-    session.print(bodies[0] if is_one else bodies, _render(drains, time.time() + ahead))
+    bodies = [{"address": name, **session.client.json_of(override)} for name, override in drains.items()]
+    is_single_address = bool(addresses) and len(names) == 1 and not pools
+    body = bodies[0] if is_single_address else bodies
+    session.print(body, _render(drains, time.time() + clock_offset))
 
 
 def _replacement_notice(name: str, earlier: OverrideStatus) -> str:
-    """Names the override that a drain replaces: its author may rely on it."""
-    what = "drain" if earlier.state == "drain" else f"override ({earlier.state})"
+    """Names the override that a drain replaces, because its author may rely on it."""
+    noun = "drain" if earlier.state == "drain" else f"override ({earlier.state})"
+    author = earlier.by or "an unknown user"
     end = f"was to end at {format_time(earlier.expires)}" if earlier.expires else "had no end"
-    return f"this replaces the {what} of {name} by {earlier.by or 'an unknown user'}, which {end}: {earlier.reason}"
+    return f"this replaces the {noun} of {name} by {author}, which {end}: {earlier.reason}"
 
 
-def _plan_maintenance(session: Session, names: Sequence[str], reason: str, when: tuple[str, str], alert: bool) -> None:
-    """`when` has the start and the duration, as they were typed."""
-    starts = round(read_later_time(when[0], time.time()))
-    ends = starts + read_duration(when[1])
+def _plan_maintenance(
+    session: Session, names: Sequence[str], reason: str, start: str, duration: str, alert: bool
+) -> None:
+    """Schedules a drain. `start` and `duration` are as the user typed them."""
+    starts = round(read_later_time(start, time.time()))
+    ends = starts + read_duration(duration)
     fields = {"reason": reason, "starts": starts, "ends": ends, "alert": alert}
     planned = []
     for name in names:
@@ -113,12 +120,11 @@ def _plan_maintenance(session: Session, names: Sequence[str], reason: str, when:
         planned.append(read_document(Maintenance, {"name": name, **fields}, lambda path: Maintenance.kind))
     result = session.client.apply(planned, why=reason)
     lines = [Text(f"{_title(names)} will be drained from {format_time(starts)} until {format_time(ends)}")]
-    lines += (
-        Text(f"this replaces the maintenance that was planned for {one.key}", "yellow")
-        for one in result.documents
-        if one.what == "changed"
-    )
-    session.print(result, [*lines, Text(f"to cancel: trunkline delete maintenance {shell_arguments(names[0])}", "dim")])
+    for change in result.documents:
+        if change.what == "changed":
+            lines.append(Text(f"this replaces the maintenance that was planned for {change.key}", "yellow"))
+    lines.append(Text(f"to cancel: trunkline delete maintenance {shell_arguments(names[0])}", "dim"))
+    session.print(result, lines)
 
 
 def _override_document(address: str, state: str, reason: str, duration: str | None, now: float) -> Override:
@@ -133,28 +139,29 @@ def _override_document(address: str, state: str, reason: str, duration: str | No
 
 def _overrides(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:
     """The overrides of these addresses, and perhaps of others."""
-    rows = client.statuses(AddressStatus, **({"contains": names[0]} if len(names) == 1 else {}))
+    filters = {"contains": names[0]} if len(names) == 1 else {}
+    rows = client.statuses(AddressStatus, **filters)
     return {row.name: row.override for row in rows if row.override}
 
 
 def _drains(client: Client, names: Sequence[str]) -> Mapping[str, OverrideStatus]:
-    """The override of each address; raises Conflict if one has none any more."""
-    found = _overrides(client, names)
+    """The override of each address; raises Conflict if an address no longer has one."""
+    overrides = _overrides(client, names)
     for name in names:
-        if name not in found:
+        if name not in overrides:
             raise Conflict(f"the override of {name} was cleared or ended before caches expired")
-    return {name: found[name] for name in names}
+    return {name: overrides[name] for name in names}
 
 
 def _drained_at(drains: Mapping[str, OverrideStatus]) -> float:
     """When caches have expired, in seconds since the epoch; raises Conflict if that will not happen."""
-    for name, one in drains.items():
-        if one.state != "drain":
-            raise Conflict(f"{name} has been forced {one.state} meanwhile")
-        if one.drained_at is None:
-            domains = ", ".join(one.still_answered)
+    for name, override in drains.items():
+        if override.state != "drain":
+            raise Conflict(f"{name} has been forced {override.state} meanwhile")
+        if override.drained_at is None:
+            domains = ", ".join(override.still_answered)
             raise Conflict(f"{name} is still answered for {domains}: no other address is available")
-    return max(one.drained_at or 0.0 for one in drains.values())
+    return max(override.drained_at or 0.0 for override in drains.values())
 
 
 def _title(names: Sequence[str]) -> str:
@@ -162,20 +169,24 @@ def _title(names: Sequence[str]) -> str:
 
 
 def _render(drains: Mapping[str, OverrideStatus], now: float) -> Output:
-    for name, one in drains.items():
-        if one.drained_at is None:
-            domains = ", ".join(one.still_answered)
+    for name, override in drains.items():
+        if override.drained_at is None:
+            domains = ", ".join(override.still_answered)
             yield Text(
                 f"{name} is being drained, but still answered for {domains}: nothing else is available", "yellow"
             )
-    drained = {name: one for name, one in drains.items() if one.drained_at is not None}
+    drained = {name: override for name, override in drains.items() if override.drained_at is not None}
     if not drained:
         return
-    names = [*drained]
+    names = list(drained)
     end = _drained_at(drained)
-    are, expire = ("is", "it expires") if len(names) == 1 else ("are", "they expire")
-    caches = f"{expire} from caches in {math.ceil(end - now)} s, at {format_time(end)}"
-    yield Text(f"{_title(names)} {are} no longer in any answer; {caches if end > now else 'caches have expired'}")
+    verb = "is" if len(names) == 1 else "are"
+    expiry = "it expires" if len(names) == 1 else "they expire"
+    if end > now:
+        caches = f"{expiry} from caches in {math.ceil(end - now)} s, at {format_time(end)}"
+    else:
+        caches = "caches have expired"
+    yield Text(f"{_title(names)} {verb} no longer in any answer; {caches}")
     if expires := drained[names[0]].expires:
         yield Text(f"the drain ends at {format_time(expires)}", "dim")
     else:
@@ -183,14 +194,17 @@ def _render(drains: Mapping[str, OverrideStatus], now: float) -> Output:
 
 
 def chosen_addresses(client: Client, names: Iterable[str] | None, pools: Iterable[str] | None) -> list[str]:
-    """The names of these addresses and of those in the pools, each once. Raises NotFound for a pool, or a usage error
-    if there are no names."""
-    found = [full_key(client, "address", name) for name in names or ()]
+    """The names of these addresses and of the addresses in these pools, without duplicates.
+
+    Raises NotFound for an unknown pool, or a usage error if the result would be empty.
+    """
+    addresses = [full_key(client, "address", name) for name in names or ()]
     for pool in pools or ():
-        found += (member["address"] for member in client.get("pool", pool).body.get("addresses", ()))
-    if not found:
+        members = client.get("pool", pool).body.get("addresses", ())
+        addresses += [member["address"] for member in members]
+    if not addresses:
         raise typer.BadParameter("name an address, or a pool with addresses: --pool NAME")
-    return list(dict.fromkeys(found))
+    return list(dict.fromkeys(addresses))
 
 
 def require_address(client: Client, name: str) -> None:

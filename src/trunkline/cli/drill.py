@@ -18,7 +18,7 @@ from trunkline.cli.kinds import full_key
 from trunkline.cli.options import DURATION_EXAMPLES, read_duration
 from trunkline.cli.output import MAX_ROWS, Output, count, first_names, format_time, grid, table
 from trunkline.cli.session import Session
-from trunkline.cli.watch import LONGEST_WAIT
+from trunkline.cli.watch import LONG_POLL_TIMEOUT
 from trunkline.client import Client
 from trunkline.documents.pool import Override
 from trunkline.errors import Conflict, NotFound, Unreachable
@@ -26,16 +26,16 @@ from trunkline.reasons.shell import shell_arguments
 from trunkline.results.status import AddressStatus, DomainStatus, OverrideStatus, PoolStatus
 
 RECOVERY_TIMEOUT = 30.0
-"""Seconds until a server that is not available again is reported."""
+"""Seconds after the drill until a server that is still not available is reported."""
 
-EARLY = 2.0
-"""Seconds before the end in which the override may end by itself, because clocks differ."""
+CLOCK_TOLERANCE = 2.0
+"""Seconds by which the override may expire early, because the clocks of node and command differ."""
 
 INTERRUPTED = 130
 """The exit code after Ctrl-C."""
 
 MAX_NAMES = 10
-"""Names in a message."""
+"""The most names that a message lists."""
 
 STYLES = {"completed": "green", "aborted": "red", "interrupted": "yellow"}
 
@@ -58,7 +58,7 @@ class Report:
     """The result of a drill, as it is printed with `--json`. Durations are in seconds.
 
     `outcome` is "completed", "aborted" or "interrupted", and `because` says why. `moved` has the last changed answers,
-    `not_restored` those that are not as before. `recovered_after` is None if the server is not available again.
+    `not_restored` has the answers that are not as before. `recovered_after` is None if the server stays unavailable.
     """
 
     address: str
@@ -77,8 +77,8 @@ class Report:
 class Situation:
     """The access domains that can answer with one server, at one time.
 
-    `addresses` are all that each of them can answer with, `ttl` is the largest of their TTLs. `override` is that of the
-    server.
+    `addresses` has all addresses that each access domain can answer with, and `ttl` is the largest of their TTLs.
+    `endpoint` and `override` are the server's.
     """
 
     available: frozenset[str]
@@ -111,18 +111,17 @@ def drill(
     seconds = read_duration(duration)
     server = full_key(session.client, "address", address)
     session.client.get("address", server)  # raises NotFound
-    before = _read(session.client, server)
-    if why := refusal(server, before, min_remaining):
-        raise Conflict(f"the drill was not started: {why}")
+    before = _read_situation(session.client, server)
+    if objection := refusal(server, before, min_remaining):
+        raise Conflict(f"the drill was not started: {objection}")
     if before.ttl > seconds:
         print_error(f"the largest TTL is {before.ttl} s: clients with a cached answer may not move within {duration}")
     started = time.time()
     try:
         report = _run(session.client, server, before, reason, duration)
     except Unreachable as error:
-        raise Unreachable(
-            f"{error}; {server} returns by itself at the latest at {format_time(started + seconds)}"
-        ) from None
+        end = format_time(started + seconds)
+        raise Unreachable(f"{error}; {server} returns by itself at the latest at {end}") from None
     session.print(report, _render(report))
     if report.outcome != "completed":
         raise typer.Exit(INTERRUPTED if report.outcome == "interrupted" else TEST_FAILED)
@@ -133,52 +132,63 @@ def _run(client: Client, server: str, before: Situation, reason: str, duration: 
     started = time.time()
     start = time.monotonic()
     revision = None
-    moved = tuple[Moved, ...]()
+    moved: tuple[Moved, ...] = ()
     try:
         revision = put_overrides(client, [server], "down", reason, duration).revision
-        published = time.monotonic() - start
+        published_after = time.monotonic() - start
         print_error(f"{server} is out of service for {duration}; Ctrl-C ends the drill")
-        print_error(f"new answers after {published:.2f} s, in all caches at {format_time(time.time() + before.ttl)}")
-        outcome, because, moved = _follow(client, server, before, start + read_duration(duration))
+        caches_expire = format_time(time.time() + before.ttl)
+        print_error(f"new answers after {published_after:.2f} s, in all caches at {caches_expire}")
+        outcome, cause, moved = _follow(client, server, before, start + read_duration(duration))
     except KeyboardInterrupt:
         outcome = "interrupted"
-        because = "Ctrl-C"
-        published = time.monotonic() - start
+        cause = "Ctrl-C"
+        published_after = time.monotonic() - start
     finally:
         lasted = time.monotonic() - start
-        with suppress(NotFound, Conflict):  # it has ended by itself, or somebody has replaced it
+        with suppress(NotFound, Conflict):  # the override has expired, or another user has replaced it
             client.delete(Override.kind, server, why="the drill ended", expected=revision)
-    recovery = _recovery(client, server, before)
-    return Report(server, started, outcome, because, lasted, moved, published, published + before.ttl, *recovery)
+    recovered_after, not_restored = _recovery(client, server, before)
+    return Report(
+        address=server,
+        started=started,
+        outcome=outcome,
+        because=cause,
+        seconds=lasted,
+        moved=moved,
+        published_after=published_after,
+        caches_expired_after=published_after + before.ttl,
+        recovered_after=recovered_after,
+        not_restored=not_restored,
+    )
 
 
 def _follow(client: Client, server: str, before: Situation, end: float) -> tuple[str, str, tuple[Moved, ...]]:
-    """Shows changed answers until the end, or until the drill must be aborted. Returns the outcome, why, and the
-    answers."""
-    moved = tuple[Moved, ...]()
+    """Shows changed answers until the end, or until the drill must be aborted.
+
+    Returns the outcome, its cause, and the changed answers.
+    """
+    moved: tuple[Moved, ...] = ()
     try:
         for now in _situations(client, server, end):
             if failed := failed_since(server, before, now):
                 return "aborted", f"{', '.join(failed)} failed meanwhile", moved
-            if now.override is None and end - time.monotonic() > EARLY:
+            if now.override is None and end - time.monotonic() > CLOCK_TOLERANCE:
                 return "aborted", "the override was cleared", moved
             if now.override is None:
                 break
-            if (changed := changed_answers(before.answers, now.answers)) != moved:
+            changed = changed_answers(before.answers, now.answers)
+            if changed != moved:
                 moved = changed
-                lines = (
-                    f"  clients on {line}: {was} → {then} ({count(len(names), 'name')})"
-                    for (line, was, then), names in _grouped(moved).items()
-                )
-                print_error("\n".join(lines))
+                for (line, old_answer, new_answer), names in _grouped(moved).items():
+                    print_error(f"  clients on {line}: {old_answer} → {new_answer} ({count(len(names), 'name')})")
     except KeyboardInterrupt:
         return "interrupted", "Ctrl-C", moved
     return "completed", "", moved
 
 
 def _recovery(client: Client, server: str, before: Situation) -> tuple[float | None, tuple[Moved, ...]]:
-    """Waits until the server is available again. Returns how long that took, and the answers that did not return to
-    those of the start."""
+    """Waits until the server is available again. Returns how long that took, and the answers that are not as before."""
     start = time.monotonic()
     for now in _situations(client, server, start + RECOVERY_TIMEOUT):
         if server in now.available:
@@ -187,17 +197,18 @@ def _recovery(client: Client, server: str, before: Situation) -> tuple[float | N
 
 
 def _situations(client: Client, server: str, end: float) -> Iterator[Situation]:
-    """The situation now and after each change, until that time of the monotonic clock."""
-    known = ""
-    while not known or time.monotonic() < end:
-        wait = min(max(0.0, end - time.monotonic()), LONGEST_WAIT) if known else 0.0
-        if change := client.changes(known=known, wait=wait):
-            known = change[1]  # before the statuses are read, so that no change after that is missed
-            yield _read(client, server)
+    """The situation now and after each change, until `end` on the monotonic clock."""
+    etag = ""
+    while not etag or time.monotonic() < end:
+        remaining = max(0.0, end - time.monotonic())
+        wait = min(remaining, LONG_POLL_TIMEOUT) if etag else 0.0
+        if change := client.changes(known=etag, wait=wait):
+            _, etag = change  # taken before the statuses are read, so that no later change is missed
+            yield _read_situation(client, server)
 
 
-def _read(client: Client, server: str) -> Situation:
-    """The addresses are read first, so that the answers are at least as new."""
+def _read_situation(client: Client, server: str) -> Situation:
+    """Reads the addresses first, so that the answers are at least as new as their statuses."""
     addresses = client.statuses(AddressStatus)
     pools = client.statuses(PoolStatus)
     with_server = [pool.name for pool in pools if server in pool.addresses]
@@ -208,49 +219,55 @@ def _read(client: Client, server: str) -> Situation:
 def situation_of(
     server: str, addresses: Iterable[AddressStatus], pools: Iterable[PoolStatus], domains: Iterable[DomainStatus]
 ) -> Situation:
-    """The situation by the status of all addresses, all pools, and at least the access domains with the server."""
-    members = {row.name: frozenset(row.addresses) for row in pools if row.enabled}
-    by_name = {row.name: row for row in addresses}
-    used = {f"{row.name}/{row.type}": row for row in domains if row.enabled}
-    reached = {key: frozenset[str]().union(*(members.get(one, ()) for one in row.pools)) for key, row in used.items()}
-    used = {key: row for key, row in used.items() if server in reached[key]}
+    """The situation from the statuses of all addresses, all pools, and at least the access domains with the server."""
+    members = {pool.name: frozenset(pool.addresses) for pool in pools if pool.enabled}
+    by_name = {address.name: address for address in addresses}
+    enabled_domains = {f"{domain.name}/{domain.type}": domain for domain in domains if domain.enabled}
+    candidates = {
+        key: frozenset(name for pool in domain.pools for name in members.get(pool, ()))
+        for key, domain in enabled_domains.items()
+    }
+    affected = {key: domain for key, domain in enabled_domains.items() if server in candidates[key]}
     return Situation(
-        available=frozenset(name for name, row in by_name.items() if row.available),
-        addresses={key: reached[key] for key in used},
-        answers={(key, one.line): one.answer for key, row in used.items() for one in row.answers},
-        ttl=max((row.ttl for row in used.values()), default=0),
+        available=frozenset(name for name, address in by_name.items() if address.available),
+        addresses={key: candidates[key] for key in affected},
+        answers={(key, row.line): row.answer for key, domain in affected.items() for row in domain.answers},
+        ttl=max((domain.ttl for domain in affected.values()), default=0),
         endpoint=by_name[server].endpoint,
         override=by_name[server].override,
     )
 
 
 def refusal(server: str, now: Situation, minimum: int) -> str | None:
-    """Why the drill must not start; None if it may. `minimum` is the number of other available addresses that each
-    access domain must keep."""
+    """Why the drill must not start; None if it may.
+
+    `minimum` is the number of other available addresses that each access domain must keep.
+    """
     if now.override:
         return f"{server} has an override already: trunkline override {shell_arguments(server)} clear"
     if server not in now.available:
         return f"{server} is not available now"
     if not any(now.endpoint in answer for answer in now.answers.values()):
         return f"no answer contains {server} now, so that a drill would change nothing"
-    short = [key for key, others in now.addresses.items() if len((others & now.available) - {server}) < minimum]
-    if short:
-        rest = "no available address" if minimum == 1 else f"fewer than {minimum} available addresses"
-        return f"without {server} there would be {rest} for {first_names(sorted(short), MAX_NAMES)}"
+    remaining = now.available - {server}
+    endangered = [key for key, addresses in now.addresses.items() if len(addresses & remaining) < minimum]
+    if endangered:
+        too_few = "no available address" if minimum == 1 else f"fewer than {minimum} available addresses"
+        return f"without {server} there would be {too_few} for {first_names(sorted(endangered), MAX_NAMES)}"
     return None
 
 
 def failed_since(server: str, before: Situation, now: Situation) -> list[str]:
-    """Other addresses of the same access domains that were available before: the drill must end."""
-    others = frozenset[str]().union(*before.addresses.values()) - {server}
+    """The other addresses of the same access domains that have failed since the start. They abort the drill."""
+    others = {name for addresses in before.addresses.values() for name in addresses if name != server}
     return sorted((others & before.available) - now.available)
 
 
 def changed_answers(before: Answers, now: Answers) -> tuple[Moved, ...]:
     """The answers that differ."""
     keys = sorted(before.keys() | now.keys())
-    moved = (Moved(*key, before.get(key, ()), now.get(key, ())) for key in keys)
-    return tuple(one for one in moved if one.before != one.after)
+    compared = (Moved(*key, before.get(key, ()), now.get(key, ())) for key in keys)
+    return tuple(move for move in compared if move.before != move.after)
 
 
 def _render(report: Report) -> Output:
@@ -267,11 +284,19 @@ def _render(report: Report) -> Output:
         new_answers += f"; the drill ended before all caches expired (after {expired:.0f} s)"
     else:
         new_answers += f", in all caches after {expired:.0f} s"
-    recovery = Text(f"{report.address} is not available again: trunkline show {shell_arguments(report.address)}", "red")
-    if report.recovered_after is not None:
+    if report.recovered_after is None:
+        command = f"trunkline show {shell_arguments(report.address)}"
+        recovery = Text(f"{report.address} is not available again: {command}", "red")
+    else:
         recovery = Text(f"{report.address} is available again after {report.recovered_after:.2f} s")
-    rows = ("drill", outcome), ("out of service", f"{report.seconds:.1f} s"), ("new answers", new_answers)
-    yield grid([*rows, ("recovery", recovery)])
+    yield grid(
+        [
+            ("drill", outcome),
+            ("out of service", f"{report.seconds:.1f} s"),
+            ("new answers", new_answers),
+            ("recovery", recovery),
+        ]
+    )
     if report.not_restored:
         yield ""
         yield Text("These answers are not as before the drill:", "yellow")
@@ -284,9 +309,10 @@ def _table(moved: Sequence[Moved]) -> RenderableType:
 
 
 def _grouped(moved: Sequence[Moved]) -> Mapping[tuple[str, str, str], list[str]]:
-    """The access domains by line, and answer before and after."""
+    """The access domains, grouped by line, old answer and new answer."""
     groups: dict[tuple[str, str, str], list[str]] = {}
-    for one in moved:
-        before, after = (", ".join(answer) or "not steered" for answer in (one.before, one.after))
-        groups.setdefault((one.line, before, after), []).append(one.access_domain)
+    for move in moved:
+        before = ", ".join(move.before) or "not steered"
+        after = ", ".join(move.after) or "not steered"
+        groups.setdefault((move.line, before, after), []).append(move.access_domain)
     return groups

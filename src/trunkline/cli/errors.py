@@ -27,15 +27,18 @@ EXIT_CODE_OF: Mapping[type[errors.TrunklineError], int] = {
     errors.LineTableUnreadable: 9,
     errors.Forbidden: 12,
 }
-"""The exit code of each class of errors; of all others it is 1."""
+"""The exit code of each class of errors. All other errors exit with 1."""
+
+HAS_CHANGES = 10
+"""The exit code of `plan --detailed-exitcode` if there are changes."""
 
 TEST_FAILED = 11
-"""The command itself worked, and found something wrong."""
+"""The exit code of a command that worked, but found something wrong."""
 
 
 @contextmanager
 def exit_codes() -> Iterator[None]:
-    """Ends the command when a TrunklineError is raised inside, with its message and the exit code of its class."""
+    """Ends the command if the block raises a TrunklineError: prints the message, and exits with the error's code."""
     try:
         yield
     except errors.TrunklineError as error:
@@ -45,7 +48,10 @@ def exit_codes() -> Iterator[None]:
 
 def exit_code_of(error: errors.TrunklineError) -> int:
     """The exit code of an error."""
-    return next((EXIT_CODE_OF[cls] for cls in type(error).__mro__ if cls in EXIT_CODE_OF), 1)
+    for error_class in type(error).__mro__:
+        if error_class in EXIT_CODE_OF:
+            return EXIT_CODE_OF[error_class]
+    return 1
 
 
 def print_error(text: str) -> None:
@@ -81,8 +87,8 @@ def escape(text: str) -> str:
 
 
 def escape_quoted(text: str) -> str:
-    """The same for JSON, or YAML in which such texts are in double quotes: the value stays as it is."""
-    return _TERMINAL_CONTROLS.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
+    """JSON or YAML with escape sequences for control characters. In double quotes, this does not change the value."""
+    return _TERMINAL_CONTROLS.sub(lambda control: f"\\u{ord(control[0]):04x}", text)
 
 
 def has_controls(text: str) -> bool:

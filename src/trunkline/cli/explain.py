@@ -61,12 +61,12 @@ def probe(
     """
     answers = session.client.probe(name, type, lines or ())
     rows = table("line", "client", "answer", "ttl", "scope", "reason")
-    above = ""
-    for one in answers:
-        scope = "" if one.scope is None else f"/{one.scope}"
-        reason = ditto(one.because, above)
-        rows.add_row(one.line, one.asker, _answer(one), format_seconds(one.ttl), scope, reason)
-        above = one.because
+    reason_above = ""
+    for row in answers:
+        scope = "" if row.scope is None else f"/{row.scope}"
+        reason = ditto(row.because, reason_above)
+        rows.add_row(row.line, row.asker, _answer(row), format_seconds(row.ttl), scope, reason)
+        reason_above = row.because
     session.print(answers, [rows])
 
 
@@ -98,12 +98,13 @@ def _render_explanation(result: Explanation) -> Output:
     if result.ttl is not None:
         answer.append(f"   TTL {format_seconds(result.ttl)}")
     if result.scope is not None:
-        answer.append(f", the same for all of its /{result.scope}" if result.scope else ", the same for all clients")
+        clients = f"all of its /{result.scope}" if result.scope else "all clients"
+        answer.append(f", the same for {clients}")
     yield grid([("answer", answer)])
 
 
 def _steps(result: Explanation) -> Iterator[tuple[str, str | Text]]:
-    """From the name and the client to the choice."""
+    """The steps from the name and the client to the choice."""
     if len(result.chain) > 1:
         yield "name", " → ".join(result.chain)
     yield "client", f"{result.network} is on {' › '.join(result.asker_lines)}"
@@ -122,28 +123,30 @@ def _pools(result: Explanation) -> Tree:
     for pool in result.pools:
         branch = tree.add(_candidate(pool, _verdict(pool)))
         for address in pool.addresses:
-            branch.add(_candidate(address, _verdict(address) if pool.chosen else _reason(address)))
+            reason = _verdict(address) if pool.chosen else _reason(address)
+            branch.add(_candidate(address, reason))
     return tree
 
 
-def _candidate(one: Considered, reason: str) -> Text:
-    sign = Text("✔ ", "green") if one.chosen else Text("· ", "dim")
-    name = Text(one.name, "bold" if one.chosen else "")
-    endpoint = f" {one.endpoint}" if one.endpoint else ""
-    lines = f" [{', '.join(one.lines)}]" if one.lines else ""
-    health = "unchecked" if one.health == "ok" and "cannot_check" in one.reason.codes else one.health
+def _candidate(candidate: Considered, reason: str) -> Text:
+    sign = Text("✔ ", "green") if candidate.chosen else Text("· ", "dim")
+    name = Text(candidate.name, "bold" if candidate.chosen else "")
+    endpoint = f" {candidate.endpoint}" if candidate.endpoint else ""
+    lines = f" [{', '.join(candidate.lines)}]" if candidate.lines else ""
+    is_unchecked = candidate.health == "ok" and "cannot_check" in candidate.reason.codes
+    health = "unchecked" if is_unchecked else candidate.health
     return Text.assemble(sign, name, endpoint, lines, "  ", health_text(health), (f"  {reason}", "dim"))
 
 
-def _verdict(one: Considered) -> str:
-    reason = _reason(one)
-    if one.chosen:
+def _verdict(candidate: Considered) -> str:
+    reason = _reason(candidate)
+    if candidate.chosen:
         return f"{reason}; chosen" if reason else "chosen"
     return f"not chosen: {reason}" if reason else "not chosen"
 
 
-def _reason(one: Considered) -> str:
-    return reason_beside(one.health, one.because)
+def _reason(candidate: Considered) -> str:
+    return reason_beside(candidate.health, candidate.because)
 
 
 def _answer(row: Explanation | ProbeRow) -> Text:
@@ -172,12 +175,12 @@ def simulate(
 def _render_simulation(result: Simulation, *, list_all: bool) -> Output:
     yield grid(_failures(result))
     yield from changed_answers(result.answers, list_all=list_all)
-    rows = None if list_all else MAX_ROWS
-    for group in groups_of(result.own_lines_lost, list_all=list_all)[:rows]:
+    max_rows = None if list_all else MAX_ROWS
+    for group in groups_of(result.own_lines_lost, list_all=list_all)[:max_rows]:
         answer = f"{', '.join(group.row.after)} ({group.row.rule_name})"
         text = f"clients on {group.row.line} would lose their own line, and get {answer}"
         yield Text(f"{first_names(group.access_domains)}: {text}", "yellow")
-    for fallback in groups_of(result.fallen_back, list_all=list_all)[:rows]:
+    for fallback in groups_of(result.fallen_back, list_all=list_all)[:max_rows]:
         answer = f"{', '.join(fallback.row.after) or 'nothing'} ({fallback.row.rule_name})"
         yield Text(f"{first_names(fallback.access_domains)} would have nothing available, and answer {answer}", "red")
     yield from render_loads(result.traffic)
@@ -191,8 +194,8 @@ def _failures(result: Simulation) -> Iterator[tuple[str, str | Text]]:
     for name, lines in result.down_for.items():
         yield "cut", f"{name} is down for {', '.join(lines)}"
     if result.ignored_cuts:
-        why = "too few of the locations that decide would notice; see by_line in the settings"
-        yield "still answered", Text(f"{', '.join(result.ignored_cuts)}: {why}", "yellow")
+        reason = "too few of the locations that decide would notice; see by_line in the settings"
+        yield "still answered", Text(f"{', '.join(result.ignored_cuts)}: {reason}", "yellow")
     if result.pools_out:
         yield "pools down", Text(", ".join(result.pools_out), "red")
     if result.kept_by_hand:
@@ -222,5 +225,7 @@ def references(
     if not result.referrers:
         session.print(result, [Text(f"nothing refers to {document_title(result.kind, result.key)}")])
         return
-    rows = ((one.kind.replace("_", " "), one.key, one.through or Text("directly", "dim")) for one in result.referrers)
-    session.print(result, [table("kind", "name", "through", rows=rows)])
+    rows = table("kind", "name", "through")
+    for referrer in result.referrers:
+        rows.add_row(referrer.kind.replace("_", " "), referrer.key, referrer.through or Text("directly", "dim"))
+    session.print(result, [rows])

@@ -32,27 +32,30 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
     For example: trunkline export > gtm.yaml
     """
     sections = session.client.documents(secrets=not without_secrets).body
-    if missing := [section for section in SECTIONS if section not in (*sections, "maintenance")]:
+    missing = [section for section in SECTIONS if section not in sections and section != "maintenance"]
+    if missing:
         names = ", ".join(missing)
         print_error(f"left out, because this token may not read them: {names} (apply --prune would delete them)")
     if session.as_json:
         print_json(sections)
         return
-    # Most access domains differ only in their names, which is found much faster in their text than in their data.
-    domains = [domain_in_text(to_json(one).decode(), json.loads) or one for one in sections.get("access_domains", ())]
+    # Most access domains differ only in their names. Comparing their JSON text shows that much faster than their data.
+    bodies = sections.get("access_domains", ())
+    domains = [domain_in_text(to_json(body).decode(), json.loads) or body for body in bodies]
     print(sections_to_yaml(sections | {"access_domains": domains}), end="")
 
 
 def sections_to_yaml(sections: Json) -> str:
-    """Documents by section, as returned by the node, as the text of a file."""
-    normal = sections_of([one.document for one in read_data(sections, "the node")])
-    return "\n".join(f"{section}:\n{''.join(map(_item, bodies))}" for section, bodies in normal.items())
+    """The text of a YAML file for documents by section, as the node returns them."""
+    documents = [parsed.document for parsed in read_data(sections, "the node")]
+    texts = [f"{section}:\n" + "".join(map(_item, bodies)) for section, bodies in sections_of(documents).items()]
+    return "\n".join(texts)
 
 
 def _item(body: Json) -> str:
-    """The same text as `to_yaml` writes for a document in a list.
+    """A document as an item of a YAML list, exactly as `to_yaml` would write it.
 
-    PyYAML needs a minute for 100,000 documents, so each field of them is written once if it is repeated.
+    PyYAML needs a minute for 100,000 documents, so the text of repeated fields is cached.
     """
     if not any(isinstance(value, list | dict) for value in body.values()):
         return to_yaml([body])
@@ -60,56 +63,62 @@ def _item(body: Json) -> str:
 
 
 def _field(name: str, value: Json) -> str:
-    if value.__class__ is str and _PLAIN.fullmatch(value):
+    if value.__class__ is str and _PLAIN_NAME.fullmatch(value):
         return f"{name}: {value}\n"
-    if name in RECORDS and value:
+    if name in RECORD_FIELDS and value:
         return "".join([f"{name}:\n", *map(_record_set, value)])
-    written = marshal.dumps((name, value), 2)
-    return _written_field(written) if len(written) < MAX_REMEMBERED else _written_field.__wrapped__(written)
+    marshalled = marshal.dumps((name, value), 2)
+    if len(marshalled) < MAX_CACHED_FIELD:
+        return _marshalled_field(marshalled)
+    return _marshalled_field.__wrapped__(marshalled)  # without the cache
 
 
-_PLAIN = re.compile(r"[a-z][a-z0-9-]*(\.[a-z][a-z0-9-]*)+")
+_PLAIN_NAME = re.compile(r"[a-z][a-z0-9-]*(\.[a-z][a-z0-9-]*)+")
 """Most domain names. They need no quotes."""
 
-RECORDS = ("records", "dynamic_records")
+RECORD_FIELDS = ("records", "dynamic_records")
 """The fields of a zone that may have 100,000 record sets."""
 
-MAX_LINE = 90
+MAX_LINE_LENGTH = 90
 """Longer lines may be wrapped, which is left to PyYAML."""
 
 _UNQUOTED = re.compile(r"[a-z][a-z0-9_-]*\.[a-z0-9._-]*|\d+(\.\d+){3}|\d+( [a-z0-9._-]+)+", re.IGNORECASE)
 """Names, IPv4 addresses, and names after numbers: data that need no quotes."""
 
-MAX_SHORT = 20
-"""Characters of texts that are often repeated."""
+MAX_CACHED_TEXT = 20
+"""Texts with fewer characters are cached, because they are often repeated."""
 
 _QUOTED = re.compile(r'"[ !#-&(-\[\]-~]*"')
-"""Data in quotes, which get other quotes around them."""
+"""Record data in double quotes, which YAML encloses in single quotes."""
 
-MAX_REMEMBERED = 2000
-"""Bytes of a field. Larger ones are hardly repeated."""
+MAX_CACHED_FIELD = 2000
+"""Fields with fewer bytes are cached. Larger ones are rarely repeated."""
 
 
 @lru_cache(10_000)
-def _written_field(written: bytes) -> str:
-    """The lines of a field, indented except for the first. The list after it has the effect that each field of the
-    document gets a line of its own."""
-    name, value = marshal.loads(written)
-    return to_yaml([{**_short({name: value}), "end": [0]}]).removeprefix("- ").removesuffix("  end: [0]\n")
+def _marshalled_field(marshalled: bytes) -> str:
+    """The lines of a field, indented except for the first."""
+    name, value = marshal.loads(marshalled)
+    return _as_block(_short({name: value})).removeprefix("- ")
 
 
-def _record_set(found: Json) -> str:
-    """A record set of a zone in a list."""
-    lines = [f"{name}: {_simple(value)}\n" for name, value in found.items()]
-    if all(": \n" not in one and len(one) < MAX_LINE for one in lines):
+def _record_set(record_set: Json) -> str:
+    """A record set of a zone, as an item of a list."""
+    lines = [f"{name}: {_inline_value(value)}\n" for name, value in record_set.items()]
+    if all(": \n" not in line and len(line) < MAX_LINE_LENGTH for line in lines):
         return "  - " + "    ".join(lines)
-    return to_yaml([{"records": [found], "end": [0]}]).removeprefix("- records:\n").removesuffix("  end: [0]\n")
+    return _as_block({"records": [record_set]}).removeprefix("- records:\n")
 
 
-def _simple(value: Json) -> str:
+def _as_block(fields: Json) -> str:
+    """Fields as an item of a list, each on its own line. PyYAML writes that style only if one of them is a list."""
+    return to_yaml([{**fields, "end": [0]}]).removesuffix("  end: [0]\n")
+
+
+def _inline_value(value: Json) -> str:
     """A value of a record set on one line; "" if that needs PyYAML."""
     if value.__class__ is list:
-        texts = [*map(_simple, value)]
+        texts = list(map(_inline_value, value))
         return f"[{', '.join(texts)}]" if all(texts) else ""
     if value.__class__ is not str:
         return "null" if value is None else str(value)
@@ -117,19 +126,20 @@ def _simple(value: Json) -> str:
         return value
     if _QUOTED.fullmatch(value):
         return f"'{value}'"
-    return _short_text(value) if len(value) < MAX_SHORT else ""
+    return _inline_text(value) if len(value) < MAX_CACHED_TEXT else ""
 
 
 @lru_cache(10_000)
-def _short_text(value: str) -> str:
-    """Types, and names such as www and @. A list with a number as text has several lines."""
+def _inline_text(value: str) -> str:
+    """A short text, such as a type, www or @; "" if PyYAML needs several lines, as for a number in quotes."""
     text = to_yaml([value])
-    return text[1:-2] if text.startswith("[") and text.count("\n") == 1 else ""
+    is_one_line = text.startswith("[") and text.count("\n") == 1
+    return text[1:-2] if is_one_line else ""  # without the brackets and the line feed
 
 
 def body_to_yaml(body: Json) -> str:
-    """One document. Only zones may be large; the others have their references in full."""
-    if not any(body.get(name) for name in RECORDS):
+    """One document as YAML. Only zones with records take the fast path; other documents keep references in full."""
+    if not any(body.get(name) for name in RECORD_FIELDS):
         return to_yaml(body)
     return "".join(_field(name, value).replace("\n  ", "\n") for name, value in body.items())
 
@@ -142,25 +152,32 @@ def to_yaml(data: Json) -> str:
 
 
 def _short(body: Json) -> Json:
-    """A document with its references in the shortest form: no `serial` if it is the position in the list, and a name
-    alone without braces."""
-    names = {"pools": "pool", "addresses": "address", "monitors": "monitor"}
-    return {field: _references(names[field], value) if field in names else value for field, value in body.items()}
+    """A document with its references in their shortest form."""
+    target_fields = {"pools": "pool", "addresses": "address", "monitors": "monitor"}
+    return {
+        field: _short_references(target_fields[field], value) if field in target_fields else value
+        for field, value in body.items()
+    }
 
 
-def _references(name: str, references: list[Json]) -> list[Json]:
-    in_order = all(one.get("serial", position) == position for position, one in enumerate(references, start=1))
-    result = [{name: one[name]} | one for one in references]
-    for one in result if in_order else ():
-        one.pop("serial", None)
-    return [one[name] if one.keys() == {name} else one for one in result]
+def _short_references(target_field: str, references: list[Json]) -> list[Json]:
+    """References without `serial` if that is their position. One that has only a target becomes a plain name."""
+    in_order = all(ref.get("serial", position) == position for position, ref in enumerate(references, start=1))
+    shortened = []
+    for ref in references:
+        target = ref[target_field]
+        fields = {target_field: target} | ref  # the target comes first
+        if in_order:
+            fields.pop("serial", None)
+        shortened.append(target if len(fields) == 1 else fields)
+    return shortened
 
 
 _FastDumper: type[Any] = getattr(yaml, "CSafeDumper", yaml.SafeDumper)
 
 
-class _Dumper(_FastDumper):  # type: ignore[misc]  # which class it is depends on the machine
-    """Puts quotes around texts that are numbers in YAML 1.2, and around those that could control a terminal.
+class _Dumper(_FastDumper):  # type: ignore[misc]  # the base class depends on how PyYAML was built
+    """Quotes texts that are numbers in YAML 1.2, and texts that could control a terminal.
 
     PyYAML itself knows only the numbers of YAML 1.1.
     """

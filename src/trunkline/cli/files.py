@@ -27,9 +27,9 @@ ZONE_SUFFIX = ".zone"
 SUFFIXES = (".yaml", ".yml", ".json", ZONE_SUFFIX)
 
 MAX_NAMES = 5
-"""Names of ignored files in a warning."""
+"""The most ignored files that a warning names."""
 
-HEAD = 65_536
+SOA_SEARCH_BYTES = 65_536
 """Bytes of a file that are searched for an SOA record."""
 
 _RECORD = re.compile(r"^(\$(TTL|ORIGIN|INCLUDE|GENERATE)\s|[^#:{\n]*\s(IN|\d+)\s+[A-Z][A-Z0-9]*\s)", re.MULTILINE)
@@ -43,7 +43,8 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
     problems: list[Problem] = []
     files = list(dict.fromkeys(_files(paths, problems)))
     zone_files = _zone_files(files, set(paths), origin)
-    parsed = [*_read_yaml([path for path in files if path not in set(zone_files)], problems)]
+    yaml_files = [path for path in files if path not in set(zone_files)]
+    parsed = list(_read_yaml(yaml_files, problems))
     for path in zone_files:
         if decoded := _decode_file(path, problems, keep_bytes=True):
             try:
@@ -52,7 +53,7 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
             except Exception as error:
                 problems += problems_of(error, name_of(path))
     if zone_files:
-        parsed = [*with_settings(parsed)]
+        parsed = list(with_settings(parsed))
         problems += _duplicates(parsed)
     if problems:
         raise DocumentError([*problems, *located(_zone_problems(parsed), parsed)])
@@ -60,22 +61,22 @@ def read_paths(paths: Sequence[Path], origin: str | None = None) -> tuple[Parsed
 
 
 def documents_of(parsed: Iterable[ParsedDocument]) -> list[Document]:
-    """The documents alone."""
-    return [one.document for one in parsed]
+    """The documents without their sources."""
+    return [item.document for item in parsed]
 
 
 def located(problems: Iterable[Problem], parsed: Iterable[ParsedDocument]) -> list[Problem]:
     """The problems with file and line instead of "kind key", for documents that were read from files."""
     problems = list(problems)
-    if not problems:  # mostly, and there may be very many documents
+    if not problems:  # the usual case: do not index what may be very many documents
         return []
-    by_title = {f"{one.document.kind} {one.document.key}": one for one in parsed}
+    by_title = {f"{item.document.kind} {item.document.key}": item for item in parsed}
     return [_locate(problem, by_title) for problem in problems]
 
 
 def reading_warnings(parsed: Iterable[ParsedDocument]) -> list[Problem]:
     """Warnings about the files themselves: skipped records, a guessed encoding."""
-    return [warning for one in parsed for warning in one.warnings]
+    return [warning for item in parsed for warning in item.warnings]
 
 
 def _files(paths: Iterable[Path], problems: list[Problem]) -> Iterator[Path]:
@@ -85,7 +86,7 @@ def _files(paths: Iterable[Path], problems: list[Problem]) -> Iterator[Path]:
         if not path.is_dir():
             yield path
             continue
-        files = sorted(one for one in path.rglob("*") if one.suffix in SUFFIXES and one.is_file())
+        files = sorted(file for file in path.rglob("*") if file.suffix in SUFFIXES and file.is_file())
         if not files:
             reason = text(
                 "there are no configuration files in this folder", f"their names end in {', '.join(SUFFIXES)}"
@@ -96,32 +97,42 @@ def _files(paths: Iterable[Path], problems: list[Problem]) -> Iterator[Path]:
 
 def _ignored_zone_files(paths: Iterable[Path]) -> Iterator[Problem]:
     """A warning for each folder with zone files that are not read, because of their names."""
-    for folder in (path for path in paths if path.is_dir()):
-        others = (one for one in sorted(folder.rglob("*")) if one.suffix not in SUFFIXES and one.is_file())
-        names = (one.relative_to(folder) for one in others)
-        visible = (one for one in names if not any(part.startswith(".") for part in one.parts))
-        if ignored := [str(one) for one in visible if _has_soa(folder / one)]:
-            listed = ", ".join(ignored[:MAX_NAMES]) + (f" … ({len(ignored)})" if len(ignored) > MAX_NAMES else "")
-            reason = text(f"not read, because the name does not end in {ZONE_SUFFIX}: {listed}", "rename zone files")
-            yield Problem(str(folder), "", reason)
+    for folder in filter(Path.is_dir, paths):
+        unread = (file for file in sorted(folder.rglob("*")) if file.suffix not in SUFFIXES and file.is_file())
+        names = (file.relative_to(folder) for file in unread)
+        ignored = [str(name) for name in names if not _is_hidden(name) and _has_soa(folder / name)]
+        if not ignored:
+            continue
+        listed = ", ".join(ignored[:MAX_NAMES])
+        if len(ignored) > MAX_NAMES:
+            listed += f" … ({len(ignored)})"
+        reason = text(f"not read, because the name does not end in {ZONE_SUFFIX}: {listed}", "rename zone files")
+        yield Problem(str(folder), "", reason)
+
+
+def _is_hidden(path: Path) -> bool:
+    return any(part.startswith(".") for part in path.parts)
 
 
 def _has_soa(path: Path) -> bool:
-    """Whether the file begins like a zone file. Those that others include have no SOA record."""
+    """Whether the file begins like a zone file. Files for $INCLUDE have no SOA record."""
     try:
         with path.open("rb") as file:
-            return bool(_SOA.search(file.read(HEAD)))
+            return bool(_SOA.search(file.read(SOA_SEARCH_BYTES)))
     except OSError:
         return False
 
 
-def _zone_files(files: Sequence[Path], given: set[Path], origin: str | None) -> list[Path]:
-    """With `--origin`, the one zone file can have any name: preferably one that does not look like YAML or JSON."""
+def _zone_files(files: Sequence[Path], named_paths: set[Path], origin: str | None) -> list[Path]:
+    """The zone files among these files.
+
+    With `--origin` there is exactly one, and it can have any name. A name unlike YAML or JSON is preferred.
+    """
     zone_files = [path for path in files if path.suffix == ZONE_SUFFIX]
     if not origin:
         return zone_files
     if not zone_files:
-        candidates = [path for path in files if path in given]
+        candidates = [path for path in files if path in named_paths]
         zone_files = [path for path in candidates if path.suffix not in SUFFIXES] or candidates
     if len(zone_files) != 1:
         raise typer.BadParameter(f"--origin needs exactly one zone file, not {len(zone_files)}")
@@ -129,19 +140,29 @@ def _zone_files(files: Sequence[Path], given: set[Path], origin: str | None) -> 
 
 
 def _read_yaml(files: Iterable[Path], problems: list[Problem]) -> tuple[ParsedDocument, ...]:
-    decoded = [(name_of(path), one) for path in files if (one := _decode_file(path, problems)) is not None]
-    # JSON is YAML except for tabs between its tokens; its strings cannot contain tabs (RFC 8259, section 7).
-    texts = [(name, one.text.replace("\t", " ") if name.endswith(".json") else one.text) for name, one in decoded]
-    zone_files = [name for name, text in texts if _looks_like_zone_file(text)]
-    for name in zone_files:
+    texts = []
+    warnings: list[Problem] = []
+    misnamed = []
+    for path in files:
+        decoded = _decode_file(path, problems)
+        if decoded is None:
+            continue
+        name = name_of(path)
+        warnings += guess_warning(decoded, name)
+        # JSON is YAML except for tabs between its tokens; its strings cannot contain tabs (RFC 8259, section 7).
+        content = decoded.text.replace("\t", " ") if name.endswith(".json") else decoded.text
+        if _looks_like_zone_file(content):
+            misnamed.append(name)
+        else:
+            texts.append((name, content))
+    for name in misnamed:
         remedy = "name its zone: --origin example.com, or rename it to example.com.zone"
         problems.append(Problem(name, "", text("looks like a zone file, not like YAML", remedy)))
-    texts = [(name, text) for name, text in texts if name not in zone_files]
-    warnings = [warning for name, one in decoded for warning in guess_warning(one, name)]
-    from trunkline.cli.progress import LARGE, progress_bar  # slow to import
+    from trunkline.cli.progress import SLOW_TEXT_LENGTH, progress_bar  # slow to import
 
+    total_length = sum(len(content) for _, content in texts)
     try:
-        with progress_bar(is_needed=sum(len(text) for _, text in texts) >= LARGE) as progress:
+        with progress_bar(is_needed=total_length >= SLOW_TEXT_LENGTH) as progress:
             return _with_warnings(read_texts(texts, partial(progress, "reading files")), warnings)
     except DocumentError as error:
         problems += error.problems
@@ -165,35 +186,40 @@ def _decode_file(path: Path, problems: list[Problem], *, keep_bytes: bool = Fals
 
 
 def _looks_like_zone_file(text: str) -> bool:
-    """Whether a line begins with a record or a directive, and none with a section of documents."""
+    """Whether some line begins with a record or a directive, and no line begins with a section of documents."""
     return not _SECTION.search(text) and bool(_RECORD.search(text))  # large files begin with a section
 
 
 def _with_warnings(parsed: tuple[ParsedDocument, ...], warnings: Sequence[Problem]) -> tuple[ParsedDocument, ...]:
-    """Adds warnings about files to the first document, because a file can be without any."""
-    return (parsed[0]._replace(warnings=(*warnings, *parsed[0].warnings)), *parsed[1:]) if parsed else ()
+    """Attaches warnings about files to the first document, because the file itself may have no document."""
+    if not parsed:
+        return ()
+    first = parsed[0]._replace(warnings=(*warnings, *parsed[0].warnings))
+    return (first, *parsed[1:])
 
 
 def _duplicates(parsed: Iterable[ParsedDocument]) -> Iterator[Problem]:
     """Documents that are in a zone file and in another file; `read_texts` has compared the YAML files already."""
     first: dict[Key, ParsedDocument] = {}
-    for one in parsed:
-        document = one.document
-        earlier = first.setdefault((document.kind, document.key), one)
-        if earlier is not one:
-            yield duplicate(document, one.locate(()), earlier)
+    for item in parsed:
+        document = item.document
+        earlier = first.setdefault((document.kind, document.key), item)
+        if earlier is not item:
+            yield duplicate(document, item.locate(()), earlier)
 
 
 def _zone_problems(parsed: Iterable[ParsedDocument]) -> Iterator[Problem]:
     """Problems within a zone, to be reported together with those of other files. Otherwise the node reports them."""
-    for zone in (one.document for one in parsed if isinstance(one.document, Zone)):
+    zones = (document for document in documents_of(parsed) if isinstance(document, Zone))
+    for zone in zones:
         for problem in findings(zone_problems, zone):
             yield problem.at(f"{zone.kind} {zone.key}")
 
 
 def _locate(problem: Problem, by_title: Mapping[str, ParsedDocument]) -> Problem:
-    if not (one := by_title.get(problem.place)):
+    parsed = by_title.get(problem.place)
+    if not parsed:
         return problem
     path = tuple(int(step) if step.isdecimal() else step for step in problem.field.split(".") if step)
     field = ": ".join(part for part in (problem.place, problem.field) if part)
-    return Problem(one.locate(path), field, problem.reason)
+    return Problem(parsed.locate(path), field, problem.reason)

@@ -1,4 +1,4 @@
-"""Finds the document that a person names: by kind and key, or by its name alone. Completes both in the shell."""
+"""Finds the document that a user names, by kind and key or by its name alone, and completes both in the shell."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ from trunkline.reasons.shell import shell_word
 CAN_BE_DISABLED = ("access_domain", "pool", "address")
 """The kinds that have the field `enabled`."""
 
-WITH_NAMES_OF_THEIR_OWN = tuple(kind for kind in SECTION_OF if kind not in ("override", "maintenance", "settings"))
-"""Overrides and maintenance have the name of their address, and there is only one document with settings."""
+NAMED_KINDS = tuple(kind for kind in SECTION_OF if kind not in ("override", "maintenance", "settings"))
+"""The kinds with names of their own. Overrides and maintenance use their address's name, and settings have none."""
 
 _SPELLINGS = {
     **{kind: kind for kind in SECTION_OF},
@@ -40,8 +40,9 @@ _SPELLINGS = {
 _LIKE_ENDPOINT = re.compile("[.:]")
 """Every endpoint contains one of these, and few names do."""
 
-_KINDS = "|".join([", ".join(CAN_BE_DISABLED[:-1]) + f" or {CAN_BE_DISABLED[-1]}", *SECTION_OF]).replace("_", "[_ ]")
-_NOT_FOUND = re.compile(rf"there is no (object|{_KINDS}) ([^,;:]+)(, and never was)?")
+_ANY_THAT_CAN_BE_DISABLED = "access_domain, pool or address"
+_KINDS = "|".join([_ANY_THAT_CAN_BE_DISABLED, *SECTION_OF]).replace("_", "[_ ]")
+_NOT_FOUND = re.compile(rf"there is no (?P<kinds>object|{_KINDS}) (?P<name>[^,;:]+)(, and never was)?")
 
 
 def is_kind(text: str) -> bool:
@@ -70,22 +71,30 @@ def _spelling(text: str) -> str:
 
 
 def full_key(client: Client, kind: str, key: str) -> str:
-    """The normal form of a key: domain names are normalized, and an access domain gets its type. An address can be
-    given by its endpoint. Raises NotFound, or a usage error if several documents match."""
-    if kind == "address":
-        return next(_existing(client, kind, key), key) if _LIKE_ENDPOINT.search(key) else key
-    if kind not in ("zone", "access_domain"):
-        return key
+    """The normal form of a key. Raises NotFound, or a usage error if several documents match.
+
+    Domain names are normalized, and an access domain gets its type. An address can be given by its endpoint.
+    """
+    if kind == "address" and _LIKE_ENDPOINT.search(key):
+        return next(_existing_keys(client, kind, key), key)
+    if kind == "zone":
+        return _normalized(key)
+    if kind == "access_domain":
+        return _access_domain_key(client, key)
+    return key
+
+
+def _access_domain_key(client: Client, key: str) -> str:
     name, slash, type_ = key.rpartition("/")
-    if kind == "zone" or type_.upper() not in ANSWERS_WITH:  # domain names can contain a slash (RFC 2317)
-        name = key
-        slash = ""
-        type_ = ""
-    with suppress(ValueError):
-        key = f"{normalize_name(name)}{slash}{type_.upper()}"
-    if kind == "zone" or slash:
+    is_type = type_.upper() in ANSWERS_WITH  # domain names can contain a slash too (RFC 2317)
+    if is_type:
+        with suppress(ValueError):
+            key = f"{normalize_name(name)}{slash}{type_.upper()}"
+    else:
+        key = _normalized(key)
+    if is_type and slash:
         return key
-    matches = list(_existing(client, kind, key))
+    matches = list(_existing_keys(client, "access_domain", key))
     if not matches:
         raise NotFound(f"there is no access domain {key}")
     if len(matches) > 1:
@@ -93,9 +102,16 @@ def full_key(client: Client, kind: str, key: str) -> str:
     return matches[0]
 
 
+def _normalized(name: str) -> str:
+    """A domain name in its normal form; an invalid one stays as it is."""
+    with suppress(ValueError):
+        return normalize_name(name)
+    return name
+
+
 def find_by_name(client: Client, name: str, kinds: Sequence[str] = CAN_BE_DISABLED) -> tuple[str, str]:
     """Kind and key of the document of this name. Raises NotFound, or a usage error if several match."""
-    matches = [(kind, key) for kind in kinds for key in _existing(client, kind, name)]
+    matches = [(kind, key) for kind in kinds for key in _existing_keys(client, kind, name)]
     if not matches:
         noun = "access domain, pool or address" if kinds == CAN_BE_DISABLED else "object"
         raise NotFound(f"there is no {noun} {name}")
@@ -106,21 +122,25 @@ def find_by_name(client: Client, name: str, kinds: Sequence[str] = CAN_BE_DISABL
 
 
 def with_suggestion(client: Client, error: NotFound) -> NotFound:
-    """The error with the most similar name, if it says that a document does not exist. Looks at the first thousand."""
-    if not (match := _NOT_FOUND.fullmatch(str(error))):
+    """Adds the most similar name to an error about a missing document. Only the first page of names is compared."""
+    match = _NOT_FOUND.fullmatch(str(error))
+    if not match:
         return error
-    named = [kind.replace(" ", "_") for kind in re.split(", | or ", match[1])]
-    kinds = WITH_NAMES_OF_THEIR_OWN if named == ["object"] else named
+    name = match["name"]
+    mentioned = [kind.replace(" ", "_") for kind in re.split(", | or ", match["kinds"])]
+    kinds = NAMED_KINDS if mentioned == ["object"] else mentioned
     pages = {kind: client.json("GET", f"/v1/{SECTION_OF[kind]}", {"limit": PAGE}) for kind in kinds}
     keys = [key_of(kind, body) for kind, page in pages.items() for body in page]
-    by_name = {key if "/" in match[2] else key.partition("/")[0]: key for key in keys}
-    close = get_close_matches(match[2], by_name, n=1)
-    return NotFound(f"{error}: did you mean {by_name[close[0]]}?") if close else error
+    has_type = "/" in name
+    by_name = {key if has_type else key.partition("/")[0]: key for key in keys}
+    similar = get_close_matches(name, by_name, n=1)
+    return NotFound(f"{error}: did you mean {by_name[similar[0]]}?") if similar else error
 
 
-def _existing(client: Client, kind: str, key: str) -> Iterator[str]:
-    is_complete = kind != "access_domain" or "/" in key
-    for candidate in [key] if is_complete else [f"{key}/{type_}" for type_ in ANSWERS_WITH]:
+def _existing_keys(client: Client, kind: str, key: str) -> Iterator[str]:
+    lacks_type = kind == "access_domain" and "/" not in key
+    candidates = [f"{key}/{type_}" for type_ in ANSWERS_WITH] if lacks_type else [key]
+    for candidate in candidates:
         if kind != "access_domain" and "/" in candidate:
             continue
         with suppress(NotFound):
@@ -131,11 +151,11 @@ def key_of(kind: str, body: dict[str, str]) -> str:
     return f"{body['name']}/{body['type']}" if kind == "access_domain" else body["name"]
 
 
-TIMEOUT = 0.5
-"""Seconds for each request."""
+COMPLETION_TIMEOUT = 0.5
+"""Seconds that each request for completions may take."""
 
-MAX_NAMES = 100
-"""Names of each kind."""
+MAX_COMPLETIONS = 100
+"""The most names of each kind that are offered."""
 
 Complete = Callable[[typer.Context, str], list[str]]
 
@@ -143,17 +163,25 @@ Complete = Callable[[typer.Context, str], list[str]]
 def names_of(*kinds: str) -> Complete:
     """Completes names of documents of these kinds."""
 
-    def complete(context: typer.Context, incomplete: str) -> list[str]:
-        with suppress(TrunklineError, typer.BadParameter):
-            return offered(dict.fromkeys(_names(context, kinds, incomplete)))
-        return []
+    def complete(context: typer.Context, incomplete: str) -> list[str]:  # Typer reads these annotations
+        return _complete_names(context, kinds, incomplete)
 
     return complete
 
 
+def _complete_names(context: typer.Context, kinds: Sequence[str], incomplete: str) -> list[str]:
+    with suppress(TrunklineError, typer.BadParameter):
+        unique_names = dict.fromkeys(_fetch_names(context, kinds, incomplete))
+        return offered(unique_names)
+    return []
+
+
 def kind_or_name(context: typer.Context, incomplete: str) -> list[str]:
-    """Completes [KIND] NAME: names of all kinds only after their first letter, because there may be many."""
-    return [*kinds_only(incomplete), *(names_of(*WITH_NAMES_OF_THEIR_OWN)(context, incomplete) if incomplete else ())]
+    """Completes [KIND] NAME. Names are offered only after their first letter, because there may be many."""
+    kinds = kinds_only(incomplete)
+    if not incomplete:
+        return kinds
+    return kinds + _complete_names(context, NAMED_KINDS, incomplete)
 
 
 def kinds_only(incomplete: str) -> list[str]:
@@ -162,32 +190,36 @@ def kinds_only(incomplete: str) -> list[str]:
 
 
 def name_after_kind(context: typer.Context, incomplete: str) -> list[str]:
-    """Completes a name behind the kind in the parameter `kind`."""
+    """Completes a name of the kind that is in the parameter `kind`."""
     kind = str(context.params.get("kind") or "")
-    return names_of(read_kind(kind))(context, incomplete) if is_kind(kind) else []
+    return _complete_names(context, [read_kind(kind)], incomplete) if is_kind(kind) else []
 
 
-def switched(context: typer.Context, incomplete: str) -> list[str]:
+def enable_arguments(context: typer.Context, incomplete: str) -> list[str]:
     """Completes what can be enabled and disabled, as [KIND] NAME in the parameter `document`."""
     typed = context.params.get("document") or []
     if typed:
-        return names_of(read_kind(typed[0]))(context, incomplete) if is_kind(typed[0]) else []
+        kind = typed[0]
+        return _complete_names(context, [read_kind(kind)], incomplete) if is_kind(kind) else []
     kinds = [kind for kind in CAN_BE_DISABLED if kind.startswith(incomplete)]
-    return [*kinds, *names_of(*CAN_BE_DISABLED)(context, incomplete)]
+    return kinds + _complete_names(context, CAN_BE_DISABLED, incomplete)
 
 
-def _names(context: typer.Context, kinds: tuple[str, ...], incomplete: str) -> Iterator[str]:
+def _fetch_names(context: typer.Context, kinds: Sequence[str], incomplete: str) -> Iterator[str]:
     state = Path(context.params.get("state") or DEFAULT_STATE)
     node = find_node(context, context.params.get("url") or DEFAULT_URL, state)
-    given = given_token(context, context.params.get("token"), context.params.get("token_file"))
-    token = token_for(node, given, state)
-    with Client(node.url, token, timeout=TIMEOUT, direct=node.is_from_folder, keeps_json=False) as client:
+    explicit_token = given_token(context, context.params.get("token"), context.params.get("token_file"))
+    token = token_for(node, explicit_token, state)
+    with Client(node.url, token, timeout=COMPLETION_TIMEOUT, direct=node.is_from_folder, keeps_json=False) as client:
         for kind in kinds:
-            query = {"after": _just_before(incomplete), "limit": MAX_NAMES}
+            query = {"after": _just_before(incomplete), "limit": MAX_COMPLETIONS}
             names = (body["name"] for body in client.json("GET", f"/v1/{SECTION_OF[kind]}", query))
             yield from (name for name in names if name.startswith(incomplete))
 
 
 def _just_before(text: str) -> str:
-    """Lists are in order of name: behind this one are those that begin with the text."""
-    return f"{text[:-1]}{chr(ord(text[-1]) - 1)}\U0010ffff" if text else ""
+    """A name that sorts just before all names that begin with the text."""
+    if not text:
+        return ""
+    previous_letter = chr(ord(text[-1]) - 1)
+    return f"{text[:-1]}{previous_letter}\U0010ffff"

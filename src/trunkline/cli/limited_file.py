@@ -15,7 +15,8 @@ STDIN = Path("-")
 
 def read_limited(path: Path) -> bytes:
     """The content of a file or of standard input; raises OSError, or DocumentError if it is too large."""
-    with nullcontext(sys.stdin.buffer) if path == STDIN else path.open("rb") as file:
+    source = nullcontext(sys.stdin.buffer) if path == STDIN else path.open("rb")
+    with source as file:
         data = file.read(MAX_BODY + 1)
     if len(data) > MAX_BODY:
         raise DocumentError([Problem(name_of(path), "", Reason("file_too_large", limit=MAX_BODY >> 20))])
@@ -23,5 +24,5 @@ def read_limited(path: Path) -> bytes:
 
 
 def name_of(path: Path) -> str:
-    """The name for messages."""
+    """The name of a file in messages."""
     return "standard input" if path == STDIN else str(path)

@@ -31,7 +31,7 @@ from trunkline.results.line_table import (
     TestedResolver,
 )
 
-TOP = "default"
+ROOT_LINE = "default"
 
 CUSTOM = "custom"
 """The category of lines that are documents."""
@@ -70,11 +70,12 @@ def check_resolvers(
     For example: trunkline lines test --file resolvers.csv
     """
     try:
-        results = session.client.test_resolvers(_read(file) if file else None)
+        results = session.client.test_resolvers(_read_text(file) if file else None)
     except DocumentError as error:
-        raise DocumentError([replace(one, place=_in_file(one.place, file)) for one in error.problems]) from None
+        problems = [replace(problem, place=_in_file(problem.place, file)) for problem in error.problems]
+        raise DocumentError(problems) from None
     session.print(results, _render_test(results))
-    if not all(one.right for one in results):
+    if not all(result.right for result in results):
         raise typer.Exit(TEST_FAILED)
 
 
@@ -87,12 +88,14 @@ def layers(session: Session) -> None:
     session.print(result, _render_layers(result))
 
 
-def _in_file(place: str, file: Path | None) -> str:
-    """The node calls the file "body", because it gets it as the body of a request."""
-    return str(file) + place.removeprefix("body") if file and place.startswith("body") else place
+def _in_file(source: str, file: Path | None) -> str:
+    """The source of a problem with the name of the file. The node calls it "body", the body of the request."""
+    if file and source.startswith("body"):
+        return str(file) + source.removeprefix("body")
+    return source
 
 
-def _read(file: Path) -> str:
+def _read_text(file: Path) -> str:
     try:
         text = decode_text(read_limited(file))
     except OSError as error:
@@ -105,33 +108,39 @@ def _read(file: Path) -> str:
 
 def _render_address(result: ClientLines) -> Output:
     lines = " › ".join(result.lines)
-    same = f"{result.first} to {result.last}"
-    yield grid([("address", Text(result.address, "bold")), ("lines", lines), ("same lines", same)])
+    address_range = f"{result.first} to {result.last}"
+    yield grid([("address", Text(result.address, "bold")), ("lines", lines), ("same lines", address_range)])
     yield Text("")
     if not result.layers:
         yield Text("no layer has data about this address", "dim")
         return
-    rows = ((one.layer, _layer_values(one, result.known), one.words, one.first, one.last) for one in result.layers)
-    yield table("layer", "values", "source text", "from", "to", rows=rows)
+    rows = table("layer", "values", "source text", "from", "to")
+    for layer in result.layers:
+        rows.add_row(layer.layer, _layer_values(layer, result.known), layer.words, layer.first, layer.last)
+    yield rows
 
 
 def _layer_values(layer: LayerValue, known: Mapping[str, str]) -> Text:
-    """The values of a layer. Those that a higher layer replaces or repeats are dim, and marked."""
+    """The values of a layer. A value that a higher layer replaces or repeats is dim, and marked."""
     if not layer.says:
         return Text("no carrier, whatever lower layers have")
-    text = Text()
+    texts = []
     for field, value in layer.says.items():
-        text.append(", " if text else "")
-        mark = "" if field in layer.holds else " (too)" if value == known.get(field) else " (overruled)"
-        text.append(f"{field} {'none' if value == '-' else value}{mark}", "dim" if mark else "")
-    return text
+        shown = "none" if value == "-" else value
+        if field in layer.holds:
+            texts.append(Text(f"{field} {shown}"))
+        elif value == known.get(field):
+            texts.append(Text(f"{field} {shown} (too)", "dim"))
+        else:
+            texts.append(Text(f"{field} {shown} (overruled)", "dim"))
+    return Text(", ").join(texts)
 
 
 def _render_coverage(result: TableCoverage, line: str | None) -> Output:
-    lines = result.lines if line else [one for one in result.lines if one.parent == TOP]
+    lines = result.lines if line else [row for row in result.lines if row.parent == ROOT_LINE]
     rows = table("line", "IPv4 addresses", "IPv6 /48s", "IPv4 prefixes", "IPv6 prefixes")
-    for one in lines[:MAX_ROWS]:
-        rows.add_row(one.line, *(f"{size:,}" for size in (one.v4, one.v6, one.v4_prefixes, one.v6_prefixes)))
+    for row in lines[:MAX_ROWS]:
+        rows.add_row(row.line, f"{row.v4:,}", f"{row.v6:,}", f"{row.v4_prefixes:,}", f"{row.v6_prefixes:,}")
     yield rows
     yield from more(len(lines) - MAX_ROWS, "lines; --json has all of them")
     if not line:
@@ -142,10 +151,12 @@ def _render_coverage(result: TableCoverage, line: str | None) -> Output:
 
 
 def _render_test(results: Sequence[TestedResolver]) -> Output:
-    wrong = [one for one in results if not one.right]
+    wrong = [resolver for resolver in results if not resolver.right]
     if wrong:
-        rows = ((one.address, one.name, one.line or "none of a carrier", one.because) for one in wrong)
-        yield table("address", "name", "expected line", "reason", rows=rows)
+        rows = table("address", "name", "expected line", "reason")
+        for resolver in wrong:
+            rows.add_row(resolver.address, resolver.name, resolver.line or "none of a carrier", resolver.because)
+        yield rows
     style = "red" if wrong else "green"
     yield Text(f"{count(len(results), 'resolver')}: {len(results) - len(wrong):,} right, {len(wrong):,} wrong", style)
 
@@ -160,9 +171,9 @@ def _render_layers(result: TableStatus) -> Output:
     yield rows
     size = f"{result.v4_ranges:,} IPv4 and {result.v6_ranges:,} IPv6 ranges in {result.classes:,} classes"
     yield Text(f"version {result.version}: {size}", "dim")
-    if made := result.made:
-        reason = f": {made.why}" if made.why else ""
-        yield Text(f"{made.act} by {made.by} at {format_time(made.at)}{reason}", "dim")
+    if change := result.made:
+        reason = f": {change.why}" if change.why else ""
+        yield Text(f"{change.act} by {change.by} at {format_time(change.at)}{reason}", "dim")
     if result.previous:
         yield Text("to use the previous table again: trunkline lines rollback", "dim")
 
@@ -177,14 +188,19 @@ def tree(
     """
     rows = session.client.catalogue()
     if code is None:
-        session.print(rows, [_tree(rows, next(row for row in rows if row.parent is None))])
+        root = next(row for row in rows if row.parent is None)
+        session.print(rows, [_tree(rows, root)])
         return
     by_code = {row.code: row for row in rows}
     line = by_code[_find_code(rows, code)]
-    own = CustomLine.model_construct(**session.client.get("line", line.code).body) if line.category == CUSTOM else None
-    wider = [*_wider(by_code, line)]
-    first = session.client.json_of(line) | ({"networks": own.networks, "asns": own.asns} if own else {})
-    session.print([first, *wider, *_narrower(rows, line)], [grid(_facts(line, wider, own)), "", _tree(rows, line)])
+    body = session.client.json_of(line)
+    custom = None
+    if line.category == CUSTOM:
+        custom = CustomLine.model_construct(**session.client.get("line", line.code).body)
+        body |= {"networks": custom.networks, "asns": custom.asns}
+    ancestors = list(_ancestors(by_code, line))
+    facts = grid(_facts(line, ancestors, custom))
+    session.print([body, *ancestors, *_descendants(rows, line)], [facts, "", _tree(rows, line)])
 
 
 def _find_code(rows: Sequence[CatalogueLine], text: str) -> str:
@@ -199,33 +215,35 @@ def _find_code(rows: Sequence[CatalogueLine], text: str) -> str:
     raise NotFound(f"there is no line {code}; {suggestion}`trunkline lines tree` lists all lines")
 
 
-def _facts(line: CatalogueLine, wider: Iterable[CatalogueLine], own: CustomLine | None) -> Iterator[tuple[str, str]]:
+def _facts(
+    line: CatalogueLine, ancestors: Iterable[CatalogueLine], custom: CustomLine | None
+) -> Iterator[tuple[str, str]]:
     yield "line", line.code
     yield "name", " ".join(_names(line)) or line.code
     yield "category", line.category
-    yield "below", " › ".join(one.code for one in wider) or "none"
-    if own and own.networks:
-        yield "networks", ", ".join(own.networks)
-    if own and own.asns:
-        yield "AS numbers", ", ".join(map(str, own.asns))
+    yield "below", " › ".join(ancestor.code for ancestor in ancestors) or "none"
+    if custom and custom.networks:
+        yield "networks", ", ".join(custom.networks)
+    if custom and custom.asns:
+        yield "AS numbers", ", ".join(map(str, custom.asns))
 
 
-def _wider(by_code: Mapping[str, CatalogueLine], line: CatalogueLine) -> Iterator[CatalogueLine]:
+def _ancestors(by_code: Mapping[str, CatalogueLine], line: CatalogueLine) -> Iterator[CatalogueLine]:
     """The lines above this one, up to the top."""
     while line.parent:
         line = by_code[line.parent]
         yield line
 
 
-def _narrower(rows: Sequence[CatalogueLine], line: CatalogueLine) -> Iterator[CatalogueLine]:
+def _descendants(rows: Sequence[CatalogueLine], line: CatalogueLine) -> Iterator[CatalogueLine]:
     for row in rows:
         if row.parent == line.code:
             yield row
-            yield from _narrower(rows, row)
+            yield from _descendants(rows, row)
 
 
 def _tree(rows: Sequence[CatalogueLine], top: CatalogueLine) -> Tree:
-    """A line with those below it."""
+    """The tree of a line and the lines below it."""
     children: dict[str | None, list[CatalogueLine]] = {}
     for row in rows:
         children.setdefault(row.parent, []).append(row)
@@ -239,10 +257,14 @@ def _tree(rows: Sequence[CatalogueLine], top: CatalogueLine) -> Tree:
 
 
 def _label(line: CatalogueLine) -> Text:
-    note = "" if line.matched else "  matches no client"
-    if line.matched and line.known is not None:
+    if not line.matched:
+        note = "  matches no client"
+    elif line.known is not None:
         note = f"  provinces known for {line.known:.0%}"
-    return Text.assemble(line.code, ("".join(f"  {name}" for name in _names(line)), "dim"), (note, "yellow"))
+    else:
+        note = ""
+    names = "".join(f"  {name}" for name in _names(line))
+    return Text.assemble(line.code, (names, "dim"), (note, "yellow"))
 
 
 def _names(line: CatalogueLine) -> list[str]:

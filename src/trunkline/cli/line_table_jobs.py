@@ -26,7 +26,7 @@ from trunkline.errors import LayerRefused
 from trunkline.results.line_table import Difference, JobStatus, TableImpact, Used
 
 AS_NUMBERS_URL = "https://iptoasn.com/data/ip2asn-combined.tsv.gz"
-"""Which autonomous system announces a network; in the public domain (PDDL 1.0)."""
+"""Data on which autonomous system announces each network; in the public domain (PDDL 1.0)."""
 
 
 PROVINCES_URL = "https://download.db-ip.com/free/dbip-city-lite-{:%Y-%m}.mmdb.gz"
@@ -82,13 +82,15 @@ def import_file(
 
     For example: trunkline lines import ip2region.xdb --format xdb --name provinces
     """
-    query = {"name": name or line_table.layer_name(file), "format": format_, "line": line, "only": only or []}
-    _follow(session, partial(line_table.import_file, session.client, file, query | _common(dry_run, force, reason)))
+    name = name or line_table.layer_name(file)
+    query = {"name": name, "format": format_, "line": line, "only": only or []}
+    query |= _change_options(dry_run, force, reason)
+    _follow(session, partial(line_table.import_file, session.client, file, query))
 
 
 def update(
     session: Session,
-    what: Annotated[Embedded, typer.Option(help="The built-in layer to replace.")] = Embedded.ASN,
+    layer: Annotated[Embedded, typer.Option("--what", help="The built-in layer to replace.")] = Embedded.ASN,
     from_file: Annotated[
         Path | None, typer.Option(exists=True, dir_okay=False, help="Use this file, without a download.")
     ] = None,
@@ -105,14 +107,15 @@ def update(
     For example: trunkline lines update --from-file ip2asn-combined.tsv.gz
     """
     defaults = {Embedded.ASN: AS_NUMBERS_URL, Embedded.PROVINCE: PROVINCES_URL.format(date.today())}
-    url = from_url or defaults.get(what, "")
+    url = from_url or defaults.get(layer, "")
     if not from_file and not url:
-        raise typer.BadParameter(f"--what {what} needs --from-file or --from-url")
-    query = {"name": what.value, "only": FIELDS[what], **_common(dry_run, force, reason)}
+        raise typer.BadParameter(f"--what {layer} needs --from-file or --from-url")
+    query = {"name": layer.value, "only": FIELDS[layer], **_change_options(dry_run, force, reason)}
     with TemporaryDirectory() as folder:
         with progress_bar() as progress:
             file = from_file or download(url, Path(folder), progress)
-        _follow(session, partial(line_table.import_file, session.client, _unpacked(file, Path(folder)), query))
+        file = _unpacked(file, Path(folder))
+        _follow(session, partial(line_table.import_file, session.client, file, query))
 
 
 def remove(
@@ -126,7 +129,7 @@ def remove(
 
     For example: trunkline lines remove provinces
     """
-    _run(session, "DELETE", f"layers/{layer}", _common(dry_run, force, reason))
+    _run(session, "DELETE", f"layers/{layer}", _change_options(dry_run, force, reason))
 
 
 def rebuild(session: Session, dry_run: DryRun = False, force: Force = False, reason: Reason = "") -> None:
@@ -134,7 +137,7 @@ def rebuild(session: Session, dry_run: DryRun = False, force: Force = False, rea
 
     For example: trunkline lines rebuild --dry-run
     """
-    _run(session, "POST", "compose", _common(dry_run, force, reason))
+    _run(session, "POST", "compose", _change_options(dry_run, force, reason))
 
 
 def rollback(session: Session, reason: Reason = "") -> None:
@@ -169,7 +172,7 @@ def compare(session: Session, file: File, format_: Format = "", line: Line = "")
 
 
 def _unpacked(file: Path, folder: Path) -> Path:
-    """The file itself, or the database in it: text may stay compressed."""
+    """Unpacks a compressed MaxMind database into the folder. Other files stay as they are: nodes unpack text."""
     if file.suffixes[-2:] != [".mmdb", ".gz"]:
         return file
     unpacked = folder / file.stem
@@ -178,7 +181,7 @@ def _unpacked(file: Path, folder: Path) -> Path:
     return unpacked
 
 
-def _common(dry_run: bool, force: bool, reason: str) -> dict[str, Json]:
+def _change_options(dry_run: bool, force: bool, reason: str) -> dict[str, Json]:
     """The options of all changes, by their names in the API."""
     return {"plan": dry_run, "anyway": force, "why": reason}
 
@@ -196,15 +199,18 @@ def _follow(session: Session, job: Callable[[line_table.Progress], JobStatus]) -
         raise typer.Exit(TEST_FAILED)
 
 
-TIMEOUT = 60.0
-"""Seconds without any data."""
+DOWNLOAD_TIMEOUT = 60.0
+"""Seconds without any data after which a download fails."""
 
 
 def download(url: str, folder: Path, progress: line_table.Progress) -> Path:
     """The downloaded file, in `folder`; raises LayerRefused."""
     try:
         path = folder / (Path(httpx.URL(url).path).name or "download")
-        with httpx.stream("GET", url, follow_redirects=True, timeout=TIMEOUT) as response, path.open("wb") as file:
+        with (
+            httpx.stream("GET", url, follow_redirects=True, timeout=DOWNLOAD_TIMEOUT) as response,
+            path.open("wb") as file,
+        ):
             response.raise_for_status()
             size = int(response.headers.get("content-length", 0))
             for chunk in response.iter_bytes():
@@ -226,8 +232,8 @@ def _render_job(result: JobStatus) -> Output:
     for notice in result.notices:
         yield Text(notice, "yellow")
     if result.rows:
-        yield _file(result)
-    yield from _changes(result.moved)
+        yield _file_summary(result)
+    yield from _render_impact(result.moved)
     if result.state == "refused":
         yield Text("refused, nothing was changed; --force ignores the safety checks", "red")
     elif result.plan:
@@ -237,18 +243,19 @@ def _render_job(result: JobStatus) -> Output:
         yield Text(f"{when}: line table {result.version}")
 
 
-def _file(result: JobStatus) -> Text:
+def _file_summary(result: JobStatus) -> Text:
     return Text(f"{result.file}: {count(result.rows, 'row')}, format {result.format}")
 
 
-def _changes(changes: TableImpact | None) -> Output:
+def _render_impact(changes: TableImpact | None) -> Output:
     """Networks that change lines, and access domains with other answers."""
     if not (changes and changes.lines):
         yield Text("no network changes its line")
         return
     rows = table("line", "IPv4 addresses gained", "lost", "IPv6 /48s gained", "lost")
-    for one in changes.lines[:MAX_ROWS]:
-        rows.add_row(one.line, *(f"{size:,}" for size in (one.v4_gained, one.v4_lost, one.v6_gained, one.v6_lost)))
+    for line in changes.lines[:MAX_ROWS]:
+        sizes = (line.v4_gained, line.v4_lost, line.v6_gained, line.v6_lost)
+        rows.add_row(line.line, *(f"{size:,}" for size in sizes))
     yield rows
     yield from more(len(changes.lines) - MAX_ROWS, "lines; --json has all of them")
     for domain in changes.access_domains[:MAX_ROWS]:
@@ -259,28 +266,37 @@ def _changes(changes: TableImpact | None) -> Output:
 
 def _render_comparison(result: JobStatus) -> Output:
     """The share of equal values in each field, then the largest differences."""
-    yield _file(result)
+    yield _file_summary(result)
+    fields = result.agreement.fields if result.agreement else ()
+    differences = result.agreement.differences if result.agreement else ()
     rows = table("field", "family", "equal", "different", "only in the file", "equal, where both have a value")
-    for one in result.agreement.fields if result.agreement else ():
-        in_both = one.alike + one.otherwise
-        if not in_both + one.silent:
+    for row in fields:
+        in_both = row.alike + row.otherwise
+        if not in_both and not row.silent:
             continue
-        share = f"{100 * one.alike / in_both:.2f} %" if in_both else ""
-        numbers = (f"{number:,}" for number in (one.alike, one.otherwise, one.silent))
-        rows.add_row(one.field, f"IPv{one.family}", *numbers, share)
+        share = f"{100 * row.alike / in_both:.2f} %" if in_both else ""
+        rows.add_row(row.field, f"IPv{row.family}", f"{row.alike:,}", f"{row.otherwise:,}", f"{row.silent:,}", share)
     yield rows
     yield Text("IPv4 in addresses, IPv6 in /48 networks; the largest differences:", "dim")
     rows = table("field", "line table", "file", "size", "example")
-    for pair in _largest(result.agreement.differences if result.agreement else ()):
-        ours, theirs = ("no carrier" if value == "-" else value for value in (pair.ours, pair.theirs))
-        rows.add_row(pair.field, ours, theirs, f"{pair.size:,}", pair.network)
+    for difference in _largest(differences):
+        in_table = _value_text(difference.ours)
+        in_file = _value_text(difference.theirs)
+        rows.add_row(difference.field, in_table, in_file, f"{difference.size:,}", difference.network)
     yield rows
 
 
+def _value_text(value: str) -> str:
+    return "no carrier" if value == "-" else value
+
+
 def _largest(differences: Sequence[Difference]) -> Iterator[Difference]:
-    """The first ones of each field and family; they are sorted by size."""
-    for kind in dict.fromkeys((one.field, one.family) for one in differences):
-        yield from [one for one in differences if (one.field, one.family) == kind][:MAX_DIFFERENCES]
+    """The largest differences of each field and address family. The node has sorted them by size."""
+    groups: dict[tuple[str, int], list[Difference]] = {}
+    for difference in differences:
+        groups.setdefault((difference.field, difference.family), []).append(difference)
+    for group in groups.values():
+        yield from group[:MAX_DIFFERENCES]
 
 
 JOBS: Mapping[str, Command] = {

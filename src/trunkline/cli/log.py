@@ -28,8 +28,11 @@ Contains = Annotated[str | None, typer.Option("--contains", help="Only with this
 Key = Annotated[str | None, typer.Option("--key", help="Only about the object with this name.")]
 Limit = Annotated[int, typer.Option("--limit", "-n", min=1, max=1000, help="Number of entries.")]
 
-PAGE, MOST = 1000, 10_000
-"""Entries of one request, and of all."""
+PAGE = 1000
+"""Log entries in one request."""
+
+MAX_ENTRIES = 10_000
+"""The most log entries that are read to form groups."""
 
 MAX_CHANGES = 3
 """Changes of one write that are printed. `history KIND KEY` prints all changes of a document."""
@@ -54,7 +57,8 @@ def history(
     For example: trunkline history pool Mobile --since 2h --by alice
     """
     filters = {**read_period(since, until), "by": by}
-    kind = None if kind is None else kind if kind == "token" else read_kind(kind)
+    if kind is not None and kind != "token":
+        kind = read_kind(kind)
     if kind is not None and key is not None:
         key = key_in_history(session.client, kind, key)
     changes = None if session.as_json else MAX_CHANGES
@@ -68,36 +72,47 @@ def key_in_history(client: Client, kind: str, key: str) -> str:
         keys = [full_key(client, kind, key)]
     except NotFound:
         keys = [f"{key}/{type_}" for type_ in ANSWERS_WITH]
-    for one in keys:
-        if client.history(kind, one, limit=1, changes=1):
-            return one
+    for candidate in keys:
+        if client.history(kind, candidate, limit=1, changes=1):
+            return candidate
     raise NotFound(f"there is no {output.document_title(kind, key)}, and never was")
 
 
 def _render_writes(writes: Iterable[HistoryEntry], *, with_values: bool) -> output.Output:
     rows = output.table("revision", "time", "by", "changes", "reason")
     for write in writes:
-        texts = [*(_change(change, with_values=with_values) for change in write.changes), *output.more(write.left_out)]
+        texts = [_change(change, with_values=with_values) for change in write.changes]
+        texts += output.more(write.left_out)
         rows.add_row(str(write.revision), output.format_time(write.at), write.by, Text("\n").join(texts), write.why)
     yield rows
 
 
 def _change(change: RecordedChange, *, with_values: bool) -> Text:
-    what = "created" if change.before is None else "deleted" if change.after is None else "changed"
-    text = Text(f"{SIGNS[what]} {output.document_title(change.kind, change.key)}", output.STYLES[what])
-    if what == "changed" and with_values:
-        for one in body_changes(change.kind, change.before, change.after):
-            text.append(f"\n  {change_text(one.field, one.before, one.after)}", "dim")
-    elif what == "changed":
+    action = _action_of(change)
+    text = Text(f"{SIGNS[action]} {output.document_title(change.kind, change.key)}", output.STYLES[action])
+    if action != "changed":
+        return text
+    if with_values:
+        for difference in body_changes(change.kind, change.before, change.after):
+            text.append(f"\n  {change_text(difference.field, difference.before, difference.after)}", "dim")
+    else:
         text.append(f"\n  {_fields(change.before or {}, change.after or {})}", "dim")
     return text
+
+
+def _action_of(change: RecordedChange) -> str:
+    if change.before is None:
+        return "created"
+    return "deleted" if change.after is None else "changed"
 
 
 def _fields(before: Mapping[str, object], after: Mapping[str, object]) -> str:
     """The names of the changed fields. Fields with their default value are missing in a body."""
     changed = sorted(name for name in {**before, **after} if before.get(name) != after.get(name))
-    disabled = "enabled" in changed and not after.get("enabled", not before.get("enabled"))
-    return ", ".join("disabled" if name == "enabled" and disabled else name for name in changed)
+    is_enabled = after.get("enabled", not before.get("enabled"))  # if it is missing, it has changed to the default
+    if not is_enabled:
+        changed = ["disabled" if name == "enabled" else name for name in changed]
+    return ", ".join(changed)
 
 
 def answers(
@@ -128,7 +143,7 @@ def answers(
 def _entries(client: Client, filters: Mapping[str, str | float | None]) -> Iterator[LoggedSwitch]:
     """The entries of the log, newest first. Reads the next page only when it is needed."""
     before = None
-    for _ in range(MOST // PAGE):
+    for _ in range(MAX_ENTRIES // PAGE):
         page = client.log(LoggedSwitch, limit=PAGE, before=before, **filters)
         yield from page
         if len(page) < PAGE:
@@ -139,14 +154,15 @@ def _entries(client: Client, filters: Mapping[str, str | float | None]) -> Itera
 def _render_answers(groups: Iterable[AnswerGroup[LoggedSwitch]]) -> output.Output:
     rows = output.table("time", "access domain", "line", "before", "after", "reason")
     for group in groups:
-        one = group.row
-        answers = (
-            Text(", ".join(answer)) if answer else Text("not steered", "dim") for answer in (one.before, one.after)
-        )
-        rows.add_row(
-            output.format_time(one.at), output.first_names(group.access_domains), one.line, *answers, one.because
-        )
+        switch = group.row
+        time = output.format_time(switch.at)
+        domains = output.first_names(group.access_domains)
+        rows.add_row(time, domains, switch.line, _answer(switch.before), _answer(switch.after), switch.because)
     yield rows
+
+
+def _answer(endpoints: Sequence[str]) -> Text:
+    return Text(", ".join(endpoints)) if endpoints else Text("not steered", "dim")
 
 
 def log_command(
@@ -171,34 +187,35 @@ def log_command(
 
 def _alerts(entries: Iterable[LoggedAlert]) -> output.Output:
     rows = output.table("number", "time", "event", "severity", "title", "contact groups")
-    for one in entries:
-        groups = f"not sent: {one.not_sent}" if one.not_sent else ", ".join(one.groups)
-        rows.add_row(str(one.number), output.format_time(one.at), one.event, one.severity, one.title, groups)
+    for alert in entries:
+        groups = f"not sent: {alert.not_sent}" if alert.not_sent else ", ".join(alert.groups)
+        rows.add_row(str(alert.number), output.format_time(alert.at), alert.event, alert.severity, alert.title, groups)
     yield rows
 
 
 def _notifications(entries: Iterable[LoggedDelivery]) -> output.Output:
     rows = output.table("alert", "time", "group", "channel", "sent", "attempts", "detail")
-    for one in entries:
-        start = (str(one.alert), output.format_time(one.at), one.group, one.channel)
-        rows.add_row(*start, sent_text(one.ok), str(one.tries), one.detail)
+    for entry in entries:
+        time = output.format_time(entry.at)
+        sent = sent_text(entry.ok)
+        rows.add_row(str(entry.alert), time, entry.group, entry.channel, sent, str(entry.tries), entry.detail)
     yield rows
 
 
 def _health(entries: Iterable[LoggedStatus]) -> output.Output:
     rows = output.table("time", "object", "state", "health", "reason")
-    for one in entries:
-        state = "disabled" if not one.enabled else "available" if one.available else "unavailable"
-        title = output.document_title(one.kind, one.key)
-        rows.add_row(
-            output.format_time(one.at), title, output.state_text(state), output.health_text(one.health), one.because
-        )
+    for entry in entries:
+        title = output.document_title(entry.kind, entry.key)
+        state = output.availability_text(enabled=entry.enabled, available=entry.available)
+        rows.add_row(output.format_time(entry.at), title, state, output.health_text(entry.health), entry.because)
     yield rows
 
 
 def _tables(entries: Iterable[LoggedTable]) -> output.Output:
-    rows = ((output.format_time(one.at), one.by, one.key, one.version, one.why) for one in entries)
-    yield output.table("time", "by", "change", "new version", "reason", rows=rows)
+    rows = output.table("time", "by", "change", "new version", "reason")
+    for entry in entries:
+        rows.add_row(output.format_time(entry.at), entry.by, entry.key, entry.version, entry.why)
+    yield rows
 
 
 _LOGS = {

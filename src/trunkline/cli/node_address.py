@@ -1,7 +1,7 @@
 """Which node a command uses, and which token it may send there.
 
-A running node keeps the file `url` in its state folder locked. One that a killed node left behind is not locked, so no
-command, and no token, is sent to another program that listens there now. Tokens can be in files, so that they appear
+A running node keeps the file `url` in its state folder locked. The file of a killed node is not locked, so no command
+and no token is sent to another program that now listens at that URL. Tokens can be in files, so that they appear
 neither in the list of processes nor in the shell's history.
 """
 
@@ -27,26 +27,29 @@ DEFAULT_STATE = Path(".trunkline")
 
 URL_FILE = "url"
 
-GIVEN_BY = {
+URL_ORIGINS = {
     "COMMANDLINE": "the URL is from --url: correct it, or leave it out",
     "ENVIRONMENT": "the URL is from the variable TRUNKLINE_URL: correct it, or unset it",
 }
-"""By Typer's names for the source of an option's value; all other sources are defaults."""
+"""Hints for a URL that the user gave, by Typer's name for the source of an option. All other sources are defaults."""
 
 
 RETRY_DELAY = 1.0
 """Seconds between two attempts to find a running node."""
 
-START_TIME, POLL_INTERVAL = 10.0, 0.05
-"""Seconds that a node may need to open its store and to write its token, and between two attempts."""
+START_TIMEOUT = 10.0
+"""Seconds that a node may need to open its store and to write its token."""
+
+POLL_INTERVAL = 0.05
+"""Seconds between two attempts while a node starts."""
 
 
 @dataclass(frozen=True, slots=True)
 class NodeAddress:
     """The URL of a node. `origin` says where the URL comes from, and what to do if it is wrong.
 
-    `is_given`: the user gave the URL, and is responsible for who listens there. `is_from_folder`: it is the URL of the
-    node that runs with the state folder.
+    `is_given` means that the user gave the URL, and is responsible for what listens at it. `is_from_folder` means that
+    the URL belongs to the node that runs with the state folder.
     """
 
     url: str
@@ -58,16 +61,17 @@ class NodeAddress:
 def find_node(context: typer.Context, url: str, state: Path) -> NodeAddress:
     """The node at `--url` or TRUNKLINE_URL, or else the one that runs with the state folder, or else the default."""
     source = context.get_parameter_source("url")
-    if source and (origin := GIVEN_BY.get(source.name)):
-        return NodeAddress(read_url(url), f"{origin} to use the node of the state folder", is_given=True)
+    if source and source.name in URL_ORIGINS:
+        origin = f"{URL_ORIGINS[source.name]} to use the node of the state folder"
+        return NodeAddress(read_url(url), origin, is_given=True)
     try:
-        running = running_node_url(state)
+        running_url = running_node_url(state)
     except OSError as error:
         reason = f"{state / URL_FILE} cannot be read: {error.strerror}"
     else:
-        if running:
+        if running_url:
             origin = f"the URL is from {state / URL_FILE}, written by the running node: see the log of that node"
-            return NodeAddress(running, origin, is_from_folder=True)
+            return NodeAddress(running_url, origin, is_from_folder=True)
         reason = f"no node runs with the state folder {state}"
     return NodeAddress(url, f"the URL is the default, because {reason}: give --state or --url")
 
@@ -77,7 +81,8 @@ def read_url(text: str, option: str = "--url") -> str:
     if text.startswith("unix:/"):
         return text
     with suppress(ValueError):
-        if (parts := urlsplit(text)).scheme in ("http", "https") and parts.hostname:
+        parts = urlsplit(text)
+        if parts.scheme in ("http", "https") and parts.hostname:
             return text
     text = shown_url(text)
     rest = text.rpartition("://")[2]
@@ -120,12 +125,12 @@ def wait_for_node(
 
 def read_other_nodes(urls: Sequence[str], token: str | None) -> tuple[str, ...]:
     """The URLs of further nodes. The token of the state folder is only for nodes on this machine."""
-    found = tuple(read_url(one, "--other-node") for one in urls)
-    if not token and not all(map(is_local, found)):
+    node_urls = tuple(read_url(url, "--other-node") for url in urls)
+    if not token and not all(map(is_local, node_urls)):
         raise typer.BadParameter(
             "it needs a token: give --token or --token-file, or set TRUNKLINE_TOKEN", param_hint="--other-node"
         )
-    return found
+    return node_urls
 
 
 def missing_token(node: NodeAddress, state: Path) -> str:
@@ -137,11 +142,15 @@ def missing_token(node: NodeAddress, state: Path) -> str:
 
 
 def _saved_token(state: Path) -> str | None:
-    """The token that the node wrote to its state folder; None if there is none. Waits for a node that starts for the
-    first time."""
-    until = time.monotonic() + START_TIME
-    while (token := _read_token(state)) is None and _is_running(state) and time.monotonic() < until:
+    """The token that the node wrote to its state folder; None if there is none.
+
+    Waits for a node that is starting for the first time.
+    """
+    deadline = time.monotonic() + START_TIMEOUT
+    token = _read_token(state)
+    while token is None and _is_running(state) and time.monotonic() < deadline:
         time.sleep(POLL_INTERVAL)
+        token = _read_token(state)
     return token
 
 
@@ -187,11 +196,15 @@ def given_token(context: typer.Context, token: str | None, from_file: str | None
 
 
 def running_node_url(state: Path) -> str | None:
-    """The URL of the node that runs with this state folder; None if there is none. Raises OSError if the file exists
-    and cannot be read."""
+    """The URL of the node that runs with this state folder; None if there is none.
+
+    Raises OSError if the file exists but cannot be read.
+    """
     try:
         with (state / URL_FILE).open(encoding="utf-8", errors="replace") as file:
-            return file.read().strip() or None if is_locked(file) else None
+            if not is_locked(file):
+                return None
+            return file.read().strip() or None
     except (FileNotFoundError, NotADirectoryError):
         return None
 

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 import httpx
 
 from trunkline.cli.errors import print_error
-from trunkline.cli.node_address import POLL_INTERVAL, START_TIME, NodeAddress
+from trunkline.cli.node_address import POLL_INTERVAL, START_TIMEOUT, NodeAddress
 from trunkline.client import Client, Json
 from trunkline.client.json_results import join
 from trunkline.errors import NotTrunkline, Problem, StoreUnreadable, Unreachable
@@ -25,24 +25,24 @@ if TYPE_CHECKING:
 R = TypeVar("R", bound="DataclassInstance")
 
 NOTICE_AFTER = 5.0
-"""Seconds without a response after which the user learns what the command waits for."""
+"""Seconds without a response after which the command says what it waits for."""
 
-STARTS = "store_not_open", "documents_not_read"
-"""The reasons of a node that opens or reads its store."""
+STARTING_CODES = "store_not_open", "documents_not_read"
+"""The reason codes of a node that is still opening or reading its store."""
 
-LONG_POLL = "/v1/changes"
-"""Returns only when something changes."""
+LONG_POLL_PATH = "/v1/changes"
+"""This route responds only when something changes, so a slow response is normal."""
 
 
 class NodeClient(Client):
-    """A client for one command. With `keeps_json`, results can be printed as they came."""
+    """A client for one command. With `keeps_json`, results can be printed as the node sent them."""
 
     def __init__(self, node: NodeAddress, token: str | None, *, timeout: float, keeps_json: bool = False) -> None:
         super().__init__(node.url, token, timeout=timeout, direct=node.is_from_folder, keeps_json=keeps_json)
         self._noticed = False
 
     def json_of(self, result: Any) -> Json:
-        """A result as it came, including fields that this release does not know."""
+        """A result as the node sent it, including fields that this release does not know."""
         if isinstance(result, dict):
             return dict.copy(result)
         if isinstance(result, Problem):
@@ -52,7 +52,7 @@ class NodeClient(Client):
         return {field.name: getattr(result, field.name) for field in fields(result)}
 
     def replace(self, result: R, **changes: Any) -> R:
-        """The result with other values, also as JSON."""
+        """Like `dataclasses.replace`, but the result's JSON gets the new values too."""
         changed = replace(result, **changes)
         if not self._keeps_json:
             return changed
@@ -62,17 +62,17 @@ class NodeClient(Client):
 
     def request(self, method: str, path: str, **options: Any) -> httpx.Response:
         """See HttpConnection.request. Waits for a node that has just started."""
-        until = time.monotonic() + START_TIME
+        deadline = time.monotonic() + START_TIMEOUT
         while True:
             try:
                 return self._request_with_notice(method, path, **options)
             except StoreUnreadable as error:
-                if reason_of(error).code not in STARTS or time.monotonic() > until:
+                if reason_of(error).code not in STARTING_CODES or time.monotonic() > deadline:
                     raise
             time.sleep(POLL_INTERVAL)
 
     def _request_with_notice(self, method: str, path: str, **options: Any) -> httpx.Response:
-        if self._noticed or path == LONG_POLL:
+        if self._noticed or path == LONG_POLL_PATH:
             return super().request(method, path, **options)
         timer = threading.Timer(NOTICE_AFTER, self._notice)
         timer.daemon = True
@@ -83,7 +83,7 @@ class NodeClient(Client):
             timer.cancel()
 
     def _notice(self) -> None:
-        """An empty line separates it from the output if both are on one screen."""
+        """Says what the command waits for. On a terminal, an empty line separates this from the output."""
         self._noticed = True
         print_error(f"waiting for {self.url} ...")
         if sys.stdout.isatty() and sys.stderr.isatty():
@@ -92,7 +92,7 @@ class NodeClient(Client):
 
 @contextmanager
 def with_origin(node: NodeAddress) -> Iterator[None]:
-    """Adds to connection errors inside where the URL comes from, and what to do."""
+    """Adds to connection errors in this block where the URL comes from, and what to do."""
     try:
         yield
     except (Unreachable, NotTrunkline) as error:

@@ -14,7 +14,7 @@ from trunkline.cli.session import Session, create_group
 from trunkline.results.nodes import Member, Promoted, RolloutState
 
 NAMES = ("node", "nodes")
-"""What `trunkline show` accepts instead of a kind of documents."""
+"""The words with which `trunkline show` lists nodes instead of a kind of documents."""
 
 
 def show_nodes(session: Session) -> None:
@@ -52,30 +52,30 @@ def promote(
 
     For example: trunkline promote ns2
     """
-    done = session.client.promote_node(name, force=force)
-    session.print(done, _render_promoted(done))
+    promoted = session.client.promote_node(name, force=force)
+    session.print(promoted, _render_promoted(promoted))
 
 
-def _render_promoted(done: Promoted) -> Output:
-    yield Text(f"{done.name} is the primary, from revision {done.revision} on")
-    if done.replaced:
+def _render_promoted(promoted: Promoted) -> Output:
+    yield Text(f"{promoted.name} is the primary, from revision {promoted.revision} on")
+    if promoted.replaced:
         text = (
-            f"The node at {done.replaced} could not be reached. The new primary lacks the writes that only that "
+            f"The node at {promoted.replaced} could not be reached. The new primary lacks the writes that only that "
             "node has; when it is back, it saves them in a file and reports that."
         )
         yield Text(text, "yellow")
-    if done.silent:
-        yield Text(f"{', '.join(done.silent)} could not be reached either; the same applies to them.", "yellow")
+    if promoted.silent:
+        yield Text(f"{', '.join(promoted.silent)} could not be reached either; the same applies to them.", "yellow")
 
 
 def _render(nodes: Sequence[Member]) -> Output:
     rows = table("node", "role", "state", "revision", "answers", "version", "last contact")
-    newest = max(one.published for one in nodes)
-    digests = {one.digest for one in nodes if one.published == newest and one.digest}
-    for one in nodes:
-        last_contact = format_time(one.heard) if one.heard else ""
-        state = _state(one, newest, same_answers=len(digests) < 2)
-        rows.add_row(one.name, one.role, state, str(one.published), one.digest, one.version, last_contact)
+    newest = max(node.published for node in nodes)
+    digests = {node.digest for node in nodes if node.published == newest and node.digest}
+    for node in nodes:
+        last_contact = format_time(node.heard) if node.heard else ""
+        state = _state(node, newest, same_answers=len(digests) < 2)
+        rows.add_row(node.name, node.role, state, str(node.published), node.digest, node.version, last_contact)
     yield rows
     yield from map(Text, reasons_of(nodes))
 

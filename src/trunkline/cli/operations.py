@@ -34,9 +34,10 @@ def brake(
 
 
 def _render_brake(status: BrakeStatus) -> Output:
-    per_cent = status.per_cent
-    window = format_seconds(status.window)
-    limit = "there is no limit" if per_cent is None else f"{per_cent} % of all answers may change within {window}"
+    if status.per_cent is None:
+        limit = "there is no limit"
+    else:
+        limit = f"{status.per_cent} % of all answers may change within {format_seconds(status.window)}"
     if not status.held:
         yield Text(f"the brake holds nothing; {limit}")
         return
@@ -97,21 +98,21 @@ def send_test(
     For example: trunkline alerts test on-call
     """
     results = session.client.test_contact_group(group)
-    rows = ((one.channel, sent_text(one.ok), one.detail) for one in results)
+    rows = ((result.channel, sent_text(result.ok), result.detail) for result in results)
     session.print(results, [table("channel", "sent", "detail", rows=rows)])
-    if not all(one.ok for one in results):
+    if not all(result.ok for result in results):
         raise typer.Exit(TEST_FAILED)
 
 
 def sent_text(sent: bool) -> Text:
-    """Whether a message was sent."""
+    """Whether a message was sent, as a green yes or a red no."""
     return Text("yes", "green") if sent else Text("no", "red")
 
 
 def is_requested(command: str, names: tuple[str, ...], action: str | None, reason: str) -> bool:
-    """Whether the user gave the command's action. `names` are today's name of the action, then its earlier ones.
+    """Whether the user gave the command's action. The first of `names` is its name, the others are synonyms.
 
-    A usage error for another action, and for a reason without an action.
+    Raises a usage error for another action, and for a reason without an action.
     """
     if action is None and reason:
         raise typer.BadParameter(f"--reason needs an action: trunkline {command} {names[0]} --reason '…'")
@@ -120,8 +121,8 @@ def is_requested(command: str, names: tuple[str, ...], action: str | None, reaso
     return action is not None
 
 
-def _print_action(session: Session, done: str, result: Released | Rolled) -> None:
-    session.print(result, [Text(f"{done}; revision {result.revision}: in effect")])
+def _print_action(session: Session, outcome: str, result: Released | Rolled) -> None:
+    session.print(result, [Text(f"{outcome}; revision {result.revision}: in effect")])
 
 
 alerts = create_group("Test alerts.", {"test": send_test})

@@ -1,6 +1,6 @@
-"""Options of several commands, and durations and times as people type them.
+"""Options of several commands, and durations and times as users type them.
 
-The first name of an option is today's; further ones are those of earlier versions.
+If an option has several names, the first is documented, and the others are kept for existing scripts.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ Origin = Annotated[
 ]
 
 
-UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86_400}
+SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600, "d": 86_400}
 
 DURATION_EXAMPLES = "90d, 12h, 30m or 45s"
 TIME_EXAMPLES = "10:05, 5m ago, or 2025-03-31T10:05"
@@ -52,9 +52,10 @@ Until = Annotated[str | None, typer.Option("--until", help=f"Only up to this tim
 
 def read_duration(text: str) -> float:
     """Seconds of 90d, 12h, 30m or 45s; a usage error for anything else."""
-    if not (match := re.fullmatch(r"(\d{1,9})([smhd])", text)) or not int(match[1]):
+    match = re.fullmatch(r"(?P<number>\d{1,9})(?P<unit>[smhd])", text)
+    if not match or int(match["number"]) == 0:
         raise typer.BadParameter(f"{text!r} is not a duration: write {DURATION_EXAMPLES}")
-    return int(match[1]) * UNITS[match[2]]
+    return int(match["number"]) * SECONDS_PER_UNIT[match["unit"]]
 
 
 def read_time(text: str, now: float) -> float:
@@ -74,24 +75,24 @@ def read_time(text: str, now: float) -> float:
 
 
 def read_later_time(text: str, now: float) -> float:
-    """A time to come: the next such time of day, a duration from now, or ISO 8601. Otherwise a usage error."""
+    """A time in the future: a time of day, a duration from now, or ISO 8601. Otherwise a usage error."""
     text = text.strip()
     try:
         if re.fullmatch(r"\d{1,9}[smhd]", text):
-            found = datetime.fromtimestamp(now + read_duration(text))
+            moment = datetime.fromtimestamp(now + read_duration(text))
         elif re.fullmatch(r"\d{1,2}:\d{2}(:\d{2})?", text):
-            found = _time_of_day(text, datetime.fromtimestamp(now)) + timedelta(days=1)
+            moment = _time_of_day(text, datetime.fromtimestamp(now)) + timedelta(days=1)
         else:
-            found = datetime.fromisoformat(text)
-        if found.timestamp() > now:
-            return found.timestamp()
+            moment = datetime.fromisoformat(text)
+        if moment.timestamp() > now:
+            return moment.timestamp()
     except (ValueError, OverflowError):
         raise typer.BadParameter(f"{text!r} is not a time: write {LATER_EXAMPLES}") from None
     raise typer.BadParameter(f"{text} has passed: write a later time")
 
 
 def read_optional_time(text: str | None, now: float) -> float | None:
-    """The same for an option that may be left out."""
+    """The result of `read_time`, or None for an option that was left out."""
     return None if text is None else read_time(text, now)
 
 
@@ -102,6 +103,7 @@ def read_period(since: str | None, until: str | None) -> dict[str, float | None]
 
 
 def _time_of_day(text: str, now: datetime) -> datetime:
-    hour, minute, second = map(int, f"{text}:0".split(":")[:3])
+    """The last time that the clock showed HH:MM or HH:MM:SS: today or yesterday."""
+    hour, minute, second, *_ = map(int, f"{text}:0".split(":"))  # the seconds default to 0
     today = now.replace(hour=hour, minute=minute, second=second, microsecond=0)
     return today if today <= now else today - timedelta(days=1)

@@ -50,10 +50,10 @@ HEALTH = {
     "alert": "down",
     "no_data": "no data",
 }
-"""Health as the API returns it, and as people read it."""
+"""The word that users see for each health value of the API."""
 
 MAX_ROWS = 40
-"""Changes and rows that are printed at most; a last line says how many more there are."""
+"""The most changes or rows that are printed. A last line says how many more there are."""
 
 
 @dataclass(frozen=True)
@@ -72,13 +72,20 @@ def state_text(state: str) -> Text:
     return Text(state, STYLES.get(state, ""))
 
 
+def availability_text(*, enabled: bool, available: bool, otherwise: str = "unavailable") -> Text:
+    """The word disabled or available, or else `otherwise`, in its colour."""
+    if not enabled:
+        return state_text("disabled")
+    return state_text("available" if available else otherwise)
+
+
 def health_text(health: str) -> Text:
-    """Health in the word that people read, in its colour."""
+    """A health value as the word that users see, in its colour."""
     return state_text(HEALTH.get(health, health))
 
 
 def reason_beside(health: str, reason: str) -> str:
-    """The reason to print beside a health; empty if it only repeats it."""
+    """The reason to print beside a health value; empty if it would only repeat that value."""
     return "" if reason == HEALTH.get(health) else reason
 
 
@@ -129,28 +136,32 @@ def display_key(key: str) -> str:
     from trunkline.documents.dns_name import unicode_name  # few names need it, and it takes long to load
 
     name, slash, type_ = key.partition("/")
-    plain = unicode_name(name)
-    return key if plain == name else f"{plain}{slash}{type_} ({key})"
+    in_unicode = unicode_name(name)
+    return key if in_unicode == name else f"{in_unicode}{slash}{type_} ({key})"
 
 
 def count(number: int, noun: str) -> str:
-    """1 pool, 2 pools, 2 addresses."""
+    """A number with its noun: 1 pool, 2 pools, 2 addresses."""
     if number == 1:
         return f"1 {noun}"
-    return f"{number:,} {noun}{'es' if noun.endswith('s') else 's'}"
+    plural_ending = "es" if noun.endswith("s") else "s"
+    return f"{number:,} {noun}{plural_ending}"
 
 
-def first_names(names: Sequence[str], most: int = 1) -> str:
-    """So many of the names, and the number of the others."""
-    return ", ".join(names[:most]) + (f" and {len(names) - most:,} more" if len(names) > most else "")
+def first_names(names: Sequence[str], limit: int = 1) -> str:
+    """The first `limit` names, and the number of the others."""
+    listed = ", ".join(names[:limit])
+    left_out = len(names) - limit
+    return f"{listed} and {left_out:,} more" if left_out > 0 else listed
 
 
 def singular(section: str) -> str:
-    """What one document of a section is called: `access domain` of `access_domains`."""
-    return section.removesuffix("es" if section.endswith("sses") else "s").replace("_", " ")
+    """What one document of a section is called: `access domain` for `access_domains`."""
+    plural_ending = "es" if section.endswith("sses") else "s"
+    return section.removesuffix(plural_ending).replace("_", " ")
 
 
-def more(rest: int, noun: str = "") -> Iterable[Text]:
+def more(left_out: int, noun: str = "") -> Iterable[Text]:
     """The line that says how many rows were left out, if any."""
-    if rest > 0:
-        yield Text(f"  … and {rest:,} more{f' {noun}' if noun else ''}", "dim")
+    if left_out > 0:
+        yield Text(f"  … and {left_out:,} more {noun}".rstrip(), "dim")

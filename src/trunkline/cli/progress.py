@@ -13,16 +13,16 @@ from rich.progress import BarColumn, Progress, TaskProgressColumn, TextColumn
 if TYPE_CHECKING:
     from trunkline.client import line_table
 
-LARGE = 2_000_000
-"""Characters of documents that take about a second, so that a progress bar is of use."""
+SLOW_TEXT_LENGTH = 2_000_000
+"""Characters of documents that take about a second to read, so that a progress bar is useful."""
 
-MANY = 5000
-"""Documents for which a node needs about as long."""
+SLOW_DOCUMENT_COUNT = 5000
+"""The number of documents that a node needs about a second for."""
 
 
 @contextmanager
 def progress_bar(step: str = "waiting", *, is_needed: bool = True) -> Iterator[line_table.Progress]:
-    """A function that updates the bar, which begins with `step`. It is hidden if output goes to a file or a pipe."""
+    """Yields a function that updates the bar, which begins with `step`. The bar is shown only on a terminal."""
     terminal = Console(stderr=True)
     if not (is_needed and terminal.is_terminal and sys.stdout.isatty()):
         yield lambda step, done, total: None
@@ -35,4 +35,4 @@ def progress_bar(step: str = "waiting", *, is_needed: bool = True) -> Iterator[l
 
 def waiting_for_node(documents: int) -> AbstractContextManager[object]:
     """Shows that the node works on these documents, if they are many."""
-    return progress_bar(f"the node is processing {documents:,} objects", is_needed=documents >= MANY)
+    return progress_bar(f"the node is processing {documents:,} objects", is_needed=documents >= SLOW_DOCUMENT_COUNT)

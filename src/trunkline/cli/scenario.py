@@ -33,12 +33,12 @@ _TYPES: Mapping[str, type[Any]] = {"string": str, "integer": int, "number": floa
 
 def _command(model: type[Scenario]) -> Command:
     properties = schema_of(model)["properties"]
-    names = sorted(properties, key=lambda name: name not in model.__annotations__)
+    names = sorted(properties, key=lambda name: name not in model.__annotations__)  # inherited parameters come last
     schemas = {name: _without_null(properties[name]) for name in names}
 
     def command(session: Session, reason: str, dry_run: bool, **options: Any) -> None:
-        given = {name: _read(value, schemas[name]) for name, value in options.items() if value is not None}
-        result = session.client.set_up(model.code, given, why=reason, dry_run=dry_run)
+        values = {name: _read(value, schemas[name]) for name, value in options.items() if value is not None}
+        result = session.client.set_up(model.code, values, why=reason, dry_run=dry_run)
         if dry_run and not session.as_json:
             steps = (f"# {step}" for step in result.next_steps)
             print(*steps, sections_to_yaml(result.documents), sep="\n", end="")
@@ -50,18 +50,20 @@ def _command(model: type[Scenario]) -> Command:
     parameters = [_parameter("session", Session), *(_option(name, schema) for name, schema in schemas.items())]
     parameters += [_parameter("dry_run", DryRun, False), _parameter("reason", Reason, "")]
     command.__signature__ = inspect.Signature(parameters)  # type: ignore[attr-defined]
-    command.__annotations__ = {one.name: one.annotation for one in parameters}  # Typer uses one or the other
+    # Typer reads either the signature or the annotations.
+    command.__annotations__ = {parameter.name: parameter.annotation for parameter in parameters}
     return command
 
 
 def _option(name: str, schema: Mapping[str, Any]) -> inspect.Parameter:
-    """An option without a default of its own: what the user leaves out is not sent, and the node uses its default."""
+    """An option without a default: what the user leaves out is not sent, so the node uses its own default."""
     settings: dict[str, Any] = {"help": _sentence(schema["description"]), "show_default": _default(schema) or False}
     if name == "name":
         return _parameter(name, Annotated[str | None, typer.Argument(metavar="NAME", **settings)])
     if schema["type"] == "array":
         settings["metavar"] = "ONE,TWO,…"
-        settings["help"] += " Repeat the option for each." if schema["items"]["type"] == "array" else ""
+        if _is_list_of_lists(schema):
+            settings["help"] += " Repeat the option for each."
     option = typer.Option(f"--{name.replace('_', '-')}", **settings)
     return _parameter(name, Annotated[_type(name, schema) | None, option])
 
@@ -77,9 +79,15 @@ def _parameter(name: str, annotation: Any, default: Any = None) -> inspect.Param
 
 
 def _without_null(schema: Mapping[str, Any]) -> Mapping[str, Any]:
-    """The schema of an optional parameter that is given."""
-    given: Mapping[str, Any] = next((one for one in schema.get("anyOf", ()) if one.get("type") != "null"), {})
-    return {**given, **schema}
+    """The schema of an optional parameter, without the alternative null."""
+    for alternative in schema.get("anyOf", ()):
+        if alternative.get("type") != "null":
+            return {**alternative, **schema}
+    return schema
+
+
+def _is_list_of_lists(schema: Mapping[str, Any]) -> bool:
+    return bool(schema["items"]["type"] == "array")
 
 
 def _sentence(text: str) -> str:
@@ -90,17 +98,29 @@ def _default(schema: Mapping[str, Any]) -> str:
     """The default as the user would type it."""
     default = schema.get("default")
     if isinstance(default, list):
-        return " and ".join(",".join(map(str, one)) if isinstance(one, list) else str(one) for one in default)
+        return " and ".join(map(_as_typed, default))
     return "" if default in (None, False) else str(default)
 
 
+def _as_typed(member: Any) -> str:
+    return ",".join(map(str, member)) if isinstance(member, list) else str(member)
+
+
 def _read(value: Any, schema: Mapping[str, Any]) -> Json:
-    """A value for the API. Members of a list are separated by commas, or the option is repeated; in a list of lists,
-    each option is one list."""
+    """The value of an option for the API.
+
+    Members of a list are separated by commas, or the option is repeated. In a list of lists, each option is one list.
+    """
     if schema["type"] != "array":
         return value
-    lists = [[_member(part, schema) for part in one.split(",") if part.strip()] for one in value]
-    return lists if schema["items"]["type"] == "array" else [part for one in lists for part in one]
+    lists = [_members(text, schema) for text in value]
+    if _is_list_of_lists(schema):
+        return lists
+    return [member for members in lists for member in members]
+
+
+def _members(text: str, schema: Mapping[str, Any]) -> list[str | int]:
+    return [_member(part, schema) for part in text.split(",") if part.strip()]
 
 
 def _member(text: str, schema: Mapping[str, Any]) -> str | int:

@@ -26,9 +26,9 @@ if TYPE_CHECKING:
     from trunkline.client import Json
 
 REQUEST_TIMEOUT = 300.0
-"""Seconds: it takes a while to apply many thousands of documents."""
+"""Seconds that a request may take. Applying many thousands of documents takes a while."""
 
-WIDTH_OF_FILES = 160
+NON_TERMINAL_WIDTH = 160
 """Columns if the output goes to a pipe or a file."""
 
 SHARED_OPTIONS = "Options of every command"
@@ -80,14 +80,15 @@ class Session:
     has_token: bool = True
 
     def refuse_without_token(self) -> None:
-        """For commands that read many files before their first request; raises Unauthorized."""
+        """Raises Unauthorized early, for commands that read many files before their first request."""
         if not self.has_token:
             raise Unauthorized("no token")
 
     def print(self, result: object, parts: Iterable[RenderableType]) -> None:
         """Prints a result: as JSON if the user wants that, otherwise these parts.
 
-        Plain texts may be long, and the terminal wraps them much faster."""
+        Parts that are plain strings bypass Rich: they may be long, and the terminal wraps them much faster.
+        """
         if self.as_json:
             print_json(result, self.client.json_of)
             return
@@ -106,23 +107,23 @@ library for the command line, creates these from the function's signature."""
 
 
 def print_json(result: object, json_of: Callable[[Any], Json] | None = None) -> None:
-    """Prints JSON to standard output, where nothing else is printed then. `json_of` encodes what else is in it."""
+    """Prints JSON as the only standard output. `json_of` converts the values that are not JSON yet."""
     print(escape_quoted(json.dumps(result, ensure_ascii=False, indent=2, default=json_of)))
 
 
 def terminal() -> Console:
-    """Standard output. Markup is off, because documents may contain what looks like it."""
+    """Standard output. Markup is off, because documents may contain text that looks like markup."""
     from rich.console import Console
 
-    console = Console(markup=False, highlight=False, emoji=False)
-    return console if console.is_terminal else Console(markup=False, highlight=False, emoji=False, width=WIDTH_OF_FILES)
+    plain_console = partial(Console, markup=False, highlight=False, emoji=False)
+    console = plain_console()
+    return console if console.is_terminal else plain_console(width=NON_TERMINAL_WIDTH)
 
 
 def create_group(
     about: str, commands: Mapping[str, Command], old_names: Mapping[str, str] | None = None
 ) -> typer.Typer:
-    """A group of commands. `old_names` are those of earlier versions, which still work and are not listed, with their
-    present names."""
+    """A group of commands. `old_names` maps former names, which still work but are not listed, to present names."""
     group = group_of(about)
     for name, command in commands.items():
         add_command(group, command, name)
@@ -133,15 +134,17 @@ def create_group(
 
 def add_command(app: typer.Typer, command: Command, name: str, *, hidden: bool = False) -> None:
     """Adds `command(session, …)` to an app, with the options of every command; errors become exit codes."""
-    _, *own = inspect.signature(command, eval_str=True).parameters.values()
-    shared = inspect.signature(_open_session, eval_str=True).parameters
+    _session, *command_parameters = inspect.signature(command, eval_str=True).parameters.values()
+    shared_parameters = inspect.signature(_open_session, eval_str=True).parameters
 
     @wraps(command)
-    def run(**given: Any) -> None:
-        with exit_codes(), _open_session(**{name: given.pop(name) for name in shared}) as session:
-            command(session, **given)
+    def run(**arguments: Any) -> None:
+        shared_arguments = {name: arguments.pop(name) for name in shared_parameters}
+        with exit_codes(), _open_session(**shared_arguments) as session:
+            command(session, **arguments)
 
-    parameters = [one.replace(kind=inspect.Parameter.KEYWORD_ONLY) for one in (*own, *shared.values())]
+    parameters = [*command_parameters, *shared_parameters.values()]
+    parameters = [parameter.replace(kind=inspect.Parameter.KEYWORD_ONLY) for parameter in parameters]
     run.__signature__ = inspect.Signature(parameters)  # type: ignore[attr-defined]
     app.command(name, cls=PlainCommand, hidden=hidden)(run)
 
@@ -156,7 +159,7 @@ def _open_session(
     insecure: Insecure = False,
     state: State = node_address.DEFAULT_STATE,
 ) -> Iterator[Session]:
-    """Its parameters are the options of every command."""
+    """Connects to the node. The parameters of this function are the options of every command."""
     # Imported here, so that `--help` does not load them.
     from trunkline.cli.kinds import with_suggestion
     from trunkline.cli.node_client import NodeClient, with_origin

@@ -15,7 +15,7 @@ from trunkline.cli.nodes import NAMES as NODES
 from trunkline.cli.nodes import show_nodes
 from trunkline.cli.output import MAX_ROWS, Output, grid, state_text
 from trunkline.cli.session import Session
-from trunkline.cli.status import document_counts
+from trunkline.cli.status import document_counts, readiness
 from trunkline.cli.tables import TABLES, health_filter, results_by_location
 from trunkline.cli.traffic import render_loads
 from trunkline.cli.watch import Watch, watch
@@ -73,8 +73,17 @@ def show(
 
     For example: trunkline show gtm.example.com --watch
     """
-    options = {"contains": contains, "health": health and health_filter(health), "available": available}
-    options |= {"enabled": enabled, "type": type, "zone": zone, "pool": pool, "address": address, "monitor": monitor}
+    options = {
+        "contains": contains,
+        "health": health_filter(health) if health else health,
+        "available": available,
+        "enabled": enabled,
+        "type": type,
+        "zone": zone,
+        "pool": pool,
+        "address": address,
+        "monitor": monitor,
+    }
     filters = {name: value for name, value in options.items() if value is not None}
     if filters and (kind is None or key is not None):
         raise typer.BadParameter(f"{', '.join(filters)} can only filter a list: trunkline show KIND")
@@ -94,13 +103,14 @@ def _show(session: Session, kind: str | None, key: str | None, filters: Filters)
     elif filters:
         kinds.read_kind(kind)  # raises the usage error
     else:
-        _show_one(session, *_find(session.client, kind))
+        name = kind  # the only argument is not a kind
+        _show_one(session, *_find(session.client, name))
 
 
 def _find(client: Client, name: str) -> tuple[str, str]:
     """Kind and key of the document of this name. If there is none, the name may be a misspelled kind."""
     try:
-        return kinds.find_by_name(client, name, kinds.WITH_NAMES_OF_THEIR_OWN)
+        return kinds.find_by_name(client, name, kinds.NAMED_KINDS)
     except NotFound:
         if kinds.similar_kind(name):
             kinds.read_kind(name)  # raises the usage error
@@ -117,7 +127,7 @@ def _show_kind(session: Session, kind: str, filters: Filters) -> None:
 
 
 def _read_rows(session: Session, kind: str, limit: int, filters: Filters) -> StatusPage[object]:
-    """The rows that a table has; for JSON, all."""
+    """The first `limit` rows for a table, or all rows for JSON."""
     if session.as_json:
         rows = session.client.statuses(STATUS_TYPES[kind], **filters)
         return StatusPage(rows, len(rows))
@@ -136,12 +146,13 @@ def _show_all(session: Session) -> None:
 
 
 def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[object]]) -> Output:
-    working = "degraded" if node.problems else "ready"
-    state = "not ready" if not node.ready else "stale" if node.stale else working
+    state = readiness(node)
+    if state == "ready" and node.problems:
+        state = "degraded"
     rows: list[tuple[str, str | Text]] = [
         ("node", Text.assemble(state_text(state), f": {node.because}")),
         ("DNS", ", ".join(node.dns)),
-        *(("AF_XDP", f"{one.interface}: {one.mode} mode, queues: {one.queues}") for one in node.dns_xdp),
+        *(("AF_XDP", f"{xdp.interface}: {xdp.mode} mode, queues: {xdp.queues}") for xdp in node.dns_xdp),
         ("line table", node.line_table),
         ("objects", document_counts(node.documents) or "none yet: trunkline apply PATH"),
     ]
@@ -157,7 +168,9 @@ def _render_all(node: NodeStatus, pages: Mapping[str, StatusPage[object]]) -> Ou
 def _render_table(kind: str, page: StatusPage[object], limit: int) -> Output:
     yield TABLES[kind](page.rows[:limit])
     if page.count > limit:
-        command = f"trunkline show {SECTION_OF[kind]}{' --json' if limit == MAX_TABLE_ROWS else ''}"
+        command = f"trunkline show {SECTION_OF[kind]}"
+        if limit == MAX_TABLE_ROWS:
+            command += " --json"
         yield Text(f"  … and {page.count - limit:,} more: {command}", "dim")
 
 
@@ -168,13 +181,15 @@ def _show_one(session: Session, kind: str, key: str) -> None:
     fetched = client.get(kind, key)
     result = {"document": fetched.body, "revision": fetched.revision}
     if kind in WITH_HEALTH:
-        result["status"] = status = _status(client, kind, key)
+        status = _status(client, kind, key)
+        result["status"] = status
         failover = status.failover if isinstance(status, DomainStatus) else None
     elif kind == "zone" and fetched.body["secondaries"]:
         status = _status(client, kind, key)
         result["unconfirmed"] = client.json_of(status)["unconfirmed"] if status else []
     elif kind == "monitor":
-        result["failover"] = failover = monitor_failover(Monitor.model_validate(fetched.body))
+        failover = monitor_failover(Monitor.model_validate(fetched.body))
+        result["failover"] = failover
     loads = _loads(client, kind, key) if status and kind in ("address", "pool") else None
     if loads:
         result["traffic"] = loads
@@ -182,7 +197,7 @@ def _show_one(session: Session, kind: str, key: str) -> None:
 
 
 def _loads(client: Client, kind: str, key: str) -> Loads | None:
-    """None from nodes of earlier versions."""
+    """The queries per second of an address or pool; None if the node is too old to report them."""
     try:
         return client.loads(pools=[key]) if kind == "pool" else client.loads([key])
     except NotFound:
@@ -190,21 +205,26 @@ def _loads(client: Client, kind: str, key: str) -> Loads | None:
 
 
 def _status(client: Client, kind: str, key: str) -> Status | None:
-    """None while the node is not ready."""
+    """The status of a document; None while the node is not ready."""
     name = key.rpartition("/")[0] if kind == "access_domain" else key
     try:
         rows: Sequence[Status] = client.statuses(STATUS_TYPES[kind], contains=name)
     except NotReady:
         return None
-    return {f"{row.name}/{row.type}" if isinstance(row, DomainStatus) else row.name: row for row in rows}.get(key)
+    by_key = {_key_of(row): row for row in rows}
+    return by_key.get(key)
+
+
+def _key_of(status: Status) -> str:
+    return f"{status.name}/{status.type}" if isinstance(status, DomainStatus) else status.name
 
 
 def _render_one(kind: str, fetched: Fetched[Json], status: Status | None, failover: Reason | None) -> Output:
     yield body_to_yaml(fetched.body).rstrip()
     yield Text(f"revision {fetched.revision}", "dim")
     if isinstance(status, ZoneStatus):
-        for one in status.unconfirmed:
-            yield Text(f"{one.server} has not confirmed the latest serial: {one.because}", "yellow")
+        for secondary in status.unconfirmed:
+            yield Text(f"{secondary.server} has not confirmed the latest serial: {secondary.because}", "yellow")
     elif status:
         yield ""
         yield TABLES[kind]([status])

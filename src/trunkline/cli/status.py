@@ -20,8 +20,8 @@ from trunkline.results.status import NodeStatus
 MAX_LINES = 10
 """Lines that are printed without `--all`."""
 
-MOST = 1000
-"""Incidents that are read."""
+MAX_INCIDENTS = 1000
+"""The most incidents that are fetched."""
 
 STATES = {
     "down": "down",
@@ -30,9 +30,10 @@ STATES = {
     "held": "down but still in answers",
     "empty": "unavailable",
 }
-"""The state of an incident, as people read it."""
+"""The words that users see for each state of an incident."""
 
 UNITS = ((86_400, "day"), (3600, "h"), (60, "min"), (1, "s"))
+"""Seconds and name of each unit of durations, the largest first."""
 
 All = Annotated[bool, typer.Option("--all", help=f"Show everything, not only the first {MAX_LINES} lines.")]
 
@@ -48,75 +49,85 @@ def status(session: Session, show_all: All = False, watched: Watch = False) -> N
 def _show(session: Session, *, show_all: bool) -> None:
     node = session.client.status()
     try:
-        found = session.client.incidents(limit=MOST)
+        incidents = session.client.incidents(limit=MAX_INCIDENTS)
     except NotReady:
-        found = Incidents(0, ())
+        incidents = Incidents(0, ())
     now = time.time()
     terminal = session.terminal
-    body = session.client.json_of(found) | {"node": node}
-    session.print(body, render(node, found, terminal, now, show_all=show_all))
+    body = session.client.json_of(incidents) | {"node": node}
+    session.print(body, render(node, incidents, terminal, now, show_all=show_all))
 
 
-def render(node: NodeStatus, found: Incidents, terminal: Console, now: float, *, show_all: bool) -> Iterator[Text]:
+def render(node: NodeStatus, incidents: Incidents, terminal: Console, now: float, *, show_all: bool) -> Iterator[Text]:
     """What is wrong, then the state of the node: at most MAX_LINES in this terminal, unless `show_all`."""
-    incidents = [incident_text(one, now) for one in found.incidents]
-    problems = [*_problems(node, now)]
+    incident_texts = [incident_text(incident, now) for incident in incidents.incidents]
+    problems = list(_problems(node, now))
     state = _node_state(node)
-    if not show_all:
-        room = MAX_LINES - 1 - _lines([state], terminal)  # one line says how many more there are
-        shown_problems = _fitting(problems, room // 2 if incidents else room, terminal)
-        shown = _fitting(incidents, room - _lines(shown_problems, terminal), terminal)
-    else:
+    if show_all:
         shown_problems = problems
-        shown = incidents
-    yield from (*shown, *shown_problems)
-    if more := found.count - len(shown) + len(problems) - len(shown_problems):
-        yield Text(f"… and {count(more, 'more problem')}: trunkline status --all", "dim")
-    if not (incidents or problems):
+        shown_incidents = incident_texts
+    else:
+        room = MAX_LINES - 1 - _line_count([state], terminal)  # one line says how many more there are
+        room_for_problems = room // 2 if incident_texts else room
+        shown_problems = _fitting(problems, room_for_problems, terminal)
+        shown_incidents = _fitting(incident_texts, room - _line_count(shown_problems, terminal), terminal)
+    yield from shown_incidents
+    yield from shown_problems
+    left_out = (incidents.count - len(shown_incidents)) + (len(problems) - len(shown_problems))
+    if left_out:
+        yield Text(f"… and {count(left_out, 'more problem')}: trunkline status --all", "dim")
+    if not (incident_texts or problems):
         yield Text("no problems", "green")
     yield state
 
 
-def incident_text(one: Incident, now: float) -> Text:
+def incident_text(incident: Incident, now: float) -> Text:
     """What is wrong, since when and why; and in a second line what clients get because of it."""
-    title = one.name if one.kind == "address" else document_title(one.kind, one.name)
-    since = f" for {duration(now - one.since)}" if one.since else ""
-    style = "red" if one.unavailable or one.state == "held" else "yellow"
-    state = "partly down" if one.state == "down" and one.lines else STATES.get(one.state, one.state)
-    return Text.assemble((f"{title} {state}", style), f"{since}: {one.because}\n  {one.effect}")
+    title = incident.name if incident.kind == "address" else document_title(incident.kind, incident.name)
+    since = f" for {duration(now - incident.since)}" if incident.since else ""
+    style = "red" if incident.unavailable or incident.state == "held" else "yellow"
+    state = "partly down" if incident.state == "down" and incident.lines else STATES.get(incident.state, incident.state)
+    return Text.assemble((f"{title} {state}", style), f"{since}: {incident.because}\n  {incident.effect}")
 
 
 def duration(seconds: float) -> str:
-    """45 s, 2 min, 5 h, 3 days."""
-    size, unit = next((one for one in UNITS if seconds >= one[0]), UNITS[-1])
+    """A duration in its largest unit: 45 s, 2 min, 5 h, 3 days."""
+    size, unit = next(((size, unit) for size, unit in UNITS if seconds >= size), UNITS[-1])
     number = int(max(0.0, seconds) // size)
     return count(number, unit) if unit == "day" else f"{number} {unit}"
 
 
 def _problems(node: NodeStatus, now: float) -> Iterator[Text]:
     """What does not work on the node itself, and what its brake holds back."""
-    for one in node.problems:
-        yield Text.assemble(("node", "red"), f" for {duration(now - one.since)}: {one.message}")
+    for problem in node.problems:
+        yield Text.assemble(("node", "red"), f" for {duration(now - problem.since)}: {problem.message}")
     if node.held:
         yield Text.assemble(("brake", "yellow"), f" holds changes: {node.held}; see `trunkline brake`")
 
 
+def readiness(node: NodeStatus) -> str:
+    """One of "not ready", "stale" and "ready"."""
+    if not node.ready:
+        return "not ready"
+    return "stale" if node.stale else "ready"
+
+
 def _node_state(node: NodeStatus) -> Text:
-    state = "not ready" if not node.ready else "stale" if node.stale else "ready"
+    state = readiness(node)
     reason = f": {node.because}" if state != "ready" and not node.problems else ""
     documents = document_counts(node.documents) or "no objects"
     return Text.assemble("node ", state_text(state), f"{reason}; revision {node.revision}: {documents}")
 
 
 def _fitting(texts: Sequence[Text], room: int, terminal: Console) -> list[Text]:
-    """As many of these texts, from the first one on, as fit in so many lines of the terminal."""
-    found = [*texts]
-    while found and _lines(found, terminal) > room:
-        found.pop()
-    return found
+    """The first texts, as many as fit into `room` lines of the terminal."""
+    fitting = list(texts)
+    while fitting and _line_count(fitting, terminal) > room:
+        fitting.pop()
+    return fitting
 
 
-def _lines(texts: Sequence[Text], terminal: Console) -> int:
+def _line_count(texts: Sequence[Text], terminal: Console) -> int:
     return sum(len(text.wrap(terminal, terminal.width)) for text in texts)
 
 
@@ -136,5 +147,5 @@ def summary(session: Session) -> None:
 
 
 def document_counts(documents: Mapping[str, int]) -> str:
-    """1 zone, 2 pools; empty if there are no documents."""
+    """The numbers of documents, such as "1 zone, 2 pools"; empty if there are none."""
     return ", ".join(count(number, singular(section)) for section, number in documents.items() if number)

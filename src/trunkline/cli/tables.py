@@ -25,12 +25,14 @@ def _access_domains(rows: Iterable[DomainStatus]) -> RenderableType:
         state = _state(row, otherwise="fallback")
         if not row.answers:
             result.add_row(name, state, "", Text("records of the zone", "dim"), row.because)
-        above = ""
+        reason_above = ""
         for answer in row.answers:
-            result.add_row(name, state, answer.line, ", ".join(answer.answer), output.ditto(answer.because, above))
+            result.add_row(
+                name, state, answer.line, ", ".join(answer.answer), output.ditto(answer.because, reason_above)
+            )
             name = ""
             state = Text()
-            above = answer.because
+            reason_above = answer.because
     return result
 
 
@@ -47,19 +49,24 @@ def _addresses(rows: Iterable[AddressStatus]) -> RenderableType:
     result = output.table("address", "endpoint", "state", "health", "since", "reason")
     for row in rows:
         since = max((task.since for task in row.tasks if task.since), default=None)
-        reasons = [
-            "differs by line" if row.lines and not row.held else output.reason_beside(row.health, row.because),
-            *(_override_details(row.override) if row.override else ()),
-        ]
         time = output.format_time(since) if since else ""
-        reason = "; ".join(filter(None, reasons))
         health = "unchecked" if row.unchecked and row.health == "ok" else row.health
-        result.add_row(row.name, row.endpoint, _state(row), output.health_text(health), time, reason)
-        for one in row.lines:
-            state = output.state_text("available" if one.available else "unavailable")
-            why = output.reason_beside(one.health, one.because).removeprefix(f"for {one.line}: ")
-            result.add_row(f"  for {one.line}", "", state, output.health_text(one.health), "", why)
+        result.add_row(row.name, row.endpoint, _state(row), output.health_text(health), time, _address_reason(row))
+        for on_line in row.lines:
+            state = output.state_text("available" if on_line.available else "unavailable")
+            reason = output.reason_beside(on_line.health, on_line.because).removeprefix(f"for {on_line.line}: ")
+            result.add_row(f"  for {on_line.line}", "", state, output.health_text(on_line.health), "", reason)
     return result
+
+
+def _address_reason(address: AddressStatus) -> str:
+    if address.lines and not address.held:
+        reasons = ["differs by line"]
+    else:
+        reasons = [output.reason_beside(address.health, address.because)]
+    if address.override:
+        reasons += _override_details(address.override)
+    return "; ".join(reason for reason in reasons if reason)
 
 
 def _override_details(override: OverrideStatus) -> Iterator[str]:
@@ -73,18 +80,23 @@ def _override_details(override: OverrideStatus) -> Iterator[str]:
 
 
 def _state(row: AddressStatus | PoolStatus | DomainStatus, *, otherwise: str = "unavailable") -> Text:
-    return output.state_text("disabled" if not row.enabled else "available" if row.available else otherwise)
+    return output.availability_text(enabled=row.enabled, available=row.available, otherwise=otherwise)
 
 
 def _locations(rows: Iterable[LocationStatus]) -> RenderableType:
     result = output.table("location", "city", "carrier", "lines", "state", "tasks", "last report", "remark")
     for row in rows:
-        state = output.state_text("silent" if row.silent else "reporting" if row.tasks else "idle")
+        state = output.state_text(_location_state(row))
         lines = ", ".join(row.lines)
-        result.add_row(
-            row.name, row.city, row.carrier, lines, state, f"{row.tasks:,}", output.format_time(row.heard), row.remark
-        )
+        last_report = output.format_time(row.heard)
+        result.add_row(row.name, row.city, row.carrier, lines, state, f"{row.tasks:,}", last_report, row.remark)
     return result
+
+
+def _location_state(location: LocationStatus) -> str:
+    if location.silent:
+        return "silent"
+    return "reporting" if location.tasks else "idle"
 
 
 def results_by_location(address: AddressStatus) -> RenderableType:
@@ -105,18 +117,28 @@ def results_by_location(address: AddressStatus) -> RenderableType:
 
 
 def health_filter(text: str) -> str:
-    """Health as the API names it, also if it is given in the word that tables show: `down` is `exceptional`."""
-    return next((value for value, name in output.HEALTH.items() if name == text.lower()), text)
+    """The API's health value for a word that tables show: `down` is `exceptional`. Other texts stay as they are."""
+    return next((value for value, word in output.HEALTH.items() if word == text.lower()), text)
 
 
 def _settings(rows: Iterable[Json]) -> RenderableType:
-    rows = [*rows]
-    return Text(to_yaml(rows).rstrip() if rows else "all settings have their defaults: see docs/reference/documents.md")
+    rows = list(rows)
+    if not rows:
+        return Text("all settings have their defaults: see docs/reference/documents.md")
+    return Text(to_yaml(rows).rstrip())
 
 
 def _channel_titles(bodies: Iterable[Json]) -> str:
-    channels = (Channel.model_construct(**body) for body in bodies)  # a newer node may have further fields
-    return ", ".join(one.title or one.url_env or one.url.partition(":")[0] for one in channels)
+    titles = []
+    for body in bodies:
+        channel = Channel.model_construct(**body)  # not validated, because a newer node may have further fields
+        scheme = channel.url.partition(":")[0]
+        titles.append(channel.title or channel.url_env or scheme)
+    return ", ".join(titles)
+
+
+def _iso_time(text: str) -> str:
+    return output.format_time(datetime.fromisoformat(text).timestamp())
 
 
 def _text(value: Json) -> str:
@@ -133,7 +155,8 @@ FORMATS: Mapping[str, Callable[[Any], str | Text]] = {
     "state": output.state_text,
     "since": output.format_time,
     "expires": lambda at: output.format_time(at) if at else "",
-    **dict.fromkeys(("starts", "ends"), lambda at: output.format_time(datetime.fromisoformat(at).timestamp())),
+    "starts": _iso_time,
+    "ends": _iso_time,
     "channels": _channel_titles,
 }
 """How fields of documents are formatted, if not as text."""
@@ -161,12 +184,19 @@ COLUMNS: Mapping[str, Mapping[str, str]] = {
     "maintenance": {"address": "name", "starts": "starts", "ends": "ends", "by": "by", "reason": "reason"},
     "contact_group": {"contact group": "name", "channels": "channels", "remark": "remark"},
 }
-"""The titles of a table of documents, each with a field."""
+"""For each kind without a status: the title of each column, and the field that it shows."""
 
 
 def _documents(columns: Mapping[str, str], rows: Iterable[Json]) -> RenderableType:
-    cells = ([FORMATS.get(field, _text)(row.get(field)) for field in columns.values()] for row in rows)
-    return output.table(*columns, rows=cells)
+    result = output.table(*columns)
+    for row in rows:
+        result.add_row(*(_cell(field, row.get(field)) for field in columns.values()))
+    return result
+
+
+def _cell(field: str, value: Json) -> str | Text:
+    format_value = FORMATS.get(field, _text)
+    return format_value(value)
 
 
 TABLES: Mapping[str, Callable[[Any], RenderableType]] = {
@@ -177,4 +207,4 @@ TABLES: Mapping[str, Callable[[Any], RenderableType]] = {
     "settings": _settings,
     **{kind: partial(_documents, columns) for kind, columns in COLUMNS.items()},
 }
-"""How the statuses of a kind are listed, or its documents if it has none."""
+"""The function that makes the table of each kind, from its statuses or else from its documents."""

@@ -31,7 +31,7 @@ def create(
     name: Name,
     expires: Annotated[str | None, typer.Option("--expires", help="Lifetime: 90d, 12h …; default: unlimited.")] = None,
     role: Annotated[Role | None, typer.Option("--role", help=f"{ROLES} Default: admin.")] = None,
-    place: Annotated[
+    location: Annotated[
         str | None, typer.Option("--place", help="The only location for which an agent can use it; default: all.")
     ] = None,
 ) -> None:
@@ -39,13 +39,13 @@ def create(
 
     For example: trunkline token create alice --role operator --expires 90d
     """
-    end = None if expires is None else time.time() + read_duration(expires)
-    chosen = role or (Role.AGENT if place else Role.ADMIN)
-    token = session.client.create_token(name, expires=end, role=chosen, location=place)
+    expires_at = None if expires is None else time.time() + read_duration(expires)
+    default_role = Role.AGENT if location else Role.ADMIN
+    token = session.client.create_token(name, expires=expires_at, role=role or default_role, location=location)
     if token.secret is None:
         revoke = f"trunkline token revoke {shell_arguments(name)}"
         raise Conflict(f"{name} was created, but the response was lost: `{revoke}`, then repeat")
-    if chosen is Role.ADMIN and role is None and end is None:
+    if role is None and default_role is Role.ADMIN and expires_at is None:
         print_error(f"{name} may change everything, and never expires: --role and --expires limit that")
     print_error(f"the secret of {name}, which cannot be shown again:")
     session.print(token, [Text(token.secret)])
@@ -58,10 +58,12 @@ def list_tokens(session: Session) -> None:
     """
     tokens = session.client.tokens()
     rows = table("token", "role", "created", "expires", "last used", "state")
-    for one in tokens:
-        created, expires, last = map(format_time, (one.created, one.expires, one.last_used))
-        last += f" from {one.last_address}" if one.last_address else ""
-        rows.add_row(one.name, _role(one), created, expires, last, state_text("expired" if one.expired else "ok"))
+    for token in tokens:
+        last_use = format_time(token.last_used)
+        if token.last_address:
+            last_use += f" from {token.last_address}"
+        state = state_text("expired" if token.expired else "ok")
+        rows.add_row(token.name, _role(token), format_time(token.created), format_time(token.expires), last_use, state)
     session.print(tokens, [rows])
 
 

@@ -7,26 +7,39 @@ from rich.text import Text
 from trunkline.cli.output import MAX_ROWS, Output, more, table
 from trunkline.results.traffic import Load, Loads, rate_text
 
-FEWEST = 30
-"""Fewer queries than these say nothing about how they are divided."""
+MIN_QUERIES = 30
+"""Fewer queries say nothing about how the traffic is divided."""
 
 
 def render_loads(loads: Loads) -> Output:
-    """A table with what its numbers cover, and warnings. Nothing if there are hardly any queries."""
-    found = [("address", one) for one in loads.addresses[:MAX_ROWS]] + [("pool", one) for one in loads.pools[:MAX_ROWS]]
-    if not any(one.warning or max(one.now, one.rate) * loads.seconds >= FEWEST for _, one in found):
+    """A table of loads, notes on what its numbers cover, and warnings. Nothing if there are hardly any queries."""
+    shown = [("address", load) for load in loads.addresses[:MAX_ROWS]]
+    shown += [("pool", load) for load in loads.pools[:MAX_ROWS]]
+    if not any(_is_worth_showing(load, loads.seconds) for _, load in shown):
         return
-    columns = ("traffic of", "queries/s", *["capacity"] * any(one.capacity for _, one in found))
-    rows = ((f"{kind} {one.name}", _rates(one), _capacity(one))[: len(columns)] for kind, one in found)
+    has_capacity = any(load.capacity for _, load in shown)
+    rows = table("traffic of", "queries/s", "capacity") if has_capacity else table("traffic of", "queries/s")
+    for kind, load in shown:
+        cells: list[str | Text] = [f"{kind} {load.name}", _rates(load)]
+        if has_capacity:
+            cells.append(_capacity(load))
+        rows.add_row(*cells)
     yield ""
-    yield table(*columns, rows=rows)
-    yield from more(len(loads.addresses) + len(loads.pools) - len(found))
+    yield rows
+    yield from more(len(loads.addresses) + len(loads.pools) - len(shown))
     yield Text("  " + "; ".join(map(str, loads.notes)), "dim")
-    yield from (Text(f"warning: {one.warning}", _style(one)) for _, one in found if one.warning)
+    for _, load in shown:
+        if load.warning:
+            yield Text(f"warning: {load.warning}", _style(load))
+
+
+def _is_worth_showing(load: Load, seconds: float) -> bool:
+    queries = max(load.now, load.rate) * seconds
+    return bool(load.warning) or queries >= MIN_QUERIES
 
 
 def _rates(load: Load) -> str:
-    return " → ".join(rate_text(one) for one in (load.now, load.then) if one is not None)
+    return " → ".join(rate_text(rate) for rate in (load.now, load.then) if rate is not None)
 
 
 def _capacity(load: Load) -> Text:
@@ -34,4 +47,6 @@ def _capacity(load: Load) -> Text:
 
 
 def _style(load: Load) -> str:
-    return "red" if load.used > 1 else "yellow" if load.warning else ""
+    if load.used > 1:
+        return "red"
+    return "yellow" if load.warning else ""

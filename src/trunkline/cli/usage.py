@@ -1,4 +1,4 @@
-"""How commands and groups respond to wrong usage: with help, or an error without the jargon of Pydantic."""
+"""How commands and groups respond to wrong usage: with their help, or with an error in plain words."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _PLAIN_MESSAGES = (
     (r"^Input should be less than or equal to (\S+)$", r"should be \1 or less"),
     (r"^Input ", ""),
 )
-"""Terms that only programmers know, and what replaces them."""
+"""Patterns of Pydantic's jargon, and what replaces them."""
 
 
 class PlainCommand(TyperCommand):

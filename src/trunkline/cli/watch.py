@@ -19,7 +19,7 @@ from trunkline.errors import NotReady, Unreachable
 
 Watch = Annotated[bool, typer.Option("--watch", "-w", help="Print it again after each change, until Ctrl-C.")]
 
-LONGEST_WAIT = 50.0
+LONG_POLL_TIMEOUT = 50.0
 """Seconds that one request waits for a change."""
 
 MIN_INTERVAL = 0.5
@@ -32,13 +32,14 @@ RETRY_DELAY = 2.0
 def watch(session: Session, show: Callable[[], None], *, is_repeated: bool) -> None:
     """Runs `show`, which prints with `session.print`; if `is_repeated`, again after each change, until Ctrl-C.
 
-    A terminal shows the newest output in place. Otherwise each different output follows the one before.
+    A terminal shows the newest output in place. In a file or pipe, each changed output is appended.
     """
     if not is_repeated:
         show()
         return
     in_place = session.terminal.is_terminal and not session.as_json
-    live = Live(console=terminal(), auto_refresh=False) if in_place else None  # it changes what its console prints
+    # Live changes what its console prints, so it gets a console of its own.
+    live = Live(console=terminal(), auto_refresh=False) if in_place else None
     with suppress(KeyboardInterrupt), live or nullcontext():
         for output in _outputs(session.client, show):
             if live:
@@ -48,21 +49,24 @@ def watch(session: Session, show: Callable[[], None], *, is_repeated: bool) -> N
 
 
 def _outputs(client: Client, show: Callable[[], None]) -> Iterator[str]:
-    """Each different output."""
-    known = ""
-    last = ""
+    """Yields what `show` prints, at first and whenever that changes."""
+    etag = ""
+    last_output = ""
     while True:
         try:
-            if change := client.changes(known=known, wait=LONGEST_WAIT if known else 0.0):
-                known = change[1]  # before the output is read, so that no change after that is missed
-                with redirect_stdout(StringIO()) as printed:
-                    show()
-                if printed.getvalue() != last:
-                    yield (last := printed.getvalue())
-                time.sleep(MIN_INTERVAL)
+            change = client.changes(known=etag, wait=LONG_POLL_TIMEOUT if etag else 0.0)
+            if not change:
+                continue
+            _, etag = change  # taken before the output is read, so that no later change is missed
+            with redirect_stdout(StringIO()) as printed:
+                show()
+            if printed.getvalue() != last_output:
+                last_output = printed.getvalue()
+                yield last_output
+            time.sleep(MIN_INTERVAL)
         except (Unreachable, NotReady) as error:
-            if not last:
+            if not last_output:
                 raise
             print_error(f"{error}; trying again")
-            known = ""
+            etag = ""
             time.sleep(RETRY_DELAY)

@@ -46,12 +46,12 @@ def dnssec(
 
     For example: trunkline dnssec example.com
     """
-    action, zone = _read(words)
+    action, zone = _read_action_and_zone(words)
     servers = {"resolver": resolver, "parent": parent, "port": port}
     if action == "roll":
         session.client.roll_key(zone, why=reason)
-        found = session.client.dnssec(zone)
-        session.print(found, _render_signing(found))
+        signing = session.client.dnssec(zone)
+        session.print(signing, _render_signing(signing))
     elif action == "retire":
         retired = session.client.retire_key(zone, why=reason, **servers)
         when = f"the old key is deleted at {format_time(retired.ends)}, when no cache needs it any more"
@@ -59,15 +59,15 @@ def dnssec(
     elif reason:
         raise typer.BadParameter(f"--reason needs an action: trunkline dnssec roll {shell_word(zone)} --reason '…'")
     else:
-        found = session.client.dnssec(zone)
+        signing = session.client.dnssec(zone)
         at_parent = session.client.parent_ds(zone, **servers)
-        body = session.client.json_of(found) | {"parent": at_parent}
-        session.print(body, _render_signing(found, at_parent))
+        body = session.client.json_of(signing) | {"parent": at_parent}
+        session.print(body, _render_signing(signing, at_parent))
         if at_parent.ds and not at_parent.in_order:
             raise typer.Exit(TEST_FAILED)
 
 
-def _read(words: list[str]) -> tuple[str, str]:
+def _read_action_and_zone(words: list[str]) -> tuple[str, str]:
     """The action, if there is one, and the zone."""
     match words:
         case [zone] if zone not in ACTIONS:
@@ -79,18 +79,18 @@ def _read(words: list[str]) -> tuple[str, str]:
     raise typer.BadParameter("write the name of one zone, and before it roll, retire or nothing")
 
 
-def _render_signing(found: ZoneSigningStatus, at_parent: ParentDs | None = None) -> Output:
-    """The next step takes into account what the parent has, if its servers answered."""
-    state = f"signed since {format_time(found.since)}" if found.signed else "not signed"
-    yield f"zone {found.zone}: {state}"
-    for key in found.keys:
+def _render_signing(signing: ZoneSigningStatus, at_parent: ParentDs | None = None) -> Output:
+    """The keys and the next step, which depends on the parent's DS records if its servers answered."""
+    state = f"signed since {format_time(signing.since)}" if signing.signed else "not signed"
+    yield f"zone {signing.zone}: {state}"
+    for key in signing.keys:
         ends = f", deleted at {format_time(key.ends)}" if key.ends else ""
         yield ""
-        yield grid(
-            [("key", f"{key.tag}, created {format_time(key.made)}{ends}"), ("DS", key.ds), ("DNSKEY", key.dnskey)]
-        )
+        summary = f"{key.tag}, created {format_time(key.made)}{ends}"
+        yield grid([("key", summary), ("DS", key.ds), ("DNSKEY", key.dnskey)])
     yield ""
-    yield f"next: {(at_parent and at_parent.next) or found.because}"
+    next_step = at_parent.next if at_parent and at_parent.next else signing.because
+    yield f"next: {next_step}"
     if at_parent:
         yield Text.assemble("at the parent: ", (at_parent.because, "green" if at_parent.in_order else "red"))
 
@@ -116,9 +116,9 @@ def _render_delegation(result: Delegation) -> Output:
     yield Text.assemble(f"zone {result.zone}: ", _verdict(result.in_order), f": {result.because}")
     yield ""
     rows = table("name server", "addresses", "state", "serial", "reason")
-    for one in result.servers:
-        serial = "" if one.serial is None else str(one.serial)
-        rows.add_row(one.name, ", ".join(one.addresses), _verdict(one.in_order), serial, one.because)
+    for server in result.servers:
+        serial = "" if server.serial is None else str(server.serial)
+        rows.add_row(server.name, ", ".join(server.addresses), _verdict(server.in_order), serial, server.because)
     yield rows
 
 
@@ -139,17 +139,17 @@ def retransfer(
     session.print(result, _render_transfer(result))
 
 
-def _render_transfer(found: Retransferred) -> Output:
+def _render_transfer(transfer: Retransferred) -> Output:
     yield (
-        f"zone {found.zone}: serial {found.serial} with {found.record_sets:,} record sets, "
-        f"transferred from {found.server}"
+        f"zone {transfer.zone}: serial {transfer.serial} with {transfer.record_sets:,} record sets, "
+        f"transferred from {transfer.server}"
     )
-    if not found.changed:
-        yield f"no changes; revision {found.revision}"
-    elif found.serial_before is None:
-        yield f"revision {found.revision}: its first records"
+    if not transfer.changed:
+        yield f"no changes; revision {transfer.revision}"
+    elif transfer.serial_before is None:
+        yield f"revision {transfer.revision}: its first records"
     else:
-        yield f"revision {found.revision}: replaces the records of serial {found.serial_before}"
+        yield f"revision {transfer.revision}: replaces the records of serial {transfer.serial_before}"
 
 
 def delete_dynamic(

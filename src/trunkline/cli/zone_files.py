@@ -33,18 +33,17 @@ def read_zone(path: Path, origin: str, text: str) -> ParsedDocument:
 
 
 def with_settings(parsed: Sequence[ParsedDocument]) -> tuple[ParsedDocument, ...]:
-    """Joins each zone from a zone file with the document that has its other fields, and no records."""
-    zones = {one.document.key: one for one in parsed if one.only_records}
-    joined = {
-        one.document.key: _joined(zones[one.document.key], one)
-        for one in parsed
-        if not one.only_records and one.document.key in zones and _has_only_settings(one.document)
-    }
-    return tuple(
-        joined[one.document.key] if one.only_records and one.document.key in joined else one
-        for one in parsed
-        if one.only_records or one.document.key not in joined or not _has_only_settings(one.document)
-    )
+    """Joins each zone from a zone file with the document that has its other fields but no records."""
+    zone_files = {item.document.key: item for item in parsed if item.only_records}
+    joined: dict[str, ParsedDocument] = {}
+    remaining = []
+    for item in parsed:
+        key = item.document.key
+        if not item.only_records and key in zone_files and _has_only_settings(item.document):
+            joined[key] = _joined(zone_files[key], item)
+        else:
+            remaining.append(item)
+    return tuple(joined.get(item.document.key, item) if item.only_records else item for item in remaining)
 
 
 def _has_only_settings(document: Document) -> bool:
@@ -57,41 +56,45 @@ def _joined(file: ParsedDocument, settings: ParsedDocument) -> ParsedDocument:
     zone = with_records(settings.document, file.document.records)
 
     def locate(path: Sequence[str | int]) -> str:
-        return (file if path[:1] == ("records",) else settings).locate(tuple(path))
+        source = file if path[:1] == ("records",) else settings
+        return source.locate(tuple(path))
 
     return ParsedDocument(zone, locate, (*file.warnings, *settings.warnings))
 
 
 def documents_to_apply(client: Client, parsed: Iterable[ParsedDocument]) -> list[Document]:
-    """The documents. Zones from zone files keep the fields of the present zone that a zone file cannot contain.
+    """The documents to send. A zone from a zone file keeps the stored fields that a zone file cannot contain.
 
-    Raises DocumentError for an empty list of records, which requests do not contain: the node would keep those it has.
+    Raises DocumentError for an empty list of records: requests leave it out, so the node would keep its old records.
     """
     parsed = list(parsed)
-    empty = [one.document for one in parsed if isinstance(one.document, Zone) and _is_empty(one.document)]
-    if empty:
-        raise DocumentError(
-            [Problem(f"zone {one.key}", "records", Reason("no_ns_records", zone=one.name)) for one in empty]
-        )
-    present = _present_zones(client, [one.document.key for one in parsed if one.only_records])
-    return [
-        keep_fields(one.document, present[one.document.key])
-        if one.only_records and isinstance(one.document, Zone) and one.document.key in present
-        else one.document
-        for one in parsed
+    zones = [item.document for item in parsed if isinstance(item.document, Zone)]
+    problems = [
+        Problem(f"zone {zone.key}", "records", Reason("no_ns_records", zone=zone.name))
+        for zone in zones
+        if _is_empty(zone)
     ]
+    if problems:
+        raise DocumentError(problems)
+    stored = _stored_zones(client, [item.document.key for item in parsed if item.only_records])
+    documents = []
+    for item in parsed:
+        document = item.document
+        if item.only_records and isinstance(document, Zone) and document.key in stored:
+            document = keep_fields(document, stored[document.key])
+        documents.append(document)
+    return documents
 
 
 def _is_empty(zone: Zone) -> bool:
     return not (zone.records or zone.primaries or has_only_settings(zone))
 
 
-def _present_zones(client: Client, names: Sequence[str]) -> Mapping[str, Zone]:
+def _stored_zones(client: Client, names: Sequence[str]) -> Mapping[str, Zone]:
     if len(names) > MAX_SINGLE_REQUESTS:
         wanted = set(names)
-        return {
-            name: Zone.model_validate(one) for one in client.list(Zone.kind).body if (name := one["name"]) in wanted
-        }
+        bodies = client.list(Zone.kind).body
+        return {body["name"]: Zone.model_validate(body) for body in bodies if body["name"] in wanted}
     zones = {}
     for name in names:
         with suppress(NotFound):
@@ -100,8 +103,10 @@ def _present_zones(client: Client, names: Sequence[str]) -> Mapping[str, Zone]:
 
 
 def _read_included(folder: Path, name: str) -> tuple[str, str]:
-    """Name and text of a file in an $INCLUDE directive. It must be in the folder of the zone file, because zone files
-    can come from somebody else."""
+    """Name and text of the file in an $INCLUDE directive.
+
+    The file must be in the folder of the zone file, because zone files can come from other parties.
+    """
     path = folder / name
     if not path.resolve().is_relative_to(folder.resolve()):
         raise ValueError(f"$INCLUDE {name} is outside the folder of the zone file: move it into that folder")
