@@ -27,7 +27,7 @@ import dns.message
 import dns.query
 
 from trunkline.client import Client
-from trunkline.demo.processes import HERE, START_TIMEOUT
+from trunkline.demo.processes import DEMO_FOLDER, START_TIMEOUT
 from trunkline.documents.reading.read import read_texts
 from trunkline.errors import TrunklineError
 from trunkline.results.checks import LocationStatus
@@ -106,7 +106,7 @@ class Network:
         self._stack = stack
         self._users = {carrier: Host(carrier, address) for carrier, address in USERS.items()}
         for carrier, address in SERVERS.items():
-            self._start(Host(f"server-{carrier}", address), str(HERE / "server.py"), address, str(PORT), carrier)
+            self._start(Host(f"server-{carrier}", address), str(DEMO_FOLDER / "server.py"), address, str(PORT), carrier)
         self._serve(nodes[0])
         token = folder / nodes[0] / "token"
         self._wait_until(token.exists)

@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from trunkline.demo.processes import CARRIERS, HERE, ExampleSetup, free_ports
+from trunkline.demo.processes import CARRIERS, DEMO_FOLDER, ExampleSetup, free_ports
 
 NODES = ("ns1", "ns2", "ns3")
 TIMEOUT = 60.0
@@ -64,7 +64,7 @@ class Cluster:
             for name in NODES:
                 self.wait_until(lambda name=name: _answers(f"http://127.0.0.1:{self.http[name]}/readyz"))
             documents = self.state / "gtm.yaml"
-            text = (HERE / "gtm.yaml").read_text()
+            text = (DEMO_FOLDER / "gtm.yaml").read_text()
             documents.write_text(text.replace("port: 8080", f"port: {self.servers.server_port}"))
             self.trunkline("ns1", "apply", str(documents), "--reason", "the example")
             yield

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from demo import MOBILE, TELECOM, UNICOM, Demo
 
-from trunkline.demo.processes import CARRIERS, HERE, ExampleSetup
+from trunkline.demo.processes import CARRIERS, DEMO_FOLDER, ExampleSetup
 
 START_TIMEOUT = 60.0
 FAILOVER = 3.2
@@ -31,7 +31,7 @@ def main() -> int:
     try:
         for carrier in CARRIERS:
             setup.start_server(carrier)
-        setup.trunkline("apply", str(HERE / "gtm.yaml"))
+        setup.trunkline("apply", str(DEMO_FOLDER / "gtm.yaml"))
         _wait_until("all servers are healthy", setup.all_healthy)
         demo = Demo(setup)
         own = {"mobile": {MOBILE}, "telecom": {TELECOM}, "unicom": {UNICOM}, "default": {MOBILE}}

@@ -9,12 +9,12 @@ TrunklineError
 ├── Forbidden            the token's role does not allow this; names the role that does
 ├── StoreUnreadable      the store cannot be opened or read
 │   ├── StoreInUse       another process uses it
-│   ├── StoreReplaced    all documents were replaced by those of another node: read them again
+│   ├── StoreReplaced    another node's documents have replaced all documents: read them again
 │   ├── EntryUnreadable  one document or log entry is damaged; the others can be read
 │   └── StoreNotWritable the store can be read, but not written: the disk is full, or read-only
 │       └── WriteTimeout a write has waited too long for the store, or for earlier writes
-├── SnapshotUnreadable   the data is no snapshot of this version
-├── LineTableUnreadable  the data is no line table of this version
+├── SnapshotUnreadable   the data is not a snapshot of this version
+├── LineTableUnreadable  the data is not a line table of this version
 ├── LayerRefused         a file cannot be imported into the line table
 ├── CannotProbe          this machine could not check a server, which says nothing about the server
 ├── AddressInUse         the process cannot listen on an address and port
@@ -22,7 +22,7 @@ TrunklineError
 ├── PrivilegeError       the process cannot run as the given user
 ├── BadRequest           (api) the HTTP request is malformed
 ├── Unreachable          (client) no server answers at that URL
-├── NotTrunkline         (client) the server at that URL is no trunkline node
+├── NotTrunkline         (client) the server at that URL is not a trunkline node
 └── NotReady             the node does not answer queries yet; says what it waits for
 
 Each interface maps them once: `api/errors.py` to HTTP status codes, `cli/errors.py` to exit codes.
@@ -34,7 +34,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-if TYPE_CHECKING:  # a node that begins again answers before it has loaded so much
+if TYPE_CHECKING:  # a restarting node answers queries before it imports these
     from pydantic import GetCoreSchemaHandler, GetJsonSchemaHandler
     from pydantic_core import CoreSchema
 
@@ -67,30 +67,34 @@ class Problem:
     @property
     def message(self) -> str:
         """What is wrong, in English."""
-        return self.reason.parts[0]
+        message, _ = self.reason.parts
+        return message
 
     @property
     def remedy(self) -> str:
         """How to correct it, in English; empty if the message says enough."""
-        return self.reason.parts[1]
+        _, remedy = self.reason.parts
+        return remedy
 
     @property
     def texts(self) -> ProblemTexts:
-        """As the API returns it."""
+        """The problem as the API returns it."""
         return ProblemTexts(self.place, self.field, *self.reason.parts)
 
     @classmethod
     def __get_pydantic_core_schema__(cls, source: Any, handler: GetCoreSchemaHandler) -> CoreSchema:
-        """Pydantic writes its texts."""
+        """Makes Pydantic serialize a problem as its `texts`."""
         from pydantic_core import core_schema
 
-        texts = handler.generate_schema(ProblemTexts)
-        writes = core_schema.plain_serializer_function_ser_schema(lambda problem: problem.texts, return_schema=texts)
-        return core_schema.is_instance_schema(cls, serialization=writes)
+        schema = handler.generate_schema(ProblemTexts)
+        serializer = core_schema.plain_serializer_function_ser_schema(
+            lambda problem: problem.texts, return_schema=schema
+        )
+        return core_schema.is_instance_schema(cls, serialization=serializer)
 
     @classmethod
     def __get_pydantic_json_schema__(cls, schema: Any, handler: GetJsonSchemaHandler) -> dict[str, Any]:
-        """For OpenAPI."""
+        """The schema for OpenAPI."""
         return handler(schema["serialization"]["return_schema"])
 
     def __str__(self) -> str:
@@ -138,7 +142,7 @@ class StoreInUse(StoreUnreadable):
 
 
 class StoreReplaced(StoreUnreadable):
-    """All documents were replaced by those of another node: read them again."""
+    """Another node's documents have replaced all documents: read them again."""
 
 
 class EntryUnreadable(StoreUnreadable):
@@ -154,18 +158,18 @@ class WriteTimeout(StoreNotWritable):
 
 
 class SnapshotUnreadable(TrunklineError):
-    """The data is no snapshot of this version."""
+    """The data is not a snapshot of this version."""
 
 
 class LineTableUnreadable(TrunklineError):
-    """The data is no line table of this version."""
+    """The data is not a line table of this version."""
 
 
 class LayerRefused(TrunklineError):
     """A file cannot be imported; the line table has not changed."""
 
     def __init__(self, place: str, message: str = "", remedy: str = "") -> None:
-        """`place` is the file, with a line number if there is one. Without a message it is the whole sentence."""
+        """`place` is the file, perhaps with a line number. If there is no `message`, `place` is the whole sentence."""
         sentence = f"{place}: {message}" if message else place
         super().__init__(f"{sentence} ({remedy})" if remedy else sentence)
 
@@ -182,7 +186,7 @@ class CannotProbe(TrunklineError):
 
 
 class AddressInUse(TrunklineError):
-    """The process cannot listen on that address and port: another one does, or it may not."""
+    """The process cannot listen on that address and port: they are in use, or it lacks the permission."""
 
 
 class NotInstalled(TrunklineError):
@@ -202,7 +206,7 @@ class Unreachable(TrunklineError):
 
 
 class NotTrunkline(TrunklineError):
-    """The server at that URL is no trunkline node."""
+    """The server at that URL is not a trunkline node."""
 
 
 class NotReady(TrunklineError):

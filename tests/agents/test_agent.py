@@ -97,8 +97,8 @@ async def running_agent(
 
 @pytest.fixture(autouse=True)
 def without_delays(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(agent_module, "GAP", 0.01)
-    monkeypatch.setattr(agent_module, "RETRY", 0.01)
+    monkeypatch.setattr(agent_module, "REPORT_INTERVAL", 0.01)
+    monkeypatch.setattr(agent_module, "RETRY_DELAY", 0.01)
 
 
 async def test_runs_assigned_checks_and_reports_results() -> None:

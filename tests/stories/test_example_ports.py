@@ -15,7 +15,7 @@ import pytest
 
 from tests.support.given import TUTORIAL
 from tests.support.ports import free_port
-from trunkline.demo.processes import HERE
+from trunkline.demo.processes import DEMO_FOLDER
 from trunkline.demo.server import Server
 
 PLAY = """
@@ -74,14 +74,16 @@ def test_a_server_starts_without_a_resolver(monkeypatch: pytest.MonkeyPatch) -> 
 
 
 def test_the_package_has_the_configuration_of_the_example() -> None:
-    assert (HERE / "gtm.yaml").read_text() == TUTORIAL.read_text()
+    assert (DEMO_FOLDER / "gtm.yaml").read_text() == TUTORIAL.read_text()
 
 
 def test_the_demo_runs_beside_another_node_and_its_commands_work(tmp_path: Path) -> None:
     other_node = {"TRUNKLINE_STATE": str(tmp_path / "service"), "TRUNKLINE_TOKEN": "other", "TMPDIR": str(tmp_path)}
     command = [sys.executable, "-m", "trunkline"]
     with socket.create_server(("127.0.0.1", 0)) as other:
-        script = f"import trunkline.demo.run as run, trunkline.__main__ as m; run.CONSOLE = {other.getsockname()[1]}"
+        script = (
+            f"import trunkline.demo.run as run, trunkline.__main__ as m; run.CONSOLE_PORT = {other.getsockname()[1]}"
+        )
         start = [sys.executable, "-c", f"{script}; m.main()", "demo"]
         demo = subprocess.Popen(start, env=os.environ | other_node, stdout=subprocess.PIPE, text=True)
         try:

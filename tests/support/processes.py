@@ -146,7 +146,7 @@ class Server:
     def __init__(self, address: str, port: int, *, holding: bool = False) -> None:
         self.address = address
         self.port = port
-        script = Path(__file__).with_name("delayed_server.py") if holding else demo.HERE / "server.py"
+        script = Path(__file__).with_name("delayed_server.py") if holding else demo.DEMO_FOLDER / "server.py"
         command = [sys.executable, str(script), address, str(port), address]
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE)
         eventually(lambda: _listens(address, port))

@@ -1,8 +1,8 @@
-"""An agent runs health checks from another location than the nodes: a node assigns them, and all nodes get the results.
+"""An agent runs health checks from another location: one node assigns them, and all nodes get the results.
 
     a node ──► assignments ──► scheduler ──► an outbox for each node ──► reports ──► all nodes
 
-It goes on checking while no node can be reached, and sends all its reports again when one can.
+The agent keeps checking while no node can be reached, and afterwards sends all its reports again.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from collections import deque
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
+from itertools import islice
 from typing import Any
 
 import uvloop
@@ -31,24 +32,24 @@ from trunkline.runtime.destinations import Destinations
 from trunkline.runtime.logs import log, set_up_logs
 from trunkline.runtime.threads import in_daemon_thread
 
-WAIT = 25.0
+LONG_POLL_TIMEOUT = 25.0
 """Seconds for which the node may hold a request for assignments until they change."""
 
 REQUEST_TIMEOUT = 5.0
 """Seconds that the node may take for any other request."""
 
-GAP = 0.1
-"""Seconds between two messages with reports: those of the time between are sent together."""
+REPORT_INTERVAL = 0.1
+"""Seconds between two messages with reports. The reports of that time are sent together."""
 
-RETRY = 1.0
+RETRY_DELAY = 1.0
 """Seconds between attempts while the node cannot be reached."""
 
 
 def run_agent(
-    place: str,
+    location: str,
     urls: Sequence[str],
     token: str | None,
-    prober: tuple[Sequence[tuple[str, int | None]], Destinations],
+    prober_options: tuple[Sequence[tuple[str, int | None]], Destinations],
     checks_at_once: int,
     *,
     log_format: str,
@@ -56,24 +57,28 @@ def run_agent(
 ) -> None:
     """Runs an agent until SIGTERM or SIGINT. Raises the node's error if it does not know the location or the token.
 
-    `place` is the name of its location, `urls` are those of nodes that share their documents. `prober` has the
-    arguments of NetworkProber. `insecure`: there is no warning if the token is sent over plain HTTP.
+    `urls` belong to nodes that share their documents. `prober_options` are the arguments of NetworkProber. With
+    `insecure`, there is no warning if the token is sent over plain HTTP.
     """
     set_up_logs(log_format)
     if token and not insecure and (warning := plain_http_warning(urls)):
         log.warning(warning)
     raise_descriptor_limit()
-    uvloop.run(_run(place, urls, token, NetworkProber(*prober), checks_at_once))
+    uvloop.run(_run(location, urls, token, NetworkProber(*prober_options), checks_at_once))
 
 
-async def _run(place: str, urls: Sequence[str], token: str | None, prober: Prober, checks_at_once: int) -> None:
+async def _run(location: str, urls: Sequence[str], token: str | None, prober: Prober, checks_at_once: int) -> None:
     with ExitStack() as stack:
 
         def connect(url: str, timeout: float) -> Client:
             return stack.enter_context(Client(url, token, timeout=timeout))
 
-        links = [NodeLink(place, connect(url, WAIT + REQUEST_TIMEOUT), connect(url, REQUEST_TIMEOUT)) for url in urls]
-        running = asyncio.create_task(Agent(place, links, prober, checks_at_once).run())
+        links = []
+        for url in urls:
+            reading = connect(url, LONG_POLL_TIMEOUT + REQUEST_TIMEOUT)
+            sending = connect(url, REQUEST_TIMEOUT)
+            links.append(NodeLink(location, reading, sending))
+        running = asyncio.create_task(Agent(location, links, prober, checks_at_once).run())
         for number in (signal.SIGTERM, signal.SIGINT):
             asyncio.get_running_loop().add_signal_handler(number, running.cancel)
         with suppress(asyncio.CancelledError):
@@ -82,20 +87,22 @@ async def _run(place: str, urls: Sequence[str], token: str | None, prober: Probe
 
 
 class Agent:
-    """The loops of one location. One node assigns the checks: the next one, if it cannot be reached."""
+    """The loops of one location. One node assigns the checks; if it cannot be reached, the next node does."""
 
-    def __init__(self, place: str, nodes: Sequence[NodeLink], prober: Prober, checks_at_once: int = AT_ONCE) -> None:
-        self._place = place
+    def __init__(self, location: str, nodes: Sequence[NodeLink], prober: Prober, checks_at_once: int = AT_ONCE) -> None:
+        self._location = location
         self._nodes = deque(nodes)
-        self._scheduler = CheckScheduler(prober, place, self._put, at_once=checks_at_once)
-        self._known = ""  # the ETag of the assignments in use
+        self._scheduler = CheckScheduler(prober, location, self._put, at_once=checks_at_once)
+        self._etag = ""  # of the assignments in use
 
     async def run(self) -> None:
-        """Runs until cancelled. Raises NotFound, Unauthorized and the like if a node refuses the first request. Waits
-        while no node can be reached."""
-        found = await self._first_assignments()
+        """Runs until cancelled, and waits while no node can be reached.
+
+        Raises NotFound, Unauthorized and the like if a node refuses the first request.
+        """
+        response = await self._first_assignments()
         async with self._scheduler.running(), asyncio.TaskGroup() as group:
-            self._adopt(found)
+            self._adopt(response)
             for node in self._nodes:
                 group.create_task(node.send_reports())
             group.create_task(self._follow_assignments())
@@ -108,21 +115,23 @@ class Agent:
         while True:
             node = self._nodes[0]
             try:
-                found = await in_daemon_thread(node.reading.assignments, self._place)
+                response = await in_daemon_thread(node.reading.assignments, self._location)
             except (Unreachable, NotReady, StoreUnreadable) as error:
                 node.note_unreachable(error, "retrying")
                 await self._try_next()
             else:
-                assert found is not None, "the first request has no ETag"
+                assert response is not None, "the first request has no ETag"
                 node.note_reachable()
-                return found
+                return response
 
     async def _follow_assignments(self) -> None:
-        """Requests the assignments again and again; the node answers when they change."""
+        """Requests the assignments in a loop. The node responds when they change."""
         while True:
             node = self._nodes[0]
             try:
-                found = await in_daemon_thread(node.reading.assignments, self._place, known=self._known, wait=WAIT)
+                response = await in_daemon_thread(
+                    node.reading.assignments, self._location, known=self._etag, wait=LONG_POLL_TIMEOUT
+                )
             except NotFound as error:
                 self._pause(error)
                 await self._try_next()
@@ -131,23 +140,23 @@ class Agent:
                 await self._try_next()
             else:
                 node.note_reachable()
-                if found:
-                    self._adopt(found)
+                if response:
+                    self._adopt(response)
 
     async def _try_next(self) -> None:
         self._nodes.rotate(-1)
-        await asyncio.sleep(RETRY)
+        await asyncio.sleep(RETRY_DELAY)
 
-    def _adopt(self, found: tuple[Json, str]) -> None:
-        sent, self._known = found
+    def _adopt(self, response: tuple[Json, str]) -> None:
+        body, self._etag = response
         for node in self._nodes:
-            node.outbox.with_reasons = bool(sent.get("reasons"))  # older nodes refuse reports with this field
-        assignments, unknown = decode_assignments(sent)
-        self._scheduler.load({**previous_tallies(sent, time.time()), **self._scheduler.tallies})
-        for sentence in unknown:
-            log.warning(sentence)
+            node.outbox.with_reasons = bool(body.get("reasons"))  # older nodes refuse reports with this field
+        assignments, warnings = decode_assignments(body)
+        self._scheduler.load({**previous_tallies(body, time.time()), **self._scheduler.tallies})
+        for warning in warnings:
+            log.warning(warning)
         self._assign(assignments)
-        log.info(f"checking from {self._place}: {len(assignments)} health checks")
+        log.info(f"checking from {self._location}: {len(assignments)} health checks")
 
     def _assign(self, assignments: Mapping[Task, Assignment]) -> None:
         for node in self._nodes:
@@ -155,70 +164,76 @@ class Agent:
         self._scheduler.assign(assignments)
 
     def _pause(self, error: NotFound) -> None:
-        """The location was removed from the documents."""
-        if self._known:
+        """Stops all checks, because the location was removed from the documents."""
+        if self._etag:
             log.warning(f"{error}; nothing is checked until it is back")
-        self._known = ""
+        self._etag = ""
         self._assign({})
 
 
 class Outbox:
-    """The present report on each assigned task. `due` is set while the node has not received them all. `with_reasons`:
-    the node knows that field."""
+    """The latest report on each assigned task, for one node.
+
+    `due` is set while the node has not received them all. `with_reasons` says that the node accepts reasons in reports.
+    """
 
     def __init__(self) -> None:
         self.due = asyncio.Event()
         self.with_reasons = False
         self._assignments: Mapping[Task, Assignment] = {}
-        self._present: dict[Task, Report] = {}
+        self._latest: dict[Task, Report] = {}
         self._unsent: set[Task] = set()
 
     def keep(self, assignments: Mapping[Task, Assignment]) -> None:
-        """From now on holds only reports on these, and none on a previous endpoint."""
+        """Keeps only the reports on these assignments, and drops a report if its endpoint has changed."""
         former = self._assignments
         self._assignments = assignments
-        same = {task for task in former.keys() & assignments if former[task].endpoint == assignments[task].endpoint}
-        self._present = {task: report for task, report in self._present.items() if task in same}
-        self._unsent &= self._present.keys()
+        continued = former.keys() & assignments
+        unchanged = {task for task in continued if former[task].endpoint == assignments[task].endpoint}
+        self._latest = {task: report for task, report in self._latest.items() if task in unchanged}
+        self._unsent &= self._latest.keys()
 
     def put(self, report: Report) -> None:
-        """Replaces the previous report. A task without a result is not reported: what the agent reported before a
-        restart stands until there is one."""
-        if report.task in self._assignments and (report.unable or report.state is not TaskState.NO_DATA):
-            self._present[report.task] = report
+        """Replaces the previous report on the task.
+
+        A task without a result is not reported, so that the node keeps what the agent reported before a restart.
+        """
+        has_result = report.unable or report.state is not TaskState.NO_DATA
+        if report.task in self._assignments and has_result:
+            self._latest[report.task] = report
             self._unsent.add(report.task)
             self.due.set()
 
     def take(self, now: float) -> tuple[list[Task], list[dict[str, Any]]]:
-        """What is to be sent and has not expired at `now` (seconds since the epoch); no more than one message holds."""
-        tasks = [task for task, _ in zip(self._unsent, range(MAX_REPORTS), strict=False)]
+        """Removes the unsent tasks for one message. Returns them, and their reports that are still valid at `now`."""
+        tasks = list(islice(self._unsent, MAX_REPORTS))
         self._unsent.difference_update(tasks)
         if not self._unsent:
             self.due.clear()
-        current = [(task, self._present[task]) for task in tasks]
-        reports = [
-            CheckReport.of(one, self._assignments[task].endpoint, now, with_reason=self.with_reasons)
-            for task, one in current
-            if one.expires > now
-        ]
-        return tasks, [report.model_dump() for report in reports]
+        bodies = []
+        for task in tasks:
+            report = self._latest[task]
+            if report.expires > now:
+                endpoint = self._assignments[task].endpoint
+                bodies.append(CheckReport.of(report, endpoint, now, with_reason=self.with_reasons).model_dump())
+        return tasks, bodies
 
     def put_back(self, tasks: Iterable[Task]) -> None:
-        """These were not received after all."""
-        self._unsent.update(task for task in tasks if task in self._present)
+        """Marks these tasks as unsent again, because the node did not receive their reports."""
+        self._unsent.update(task for task in tasks if task in self._latest)
         if self._unsent:
             self.due.set()
 
     def put_all_back(self) -> None:
-        """A node that restarted may have lost what it had received."""
-        self.put_back(list(self._present))
+        """Marks all tasks as unsent, because a node that restarted may have lost their reports."""
+        self.put_back(list(self._latest))
 
 
 @dataclass(eq=False)
 class NodeLink:
     """The connection to one node: `reading` waits for assignments, `sending` delivers reports."""
 
-    place: str
+    location: str
     reading: Client
     sending: Client
     outbox: Outbox = field(default_factory=Outbox)
@@ -230,23 +245,23 @@ class NodeLink:
             await self.outbox.due.wait()
             tasks, reports = self.outbox.take(time.time())
             try:
-                await in_daemon_thread(self.sending.report, self.place, reports)
+                await in_daemon_thread(self.sending.report, self.location, reports)
             except TrunklineError as error:
                 self.outbox.put_back(tasks)
                 self.note_unreachable(error)
-                await asyncio.sleep(RETRY)
+                await asyncio.sleep(RETRY_DELAY)
             else:
                 self.note_reachable()
-                await asyncio.sleep(GAP)
+                await asyncio.sleep(REPORT_INTERVAL)
 
     def note_unreachable(self, error: TrunklineError, meanwhile: str = "checks continue") -> None:
-        """Logs the first of several errors."""
+        """Logs an error, unless the previous request failed too."""
         if not self._last_error:
             log.warning(f"the node cannot be reached: {error}; {meanwhile}")
         self._last_error = str(error)
 
     def note_reachable(self) -> None:
-        """After an error everything is sent again."""
+        """Called after a successful request. If it follows an error, all reports are sent again."""
         if self._last_error:
             self._last_error = ""
             log.info("the node can be reached again")

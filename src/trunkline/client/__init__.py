@@ -1,5 +1,6 @@
-"""The HTTP API in Python: one method for each route. Results have the types in `trunkline.results`, and
-are also the JSON that they came from.
+"""The HTTP API in Python, with one method for each route.
+
+Results have the types in `trunkline.results`, and can also be used as the JSON that the node sent.
 
 with Client("http://127.0.0.1:8300", token) as gtm:
     gtm.apply(documents, why="move to the new data centre")

@@ -1,4 +1,4 @@
-"""Groups changed answers: one failed server changes those of every access domain that uses it."""
+"""Groups changed answers, because one failed server changes the answers of every access domain that uses it."""
 
 from __future__ import annotations
 
@@ -13,14 +13,16 @@ from trunkline.results.logs import LoggedSwitch
 
 R = TypeVar("R", AnswerChange, Fallback, LostLine, LoggedSwitch)
 
-MOMENT = 1.0
-"""Seconds within which changes belong together."""
+MAX_TIME_APART = 1.0
+"""Seconds within which changes belong to the same group."""
 
 
 @dataclass(frozen=True, slots=True)
 class AnswerGroup(Generic[R]):
-    """Changes with the same cause, line, and answers before and after, at the same moment. `row` is the first of them,
-    `access_domains` are their keys."""
+    """Simultaneous changes with the same cause, line, old answer and new answer.
+
+    `row` is the first of the changes, and `access_domains` has the keys of all of them.
+    """
 
     row: R
     access_domains: tuple[str, ...]
@@ -28,7 +30,7 @@ class AnswerGroup(Generic[R]):
 
 @dataclass(frozen=True, slots=True)
 class GroupedAnswers(Generic[R]):
-    """`following` is the first row that is in none of the groups, None if there are no more."""
+    """Groups of changes. `following` is the first row that is in none of them, or None if no rows are left."""
 
     groups: tuple[AnswerGroup[R], ...]
     following: R | None = None
@@ -36,34 +38,35 @@ class GroupedAnswers(Generic[R]):
 
 def group_answers(rows: Iterable[R], most: int | None = None) -> GroupedAnswers[R]:
     """The groups in the order of their first rows. Reads only as many rows as `most` groups need."""
-    found: list[tuple[R, list[str]]] = []
-    newest: dict[Hashable, int] = {}
+    groups: list[tuple[R, list[str]]] = []
+    newest_by_key: dict[Hashable, tuple[R, list[str]]] = {}
     for row in rows:
         key = _key(row)
-        index = len(found)
-        known = newest.get(key)
-        if known is not None and abs(_time(row) - _time(found[known][0])) <= MOMENT:
-            index = known
-        elif index == most:
-            return GroupedAnswers(_groups(found), row)
-        else:
-            newest[key] = index
-            found.append((row, []))
-        found[index][1].append(row.key if isinstance(row, LoggedSwitch) else row.access_domain)
-    return GroupedAnswers(_groups(found))
+        access_domain = row.key if isinstance(row, LoggedSwitch) else row.access_domain
+        if key in newest_by_key:
+            first_row, access_domains = newest_by_key[key]
+            if abs(_time(row) - _time(first_row)) <= MAX_TIME_APART:
+                access_domains.append(access_domain)
+                continue
+        if len(groups) == most:
+            return GroupedAnswers(_frozen(groups), row)
+        group = (row, [access_domain])
+        newest_by_key[key] = group
+        groups.append(group)
+    return GroupedAnswers(_frozen(groups))
 
 
 def answer_text(row: AnswerChange, *, after: bool) -> str:
     """The answer before or after the change, with its TTL if that changes; empty if there is none."""
-    answer, ttl, other = (
-        (row.after, row.ttl_after, row.ttl_before) if after else (row.before, row.ttl_before, row.ttl_after)
-    )
-    note = f" (TTL {ttl} s)" if answer and None not in (ttl, other) and ttl != other else ""
+    answer = row.after if after else row.before
+    ttl = row.ttl_after if after else row.ttl_before
+    ttl_changes = None not in (row.ttl_before, row.ttl_after) and row.ttl_before != row.ttl_after
+    note = f" (TTL {ttl} s)" if answer and ttl_changes else ""
     return ", ".join(answer) + note
 
 
-def _groups(found: Iterable[tuple[R, list[str]]]) -> tuple[AnswerGroup[R], ...]:
-    return tuple(AnswerGroup(row, tuple(names)) for row, names in found)
+def _frozen(groups: Iterable[tuple[R, list[str]]]) -> tuple[AnswerGroup[R], ...]:
+    return tuple(AnswerGroup(row, tuple(access_domains)) for row, access_domains in groups)
 
 
 def _time(row: AnswerChange | Fallback | LostLine | LoggedSwitch) -> float:

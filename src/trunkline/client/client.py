@@ -50,12 +50,12 @@ from trunkline.results.traffic import Loads
 T = TypeVar("T")
 
 TRANSFER_TIMEOUT = 600.0
-"""Seconds that a client waits until a node has transferred a zone; for a large one that takes minutes."""
+"""Seconds that a client waits for a zone transfer. A large zone takes minutes."""
 
 
 @dataclass(frozen=True, slots=True)
 class StatusPage(Generic[T]):
-    """Some rows of a list of statuses, and the number of all rows."""
+    """Some rows of a list of statuses, and the total number of rows."""
 
     rows: Sequence[T]
     count: int
@@ -69,7 +69,7 @@ STATUS_TYPES: Mapping[str, type[Any]] = {
     "zone": ZoneStatus,
     "place": LocationStatus,
 }
-"""The kinds that have a status, and its type."""
+"""The type of the status of each kind that has one."""
 
 _STATUS_PATHS = {shape: f"/v1/status/{SECTION_OF[kind]}" for kind, shape in STATUS_TYPES.items()}
 
@@ -81,7 +81,7 @@ LOGS: Mapping[Any, str] = {
     LoggedStatus: "standings",
     LoggedTable: "tables",
 }
-"""Types of log entries, and the logs that have them."""
+"""The name of the log for each type of entries."""
 
 _LOG_TYPES = {name: shape for shape, name in LOGS.items()}
 
@@ -114,9 +114,8 @@ class Client(DocumentClient):
 
     def retransfer(self, zone: str, *, why: str = "") -> Retransferred:
         """Transfers a zone from its primary servers again, in full. Raises NotFound, or DocumentError if that fails."""
-        return self.read(
-            Retransferred, "POST", f"{path_of('zone', zone)}/retransfer", {"why": why}, timeout=TRANSFER_TIMEOUT
-        )
+        path = f"{path_of('zone', zone)}/retransfer"
+        return self.read(Retransferred, "POST", path, {"why": why}, timeout=TRANSFER_TIMEOUT)
 
     def delete_dynamic_records(self, name: str, type: str = "", *, why: str = "") -> ApplyResult:
         """Deletes the records of this name that came from dynamic updates, or only one type; raises NotFound."""
@@ -127,7 +126,7 @@ class Client(DocumentClient):
         return self.read(ZoneSigningStatus, "GET", f"{path_of('zone', zone)}/dnssec")
 
     def parent_ds(self, zone: str, **servers: str | int | None) -> ParentDs:
-        """The DS records at the zone's parent; `resolver`, `parent` and `port` as for `delegation`."""
+        """The DS records at the zone's parent. It takes `resolver`, `parent` and `port`, like `delegation`."""
         return self.read(ParentDs, "GET", f"{path_of('zone', zone)}/dnssec/parent", servers)
 
     def roll_key(self, zone: str, *, why: str = "") -> KeyAdded:
@@ -135,7 +134,10 @@ class Client(DocumentClient):
         return self.write(KeyAdded, "POST", f"{path_of('zone', zone)}/dnssec/roll", {"why": why})
 
     def retire_key(self, zone: str, *, why: str = "", **servers: str | int | None) -> Retired:
-        """Lets the old key be deleted when no cache needs it. Raises DocumentError while the parent does."""
+        """Schedules the deletion of the old key for when no cache needs it.
+
+        Raises DocumentError while the parent zone still needs the old key.
+        """
         return self.write(Retired, "POST", f"{path_of('zone', zone)}/dnssec/retire", {"why": why, **servers})
 
     def probe(self, name: str, type: str = "A", lines: Sequence[str] = ()) -> Sequence[ProbeRow]:
@@ -163,21 +165,26 @@ class Client(DocumentClient):
         return self.read(RemovedNode, "DELETE", f"/v1/nodes/{segment(name)}")
 
     def promote_node(self, name: str = "", *, force: bool = False) -> Promoted:
-        """Makes a node the primary, by default the one that this client is connected to."""
+        """Makes a node the primary, by default the node that this client is connected to."""
         return self.read(Promoted, "POST", "/v1/nodes/promote", {"name": name, "force": force})
 
     def answering(self) -> Answering:
-        """A query that the node answers correctly; raises NotReady if it does not."""
+        """Lets the node query itself, and returns that query; raises NotReady if the answer is missing or wrong."""
         return self.read(Answering, "GET", "/healthz/dns")
 
     def nodes(self, revision: int | None = None, wait: float | None = None) -> Sequence[Member]:
-        """The status of every node that shares these documents. With `revision`, waits until all reachable nodes use
-        it, at most `wait` seconds."""
+        """The status of every node that shares the configuration.
+
+        With `revision`, waits at most `wait` seconds until all reachable nodes use that revision.
+        """
         return self.read(tuple[Member, ...], "GET", "/v1/nodes", {"revision": revision, "wait": wait})
 
     def changes(self, *, known: str = "", wait: float = 0.0, rows: bool = True) -> tuple[Changes, str] | None:
-        """The revision of the node, and an ETag for all documents and statuses. With `known`, an earlier ETag, also the
-        statuses that changed since, unless `rows` is false; None if there was no change within `wait` seconds."""
+        """The revision of the node, and an ETag for all documents and statuses.
+
+        `known` is an earlier ETag. With it, the result also has the statuses that have changed since, unless `rows` is
+        false. The result is None if nothing changes within `wait` seconds.
+        """
         headers = {"If-None-Match": known} if known else {}
         query = {"wait": wait} if rows else {"wait": wait, "rows": False}  # older nodes refuse unknown parameters
         response = self.request("GET", "/v1/changes", params=query, headers=headers)
@@ -190,16 +197,20 @@ class Client(DocumentClient):
         return self.read(Traffic, "GET", "/v1/traffic")
 
     def loads(self, addresses: Sequence[str] = (), pools: Sequence[str] = ()) -> Loads:
-        """Queries per second of these addresses, and of these pools with their addresses; without any, of all."""
+        """Queries per second of these addresses, and of these pools with their addresses; by default of all."""
         return self.read(Loads, "GET", "/v1/traffic/loads", {"address": [*addresses], "pool": [*pools]})
 
     def series(
         self, kinds: Sequence[str], keys: Sequence[str] = (), *, limit: int = 20, within: str = DEFAULT_RANGE
     ) -> Day:
-        """Numbers over time, of these keys or of the `limit` largest. Kinds are those of `SeriesKind`; `within` is
-        "1h", "24h", "7d" or "30d"."""
-        ranged = {} if within == DEFAULT_RANGE else {"range": within}  # older nodes refuse unknown parameters
-        return self.read(Day, "GET", "/v1/series", {"kind": [*kinds], "key": [*keys], "limit": limit, **ranged})
+        """Time series of these keys, or else of the `limit` keys with the largest values.
+
+        `kinds` are values of `SeriesKind`. `within` is "1h", "24h", "7d" or "30d".
+        """
+        query = {"kind": [*kinds], "key": [*keys], "limit": limit}
+        if within != DEFAULT_RANGE:  # older nodes refuse unknown parameters
+            query["range"] = within
+        return self.read(Day, "GET", "/v1/series", query)
 
     @overload
     def statuses(self, kind: type[T], **filters: Json) -> Sequence[T]: ...
@@ -209,7 +220,7 @@ class Client(DocumentClient):
 
     @also_named(shape="kind")
     def statuses(self, kind: type[Any] | str, **filters: Json) -> Sequence[Any]:
-        """Every status of a kind, such as "address" or AddressStatus, or those that match the filters."""
+        """The statuses of a kind, such as "address" or AddressStatus, that match the filters."""
         shape = rows_of(_status_type(kind))
         rows = [row for page in self.status_pages(kind, **filters) for row in self.decode(page, shape)]
         return ResultList(rows) if self._keeps_json else tuple(rows)
@@ -222,15 +233,16 @@ class Client(DocumentClient):
 
     @also_named(shape="kind")
     def status_page(self, kind: type[Any] | str, *, limit: int, **selection: Json) -> StatusPage[Any]:
-        """The first rows of these. `order="severity"` returns problems first, `skip` leaves out so many rows."""
+        """The first `limit` statuses of a kind. `order="severity"` puts problems first; `skip` is an offset."""
         shape = _status_type(kind)
         query = {name: value for name, value in selection.items() if value not in (None, "")}
         response = self.request("GET", _STATUS_PATHS[shape], params={"limit": limit, **query})
-        return StatusPage(self.decode(response, rows_of(shape)), int(response.headers["x-total-count"]))
+        rows = self.decode(response, rows_of(shape))
+        return StatusPage(rows, int(response.headers["x-total-count"]))
 
     @also_named(shape="kind")
     def status_pages(self, kind: type[object] | str, **filters: Json) -> Iterator[httpx.Response]:
-        """The same in pages, for `Rows`, which decodes only the rows that changed."""
+        """The statuses of a kind as undecoded pages, for `Rows`, which decodes only the rows that changed."""
         return self.pages(_STATUS_PATHS[_status_type(kind)], filters)
 
     @overload
@@ -251,7 +263,7 @@ class Client(DocumentClient):
         return self.read(BrakeStatus, "GET", "/v1/brake")
 
     def release_brake(self, *, why: str = "") -> Released:
-        """Lets them take effect, on every node; raises NotFound if the brake holds nothing."""
+        """Lets the held changes take effect on every node; raises NotFound if the brake holds nothing."""
         return self.write(Released, "POST", "/v1/brake/release", {"why": why})
 
     def cookies(self) -> CookieStatus:
@@ -267,7 +279,7 @@ class Client(DocumentClient):
         return self.read(tuple[DeliveryResult, ...], "POST", f"{path_of('contact_group', name)}/test")
 
     def test_unsaved_contact_group(self, group: Mapping[str, Json]) -> Sequence[DeliveryResult]:
-        """The same for a contact group that need not be saved."""
+        """Sends a message to each channel of a group that need not be saved, and returns the results."""
         return self.read(tuple[DeliveryResult, ...], "POST", "/v1/contact_groups/test", json=dict(group))
 
     def catalogue(self) -> Sequence[CatalogueLine]:
@@ -283,7 +295,7 @@ class Client(DocumentClient):
         return self.read(ClientLines, "GET", "/v1/line_table/at", {"address": address})
 
     def asker(self, address: str) -> ClientLines:
-        """Another name of `lines_of`."""
+        """An alias of `lines_of`."""
         return self.lines_of(address)
 
     def coverage(self, line: str | None = None) -> TableCoverage:
@@ -291,8 +303,10 @@ class Client(DocumentClient):
         return self.read(TableCoverage, "GET", "/v1/line_table/coverage", {"line": line})
 
     def test_resolvers(self, rows: str | None = None) -> Sequence[TestedResolver]:
-        """Whether resolvers are on the lines of their carriers: well-known ones, or those in a CSV text with the
-        columns address, line and name."""
+        """Tests whether resolvers are on the lines of their carriers.
+
+        `rows` is CSV with the columns address, line and name. By default, well-known resolvers are tested.
+        """
         shape = tuple[TestedResolver, ...]
         path = "/v1/line_table/test"
         if rows is None:
@@ -314,10 +328,14 @@ class Client(DocumentClient):
     def create_token(
         self, name: str, *, expires: float | None = None, role: str = Role.ADMIN, location: str | None = None
     ) -> MadeToken:
-        """Creates a token. Its secret is only in this response. `expires` is in seconds since the epoch; `location` is
-        the only one that an agent's token may report for."""
+        """Creates a token. Its secret is only in this response.
+
+        `expires` is in seconds since the epoch. `location` limits an agent's token to reports for that location.
+        """
         body = {"name": name, "expires": expires, "role": role}
-        return self.write(MadeToken, "POST", "/v1/tokens", json=body | ({"place": location} if location else {}))
+        if location:
+            body["place"] = location
+        return self.write(MadeToken, "POST", "/v1/tokens", json=body)
 
     def revoke_token(self, name: str) -> None:
         """Revokes a token; raises NotFound."""
@@ -325,11 +343,15 @@ class Client(DocumentClient):
 
     @also_named(place="location")
     def assignments(self, location: str, *, known: str = "", wait: float = 0.0) -> tuple[Json, str] | None:
-        """The checks that a location is to run, and their ETag. With `known`, an earlier ETag, None if there was no
-        change within `wait` seconds. Raises NotFound if there is no such location."""
+        """The checks that a location is to run, and their ETag. Raises NotFound if there is no such location.
+
+        `known` is an earlier ETag. With it, the result is None if nothing changes within `wait` seconds.
+        """
         headers = {"If-None-Match": known} if known else {}
         response = self.request("GET", "/v1/assignments", params={"place": location, "wait": wait}, headers=headers)
-        return None if response.status_code == NOT_MODIFIED else (body_of(response), response.headers.get("etag", ""))
+        if response.status_code == NOT_MODIFIED:
+            return None
+        return body_of(response), response.headers.get("etag", "")
 
     @also_named(place="location")
     def report(self, location: str, reports: Sequence[Json]) -> AcceptedReports:

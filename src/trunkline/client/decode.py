@@ -1,7 +1,7 @@
 """Decodes the JSON of the API into the types in `results`.
 
-The node may be of another release. Fields that are unknown here are ignored, missing ones get their defaults, and a
-missing or unknown reason is the sentence beside it. Other values are taken as they are, because a newer node may have
+The node may be of another release. Unknown fields are ignored, missing fields get their defaults, and a missing or
+unknown reason is replaced with the sentence beside it. Other values are not validated, because a newer node may have
 states that this release does not know.
 """
 
@@ -23,38 +23,43 @@ from trunkline.reasons.reason import Reason, read_reason
 
 T = TypeVar("T")
 
-SENTENCES = ("because", "detail", "body")
-"""The first of these fields that a type has is the sentence for `reason`. That for `effect_reason` is `effect`."""
+SENTENCE_FIELDS = ("because", "detail", "body")
+"""The fields that can hold the sentence for `reason`, in order of preference. `NAME_reason` has it in `NAME`."""
 
 
 def decode(body: bytes, shape: type[T]) -> T:
-    """Raises ValueError if the body has another structure."""
-    found: T = _validator(cast(Hashable, shape)).validate_json(body)
-    return found
+    """Decodes JSON into this type; raises ValueError if it has another structure."""
+    result: T = _validator(cast(Hashable, shape)).validate_json(body)
+    return result
 
 
 def rows_of(shape: type[T]) -> type[tuple[T, ...]]:
     """The type of a list with rows of this type."""
-    return tuple[shape, ...]  # type: ignore[valid-type]  # mypy knows no variables in types
+    return tuple[shape, ...]  # type: ignore[valid-type]  # mypy allows no variables in types
 
 
 def read_problems(written: Iterable[Any], reasons: Iterable[Any]) -> list[Problem]:
-    """Problems or warnings, whose reasons are in a list beside them. Nodes of earlier versions send no reasons."""
-    return [
-        Problem(one["place"], one["field"], read_reason(reason, one["message"], one["remedy"]))
-        for one, reason in zip(written, chain(reasons, repeat(None)), strict=False)
-    ]
+    """Decodes problems or warnings, whose reasons are in a parallel list. Older nodes send no reasons."""
+    padded_reasons = chain(reasons, repeat(None))
+    problems = []
+    for body, reason_body in zip(written, padded_reasons, strict=False):
+        reason = read_reason(reason_body, body["message"], body["remedy"])
+        problems.append(Problem(body["place"], body["field"], reason))
+    return problems
 
 
 @cache
 def _validator(shape: Hashable) -> SchemaValidator:
     schemas = _Schemas()
-    return SchemaValidator(core_schema.definitions_schema(schemas.of(shape), [*schemas.definitions.values()]))
+    root = schemas.of(shape)
+    return SchemaValidator(core_schema.definitions_schema(root, list(schemas.definitions.values())))
 
 
 class _Schemas:
-    """Creates the schemas of Pydantic's decoder. `definitions` has one for each dataclass, because some contain
-    themselves."""
+    """Creates schemas for Pydantic's decoder.
+
+    Each dataclass gets an entry in `definitions` and is used by reference, because some dataclasses are recursive.
+    """
 
     def __init__(self) -> None:
         self.definitions: dict[str, CoreSchema] = {}
@@ -72,8 +77,8 @@ class _Schemas:
         if origin in (Mapping, dict):
             return core_schema.dict_schema(values_schema=self.of(arguments[1]))
         if isinstance(shape, type) and issubclass(shape, StrEnum):
-            members = {one.value: one for one in shape}
-            return core_schema.no_info_plain_validator_function(lambda found: members.get(found, found))
+            members = {member.value: member for member in shape}
+            return core_schema.no_info_plain_validator_function(lambda value: members.get(value, value))
         return core_schema.any_schema()
 
     def _reference(self, shape: Any) -> CoreSchema:
@@ -84,14 +89,16 @@ class _Schemas:
         return core_schema.definition_reference_schema(name)
 
     def _of_dataclass(self, shape: Any, name: str) -> CoreSchema:
-        """Derived fields come first, because `warnings` are read together with `warning_reasons`."""
+        """The schema of a dataclass. Derived fields come first, because reading `warnings` needs `warning_reasons`."""
         hints = get_type_hints(shape)
-        own = sorted(fields(shape), key=lambda field: field.init)
-        read = [core_schema.dataclass_field(field.name, self._of_field(field, hints)) for field in own]
+        ordered_fields = sorted(fields(shape), key=lambda field: field.init)
+        field_schemas = [
+            core_schema.dataclass_field(field.name, self._of_field(field, hints)) for field in ordered_fields
+        ]
         return core_schema.dataclass_schema(
             shape,
-            core_schema.dataclass_args_schema(shape.__name__, read),
-            [field.name for field in own],
+            core_schema.dataclass_args_schema(shape.__name__, field_schemas),
+            [field.name for field in ordered_fields],
             post_init=hasattr(shape, "__post_init__"),
             ref=name,
             slots=True,
@@ -104,32 +111,45 @@ class _Schemas:
             return _reason_schema(field.name, hints, is_optional=shape is not Reason)
         if shape == tuple[Problem, ...]:
             schema = core_schema.with_info_plain_validator_function(_read_warnings)
+        elif field.init:
+            schema = self.of(shape)
         else:
-            schema = self.of(shape) if field.init else core_schema.any_schema()
+            schema = core_schema.any_schema()
         if field.default_factory is not MISSING:
             return core_schema.with_default_schema(schema, default_factory=field.default_factory)
-        return schema if field.default is MISSING else core_schema.with_default_schema(schema, default=field.default)
+        if field.default is not MISSING:
+            return core_schema.with_default_schema(schema, default=field.default)
+        return schema
 
 
-def _read_warnings(found: Any, info: ValidationInfo) -> tuple[Problem, ...]:
-    return tuple(read_problems(found, info.data["warning_reasons"]))
+def _read_warnings(bodies: Any, info: ValidationInfo) -> tuple[Problem, ...]:
+    return tuple(read_problems(bodies, info.data["warning_reasons"]))
 
 
 def _reason_schema(name: str, hints: Mapping[str, Any], *, is_optional: bool) -> CoreSchema:
-    sentence = name.removesuffix("_reason") if "_" in name else next((one for one in SENTENCES if one in hints), "")
+    sentence_field = _sentence_field(name, hints)
 
-    def read(found: Any, given: Mapping[str, Any]) -> Reason | None:
-        text = given.get(sentence) or ""
-        return None if is_optional and found is None and not text else _shared_reason(to_json(found), text)
+    def read(body: Any, earlier_fields: Mapping[str, Any]) -> Reason | None:
+        sentence = earlier_fields.get(sentence_field) or ""
+        if is_optional and body is None and not sentence:
+            return None
+        return _shared_reason(to_json(body), sentence)
 
     return core_schema.with_default_schema(
-        core_schema.with_info_plain_validator_function(lambda found, info: read(found, info.data)),
-        default_factory=lambda given: read(None, given),
+        core_schema.with_info_plain_validator_function(lambda body, info: read(body, info.data)),
+        default_factory=lambda earlier_fields: read(None, earlier_fields),
         default_factory_takes_data=True,
     )
 
 
+def _sentence_field(reason_field: str, hints: Mapping[str, Any]) -> str:
+    """The name of the field that has this reason as an English sentence; empty if there is none."""
+    if "_" in reason_field:
+        return reason_field.removesuffix("_reason")
+    return next((name for name in SENTENCE_FIELDS if name in hints), "")
+
+
 @lru_cache(10_000)
-def _shared_reason(found: bytes, sentence: str) -> Reason:
-    """Thousands of rows have the same reason: it is one object, and read once."""
-    return read_reason(from_json(found), sentence)
+def _shared_reason(json_text: bytes, sentence: str) -> Reason:
+    """Decodes a reason once, and shares the object: thousands of rows can have the same reason."""
+    return read_reason(from_json(json_text), sentence)

@@ -26,13 +26,15 @@ T = TypeVar("T")
 
 ZONE_FILE = "text/dns"
 
-_TAG = re.compile(r'(?:W/)?"(\d+)"')
+_ETAG = re.compile(r'(?:W/)?"(\d+)"')
 
 
 @dataclass(frozen=True, slots=True)
 class Fetched(Generic[T]):
-    """What was read, and its revision, for a later conditional write. Documents are JSON, so that they can be changed
-    and written again by a client of another release."""
+    """A response body and its revision, for a later conditional write.
+
+    Documents stay JSON, so that a client of another release can change them and write them back.
+    """
 
     body: T
     revision: int
@@ -42,16 +44,17 @@ class DocumentClient(HttpConnection):
     """The part of `Client` for documents and their history.
 
     Every write takes `why`, the reason for the history. If `expected` is given, the write is made only if that is still
-    the present revision, and raises Conflict otherwise.
+    the current revision, and raises Conflict otherwise.
     """
 
     def list(self, kind: str, **filters: Json) -> Fetched[Sequence[Json]]:
         """All documents of a kind, or those that match the filters: `contains`, `type`, `enabled` … (see OpenAPI).
 
-        The revision is that of the store when the first page was read; later pages may contain later writes.
+        The revision is the store's when the first page was read; later pages may contain later writes.
         """
-        pages = [*self.pages(f"/v1/{SECTION_OF[kind]}", filters)]
-        return Fetched([row for page in pages for row in body_of(page)], _fetched(pages[0]).revision)
+        pages = list(self.pages(f"/v1/{SECTION_OF[kind]}", filters))
+        rows = [row for page in pages for row in body_of(page)]
+        return Fetched(rows, _fetched(pages[0]).revision)
 
     def get(self, kind: str, key: str) -> Fetched[Json]:
         """One document; raises NotFound."""
@@ -82,11 +85,12 @@ class DocumentClient(HttpConnection):
         return self._change("DELETE", path_of(kind, key), why, expected)
 
     def documents(self, *, secrets: bool = True) -> Fetched[Json]:
-        """All documents by section, at one revision of the store; without `secrets` with placeholders for them."""
-        return _fetched(self.request("GET", "/v1/documents", params={} if secrets else {"secrets": False}))
+        """All documents by section, at one revision of the store. If `secrets` is false, placeholders replace them."""
+        query = {} if secrets else {"secrets": False}
+        return _fetched(self.request("GET", "/v1/documents", params=query))
 
     def rollback(self, revision: int, *, why: str = "", expected: int | None = None) -> ApplyResult:
-        """Restores all documents as they were at that revision, or none; `expected` is the revision of the store."""
+        """Atomically restores all documents as they were at that revision; `expected` is the revision of the store."""
         return self.write(ApplyResult, "POST", "/v1/rollback", {"revision": revision, "why": why, "expected": expected})
 
     def plan_rollback(self, revision: int) -> Plan:
@@ -94,7 +98,7 @@ class DocumentClient(HttpConnection):
         return self.read(Plan, "GET", "/v1/rollback", {"revision": revision})
 
     def undo(self, revision: int, *, why: str = "", expected: int | None = None) -> ApplyResult:
-        """Takes back the changes of that revision, and keeps later ones; `expected` is the revision of the store."""
+        """Reverts the changes of that revision, and keeps later ones; `expected` is the revision of the store."""
         return self.write(ApplyResult, "POST", "/v1/undo", {"revision": revision, "why": why, "expected": expected})
 
     def plan_undo(self, revision: int) -> Plan:
@@ -108,8 +112,10 @@ class DocumentClient(HttpConnection):
     def rename(
         self, kind: str, key: str, new: str, *, why: str = "", expected: int | None = None, store: int | None = None
     ) -> ApplyResult:
-        """Renames a document together with all references to it. `expected` is its revision, `store` that of the whole
-        store."""
+        """Renames a document together with all references to it.
+
+        `expected` is the revision of the document, and `store` is the revision of the whole store.
+        """
         query = {"kind": kind, "key": key, "to": new, "why": why, "expected": store}
         return self.write(ApplyResult, "POST", "/v1/rename", query, headers=_condition(expected))
 
@@ -120,8 +126,10 @@ class DocumentClient(HttpConnection):
     def apply(
         self, documents: Iterable[Document], *, why: str = "", prune: bool = False, expected: int | None = None
     ) -> ApplyResult:
-        """Creates or replaces all of these documents, or none; `prune` deletes all others. `expected` is the revision
-        of the store."""
+        """Atomically creates or replaces these documents.
+
+        `prune` deletes all other documents. `expected` is the revision of the store.
+        """
         query = {"why": why, "prune": prune, "expected": expected}
         return self.write(ApplyResult, "POST", "/v1/apply", query, **_json_content(sections_of(documents)))
 
@@ -130,7 +138,7 @@ class DocumentClient(HttpConnection):
         return self.read(Plan, "POST", "/v1/plan", {"prune": prune}, **_json_content(sections_of(documents)))
 
     def edit_many(self, edit: Mapping[str, Json], *, why: str = "", **filters: Json) -> ApplyResult:
-        """Changes many access domains, all or none. `edit` is a BulkEdit; `filters` are those of their statuses."""
+        """Atomically changes many access domains. `edit` is a BulkEdit; `filters` select them as in `statuses`."""
         return self.write(ApplyResult, "PATCH", "/v1/access_domains", {"why": why, **filters}, json=dict(edit))
 
     def plan_edit(self, edit: Mapping[str, Json], **filters: Json) -> Plan:
@@ -144,8 +152,10 @@ class DocumentClient(HttpConnection):
     def set_up(
         self, scenario: str, parameters: Mapping[str, Json], *, why: str = "", dry_run: bool = False
     ) -> ScenarioSetUp:
-        """Creates all documents of a preset scenario, or none; a dry run only returns them. Without parameters it is an
-        example."""
+        """Atomically creates all documents of a preset scenario; a dry run only returns them.
+
+        Without parameters, the scenario is an example with loopback addresses.
+        """
         path = f"/v1/scenarios/{segment(scenario)}"
         return self.write(ScenarioSetUp, "POST", path, {"why": why, "dry_run": dry_run}, json=dict(parameters))
 
@@ -154,15 +164,18 @@ class DocumentClient(HttpConnection):
         return self.read(References, "GET", "/v1/references", {"kind": kind, "key": key})
 
     def dependencies(self, kind: str, keys: Sequence[str]) -> Fetched[Dependencies]:
-        """Those of these documents that exist, and everything that they use, by section, with their status."""
+        """The documents with these keys and all that they use, by section, with statuses. Unknown keys are skipped."""
         response = self.request("GET", "/v1/dependencies", params={"kind": kind, "key": [*keys]})
         return Fetched(self.decode(response, Dependencies), _revision(response))
 
     def history(
         self, kind: str | None = None, key: str | None = None, *, limit: int = 100, **filters: Json
     ) -> Sequence[HistoryEntry]:
-        """All writes, newest first. `before` is a revision, `since` and `until` are seconds since the epoch, `by` is
-        the name of a token. `changes` limits those of each write, and leaves out fields that did not change."""
+        """The writes to the store, newest first.
+
+        Filters: `before` is a revision, `since` and `until` are seconds since the epoch, and `by` is the name of a
+        token. `changes` limits the number of changes of each write, and leaves out fields that did not change.
+        """
         query = {"kind": kind, "key": key, "limit": limit, **filters}
         return self.read(tuple[HistoryEntry, ...], "GET", "/v1/history", query)
 
@@ -172,8 +185,10 @@ class DocumentClient(HttpConnection):
 
 
 def read_documents(text: str, source: str = "text") -> list[Document]:
-    """The objects in a text of YAML or JSON, for `apply`, `plan` and `put`. Raises DocumentError, whose problems name
-    `source` and a line."""
+    """The objects in a text of YAML or JSON, for `apply`, `plan` and `put`.
+
+    Raises DocumentError, whose problems name `source` and a line.
+    """
     from trunkline.documents.reading.read import read_texts  # most commands read no files
 
     return [parsed.document for parsed in read_texts([(source, text)])]
@@ -182,11 +197,13 @@ def read_documents(text: str, source: str = "text") -> list[Document]:
 def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:
     """Documents by section, as in a file or a request."""
     sections: dict[str, list[Json]] = {section: [] for section in SECTIONS}
-    of_settings = cache(_body_of)
+    body_of_settings = cache(_body_of)  # many access domains share their settings
     for document in documents:
         if isinstance(document, AccessDomain):
-            name = {"name": document.name, "remark": document.remark} if document.remark else {"name": document.name}
-            body = name | of_settings(document.settings)
+            body = {"name": document.name}
+            if document.remark:
+                body["remark"] = document.remark
+            body |= body_of_settings(document.settings)
         else:
             body = _body_of(document)
         sections[SECTION_OF[document.kind]].append(body)
@@ -198,8 +215,10 @@ def _body_of(part: Part) -> Json:
 
 
 def _json_content(body: Json) -> dict[str, Any]:
-    """The options of a request with a large body, which Pydantic writes faster than httpx. Raises DocumentError if no
-    node would accept it."""
+    """The options of a request with a large body, which Pydantic encodes faster than httpx does.
+
+    Raises DocumentError if the body is too large for any node.
+    """
     content = to_json(body)
     if len(content) > MAX_BODY:
         raise DocumentError([Problem("", "", Reason("documents_too_large", limit=MAX_BODY >> 20))])
@@ -211,8 +230,8 @@ def _fetched(response: httpx.Response) -> Fetched[Json]:
 
 
 def _revision(response: httpx.Response) -> int:
-    """A proxy that compresses responses makes their ETag weak (RFC 9110, section 8.8.1): the revision is the same."""
-    if tag := _TAG.fullmatch(response.headers.get("etag", "")):
+    """The revision in the ETag. A proxy that compresses responses makes the ETag weak (RFC 9110, section 8.8.1)."""
+    if tag := _ETAG.fullmatch(response.headers.get("etag", "")):
         return int(tag[1])
     raise NotTrunkline(f"{response.request.url} returns no revision: is it a trunkline node?")
 

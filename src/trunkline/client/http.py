@@ -29,12 +29,12 @@ Json = Any
 NOT_MODIFIED = 304
 
 ONCE = "Idempotency-Key"
-"""The header that identifies a write, so that it is made once however often it is sent."""
+"""The header that identifies a write, so that it takes effect once however often it is sent."""
 
 PAGE = 1000
 """Rows in a page of a list, which is the most that a node returns."""
 
-SEPARATOR = b",\n"
+ROW_SEPARATOR = b",\n"
 """The node puts each row on a line of its own, and no row contains a line break."""
 
 CONNECTION_BROKEN = (httpx.ReadError, httpx.WriteError, httpx.CloseError, httpx.RemoteProtocolError)
@@ -60,9 +60,12 @@ class HttpConnection:
         direct: bool = False,
         keeps_json: bool = True,
     ) -> None:
-        """`url` can name a Unix socket: unix:/run/trunkline/api.sock. `timeout` is in seconds, for each request.
-        `transport` replaces the network in tests. `direct` ignores proxies, which is always so on this machine.
-        Without `keeps_json`, results have only attributes, which is faster for long lists."""
+        """Prepares the connection.
+
+        `url` can name a Unix socket: unix:/run/trunkline/api.sock. `timeout` is in seconds, for each request.
+        `transport` replaces the network in tests. `direct` ignores proxies; for a node on this machine they are always
+        ignored. Without `keeps_json`, results have only attributes, which is faster for long lists.
+        """
         self._keeps_json = keeps_json
         if keeps_json:
             register_with_yaml()
@@ -91,24 +94,27 @@ class HttpConnection:
         self._http.close()
 
     def act_for(self, address: str) -> None:
-        """Names the client behind this one, for the node's log. Nodes accept it only from their own machine."""
+        """Names the user's address in the node's log. Nodes accept this only from their own machine."""
         self._http.headers["X-Forwarded-For"] = address
 
     def add_header(self, name: str, value: str) -> None:
-        """Sends it with each request."""
+        """Adds a header to all later requests."""
         self._http.headers[name] = value
 
     def node_time(self) -> float:
-        """Now by the clock of the node, as far as it is known from its last response, in seconds since the epoch."""
-        return time.time() + (self._clock_ahead if abs(self._clock_ahead) > CLOCK_TOLERANCE else 0.0)
+        """The node's current time in seconds since the epoch, estimated from its last response."""
+        clocks_differ = abs(self._clock_ahead) > CLOCK_TOLERANCE
+        return time.time() + self._clock_ahead if clocks_differ else time.time()
 
     def _note_clock(self, response: httpx.Response) -> None:
         with suppress(LookupError, ValueError):
-            self._clock_ahead = parsedate_to_datetime(response.headers["Date"]).timestamp() - time.time()
+            node_time = parsedate_to_datetime(response.headers["Date"]).timestamp()
+            self._clock_ahead = node_time - time.time()
 
     def read(self, shape: type[T], method: str, path: str, query: Mapping[str, Any] | None = None, **options: Any) -> T:
         """The response, decoded to a type of `results`. Query parameters that are None or empty are left out."""
-        return self.decode(self.request(method, path, params=_without_empty(query or {}), **options), shape)
+        response = self.request(method, path, params=_without_empty(query or {}), **options)
+        return self.decode(response, shape)
 
     @overload
     def write(
@@ -119,7 +125,10 @@ class HttpConnection:
     def write(self, method: str, path: str, query: Mapping[str, Any] | None = None, **options: Any) -> Json: ...
 
     def write(self, *arguments: Any, **options: Any) -> Any:
-        """As `read`, or without a type as `json`, for a write, which is made once even if it is sent several times."""
+        """Sends a write, which takes effect once even if it is sent several times.
+
+        With a type as the first argument this is like `read`, otherwise like `json`.
+        """
         headers = {**options.pop("headers", {}), **idempotency_key()}
         has_shape = not isinstance(arguments[0], str) if arguments else "shape" in options
         send: Callable[..., Any] = self.read if has_shape else self.json
@@ -158,12 +167,13 @@ class HttpConnection:
         raise error_of(response)
 
     def ask(self, method: str, path: str, **options: Any) -> httpx.Response:
-        """Another name of `request`."""
+        """An alias of `request`."""
         return self.request(method, path, **options)
 
     def _request_with_retries(self, method: str, path: str, **options: Any) -> httpx.Response:
-        """Only requests that read, and writes with an idempotency key, are sent again."""
-        delays = RETRY_DELAYS if method == "GET" or ONCE in options.get("headers", {}) else ()
+        """Sends a request again if its connection breaks, but only a read, or a write with an idempotency key."""
+        is_repeatable = method == "GET" or ONCE in options.get("headers", {})
+        delays = RETRY_DELAYS if is_repeatable else ()
         retried: tuple[type[httpx.RequestError], ...] = CONNECTION_BROKEN
         for delay in delays:
             try:
@@ -175,9 +185,9 @@ class HttpConnection:
 
 
 class Rows(Generic[T]):
-    """For a list that is read repeatedly: a row that did not change is not decoded, but the same object again.
+    """Decodes a list that is read repeatedly. A row that did not change is not decoded again, but reused.
 
-    Rows have the type `shape`, with attributes only. Without one they are JSON.
+    Rows have the type `shape`, with attributes only. Without a shape they are JSON.
     """
 
     def __init__(self, shape: type[T] | None = None) -> None:
@@ -187,12 +197,12 @@ class Rows(Generic[T]):
     def of(self, pages: Iterable[httpx.Response]) -> list[T]:
         """The rows of all pages; raises NotTrunkline if one is not JSON."""
         known: dict[bytes, T] = {}
-        found = [row for page in pages for row in self._page(page, known)]
+        rows = [row for page in pages for row in self._page(page, known)]
         self._known = known
-        return found
+        return rows
 
     def _page(self, page: httpx.Response, known: dict[bytes, T]) -> Iterable[T]:
-        lines = page.content.removeprefix(b"[").removesuffix(b"]").split(SEPARATOR)
+        lines = page.content.removeprefix(b"[").removesuffix(b"]").split(ROW_SEPARATOR)
         try:
             for line in lines:
                 known[line] = self._known[line] if line in self._known else decode(line, self._shape)
@@ -216,7 +226,9 @@ def error_of(response: httpx.Response) -> TrunklineError:
         )
     if name == DocumentError.__name__:
         return DocumentError(problems)
-    return _ERRORS.get(name, TrunklineError)(read_reason(next(iter(reasons), None), message))
+    error_class = _ERRORS.get(name, TrunklineError)
+    reason_body = next(iter(reasons), None)
+    return error_class(read_reason(reason_body, message))
 
 
 _ERRORS = {error.__name__: error for error in TrunklineError.__subclasses__()}
@@ -260,5 +272,7 @@ def _authorization(token: str | None) -> dict[str, str]:
 
 
 def _ssl_context(url: str) -> ssl.SSLContext:
-    """For HTTP without TLS an empty one, because loading the trusted certificates takes longer than a request."""
-    return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if url.lower().startswith(("http://", UNIX)) else tls_context()
+    """The TLS settings for a URL. Plain HTTP gets empty ones: loading certificates takes longer than a request."""
+    if url.lower().startswith(("http://", UNIX)):
+        return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    return tls_context()

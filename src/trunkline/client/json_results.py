@@ -15,7 +15,7 @@ T = TypeVar("T")
 
 
 def with_json(result: T, body: Any) -> T:
-    """The result, and every result in it, also as the JSON `body` that it was decoded from."""
+    """Makes a result, and every result in it, also usable as the JSON `body` that it was decoded from."""
     if isinstance(result, tuple):
         return cast(T, ResultList(map(with_json, result, body)))
     if not _is_result(result):
@@ -49,7 +49,7 @@ def _nested(value: Any, body: Any) -> Any:
 
 
 def _is_result(value: object) -> bool:
-    """Reasons and problems have slots, so they cannot be dictionaries."""
+    """Whether the value is a dataclass of `results`. Reasons and problems are not: their slots rule out a dict base."""
     return hasattr(value, "__dataclass_fields__") and not hasattr(value, "__slots__")
 
 
@@ -70,7 +70,7 @@ class _ResultDict(dict[str, Any]):
     _shape: Any
 
     def __new__(cls, **values: Any) -> Any:
-        """What `dataclasses.replace` makes was not decoded from JSON, so it is no dictionary."""
+        """Returns a plain dataclass: `dataclasses.replace` calls this, and its result has no JSON."""
         return cls._shape(**values)
 
     def __eq__(self, other: object) -> bool:
@@ -126,7 +126,7 @@ class ResultList(list[Any]):
 
 @cache
 def register_with_yaml() -> None:
-    """Lets PyYAML write results: it does not know subclasses of dict and list by itself."""
+    """Lets PyYAML write results. By default it refuses subclasses of dict and list."""
     from yaml.representer import Representer, SafeRepresenter  # most commands start without it
 
     for representer in (SafeRepresenter, Representer):

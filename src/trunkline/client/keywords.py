@@ -1,4 +1,4 @@
-"""Other names of keyword arguments, which programs use that were written for earlier releases."""
+"""Former names of keyword arguments, which programs for earlier releases still use."""
 
 from __future__ import annotations
 
@@ -15,7 +15,8 @@ def also_named(**present_names: str) -> Callable[[F], F]:
     def decorate(method: F) -> F:
         @wraps(method)
         def call(*arguments: Any, **keywords: Any) -> Any:
-            return method(*arguments, **{present_names.get(name, name): value for name, value in keywords.items()})
+            renamed = {present_names.get(name, name): value for name, value in keywords.items()}
+            return method(*arguments, **renamed)
 
         return cast(F, call)
 

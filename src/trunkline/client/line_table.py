@@ -1,7 +1,8 @@
-"""Changes of the line table: the node does them as jobs, which are started and then polled until they end."""
+"""Changes of the line table. The node runs them as jobs, which the client starts and then polls until they end."""
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -13,36 +14,41 @@ from trunkline.results.line_table import JobStatus
 POLL_INTERVAL = 0.2
 """Seconds between two requests for the progress of a job."""
 
-CHUNK = 1 << 20
+CHUNK_BYTES = 1 << 20
 """Bytes of a file that are read and sent at a time."""
 
 EMBEDDED = ("asn", "country")
 """Layers that come with the package. A file that is imported under such a name replaces the layer."""
 
 Progress = Callable[[str, int, int], None]
-"""Called with the present step, how much of it is done, and how much there is; both are 0 if that is unknown."""
+"""Called with the current step, the amount done and the total; both numbers are 0 if they are unknown."""
 
 
 def import_file(http: HttpConnection, path: Path, query: dict[str, Json], progress: Progress) -> JobStatus:
     """Imports a file as a layer of the line table; returns the job's result. Raises LayerRefused."""
-    return _result(http, _upload(http, "/v1/line_table/layers", path, query, progress), progress)
+    job = _upload(http, "/v1/line_table/layers", path, query, progress)
+    return _wait_for_job(http, job, progress)
 
 
 def compare_file(http: HttpConnection, path: Path, query: dict[str, Json], progress: Progress) -> JobStatus:
     """Compares a file with the line table; returns the job's result. Raises LayerRefused."""
-    return _result(http, _upload(http, "/v1/line_table/agreement", path, query, progress), progress)
+    job = _upload(http, "/v1/line_table/agreement", path, query, progress)
+    return _wait_for_job(http, job, progress)
 
 
 def run_job(http: HttpConnection, method: str, path: str, query: dict[str, Json], progress: Progress) -> JobStatus:
     """Runs a job that needs no file; returns its result. Raises LayerRefused."""
-    return _result(http, http.read(JobStatus, method, f"/v1/line_table/{path}", query), progress)
+    job = http.read(JobStatus, method, f"/v1/line_table/{path}", query)
+    return _wait_for_job(http, job, progress)
 
 
 def layer_name(file: Path) -> str:
-    """The default name of a file's layer: `ip2region.xdb` gives `ip2region`. It never replaces an embedded layer:
-    `asn.mmdb` gives `asn-file`."""
-    letters = (letter if letter.isascii() and (letter.isalnum() or letter in "-_") else "-" for letter in file.stem)
-    name = "".join(letters).strip("-")[:40] or "imported"
+    """The default name of a file's layer: `ip2region.xdb` gives `ip2region`.
+
+    It never replaces a built-in layer: `asn.mmdb` gives `asn-file`.
+    """
+    stem = re.sub(r"[^A-Za-z0-9_-]", "-", file.stem)
+    name = stem.strip("-")[:40] or "imported"
     return f"{name}-file" if name in EMBEDDED else name
 
 
@@ -54,13 +60,13 @@ def _chunks(file: Path, progress: Progress) -> Iterator[bytes]:
     size = file.stat().st_size
     sent = 0
     with file.open("rb") as content:
-        while chunk := content.read(CHUNK):
+        while chunk := content.read(CHUNK_BYTES):
             sent += len(chunk)
             progress("sending", sent, size)
             yield chunk
 
 
-def _result(http: HttpConnection, job: JobStatus, progress: Progress) -> JobStatus:
+def _wait_for_job(http: HttpConnection, job: JobStatus, progress: Progress) -> JobStatus:
     while job.state == "running":
         progress(job.progress.step, job.progress.done, job.progress.of)
         time.sleep(POLL_INTERVAL)

@@ -1,4 +1,4 @@
-"""The certificates that clients of nodes and of etcd trust and show. Health checks and alerts do not use them."""
+"""The certificates that clients of nodes and of etcd trust and present. Health checks and alerts do not use them."""
 
 from __future__ import annotations
 
@@ -10,19 +10,21 @@ import httpx
 from trunkline.errors import Unreachable
 
 AUTHORITIES = "TRUNKLINE_CA_CERT"
-"""The environment variable with a PEM file that contains the only authorities to trust. By default these are the public
-ones, or those in SSL_CERT_FILE."""
+"""The environment variable that names a PEM file with the only certificate authorities to trust.
+
+Without it, the public authorities are trusted, or the ones in SSL_CERT_FILE.
+"""
 
 CLIENT_CERTIFICATE = "TRUNKLINE_CLIENT_CERT"
-"""The environment variable with a PEM file that contains a client certificate and its key."""
+"""The environment variable that names a PEM file with a client certificate and its key."""
 
 
 def tls_context() -> ssl.SSLContext:
-    """Raises Unreachable if one of the files cannot be used."""
+    """The TLS settings from the environment; raises Unreachable if one of the files cannot be used."""
     authorities = os.environ.get(AUTHORITIES)
     certificate = os.environ.get(CLIENT_CERTIFICATE)
     try:
-        context = _private(authorities) if authorities else httpx.create_ssl_context(trust_env=True)
+        context = _context_trusting(authorities) if authorities else httpx.create_ssl_context(trust_env=True)
     except OSError as error:
         variable = AUTHORITIES if authorities else "SSL_CERT_FILE"
         raise Unreachable(f"cannot read the trusted certificates: {error} (is {variable} correct?)") from None
@@ -35,8 +37,8 @@ def tls_context() -> ssl.SSLContext:
     return context
 
 
-def _private(authorities: str) -> ssl.SSLContext:
-    """Python 3.13 and newer would refuse authorities that were created with `openssl req -x509`."""
+def _context_trusting(authorities: str) -> ssl.SSLContext:
     context = ssl.create_default_context(cafile=authorities)
+    # With this flag, Python 3.13 and newer refuse authorities that were created with `openssl req -x509`.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context

@@ -15,35 +15,35 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-HERE = Path(__file__).parent
+DEMO_FOLDER = Path(__file__).parent
 CARRIERS = {"mobile": "127.1.1.1", "telecom": "127.2.2.2", "unicom": "127.3.3.3"}
 START_TIMEOUT = 60.0
 
 
 @dataclass
 class ExampleSetup:
-    """The processes and their ports; `servers` by carrier."""
+    """The processes of the tutorial, and their ports. `servers` has the web server of each carrier."""
 
     state: Path
     dns_port: int = 5300
     http_port: int = 8300
     server_port: int = 8080
     console_port: int | None = None
-    """Port of the web console; None: no console."""
+    """The port of the web console; None for no console."""
     log: Path | None = None
-    """File for the node's log; None: the terminal."""
+    """The file for the node's log; None for the terminal."""
     servers: dict[str, subprocess.Popen[bytes]] = field(default_factory=dict)
     node: subprocess.Popen[bytes] | None = None
     program: tuple[str, ...] = (sys.executable, "-m", "trunkline")
 
     def start_server(self, carrier: str) -> None:
         """Starts the web server of a carrier."""
-        command = [sys.executable, str(HERE / "server.py"), CARRIERS[carrier], str(self.server_port), carrier]
+        command = [sys.executable, str(DEMO_FOLDER / "server.py"), CARRIERS[carrier], str(self.server_port), carrier]
         self.servers[carrier] = subprocess.Popen(command, stdin=subprocess.PIPE, start_new_session=True)
         _wait_for_port(CARRIERS[carrier], self.server_port)
 
     def signal_server(self, carrier: str, number: signal.Signals) -> None:
-        """Sends a signal to the server of a carrier; after SIGKILL it waits for the end."""
+        """Sends a signal to the server of a carrier. After SIGKILL, waits until the process has ended."""
         self.servers[carrier].send_signal(number)
         if number is signal.SIGKILL:
             self.servers[carrier].wait()
@@ -61,25 +61,26 @@ class ExampleSetup:
 
     def run_node(self, command: list[str]) -> None:
         """Starts the process of the node."""
-        with self.log.open("wb") if self.log else nullcontext() as log:
+        log_file = self.log.open("wb") if self.log else nullcontext()
+        with log_file as log:
             self.node = subprocess.Popen(command, stderr=log)
 
     def trunkline(self, *arguments: str) -> str:
         """Runs a command for this node and returns its output; exits with its error if it fails."""
         url = f"http://127.0.0.1:{self.http_port}"
         command = [*self.program, *arguments, "--url", url, "--state", str(self.state)]
-        done = subprocess.run(command, capture_output=True, text=True)
-        if done.returncode:
-            raise SystemExit(f"trunkline {' '.join(arguments)} failed:\n{done.stderr}")
-        return done.stdout
+        process = subprocess.run(command, capture_output=True, text=True)
+        if process.returncode:
+            raise SystemExit(f"trunkline {' '.join(arguments)} failed:\n{process.stderr}")
+        return process.stdout
 
-    def asked(self, *arguments: str) -> Any:
+    def trunkline_json(self, *arguments: str) -> Any:
         """Runs a command with --json and returns the parsed output."""
         return json.loads(self.trunkline(*arguments, "--json"))
 
     def all_healthy(self) -> bool:
         """Whether all addresses were checked and are available."""
-        rows = self.asked("show", "address")
+        rows = self.trunkline_json("show", "address")
         return bool(rows) and all(row["available"] and row["tasks"][0]["state"] == "ok" for row in rows)
 
     def stop(self) -> None:
@@ -93,7 +94,7 @@ class ExampleSetup:
 
     def _documents(self) -> Path:
         """The example's documents, with the port of these servers."""
-        text = (HERE / "gtm.yaml").read_text()
+        text = (DEMO_FOLDER / "gtm.yaml").read_text()
         path = self.state / "gtm.yaml"
         path.write_text(text.replace("port: 8080", f"port: {self.server_port}"))
         return path
@@ -112,7 +113,7 @@ class ExampleSetup:
 
 @contextmanager
 def running(setup: ExampleSetup) -> Iterator[ExampleSetup]:
-    """Runs all processes, and ends them at the end. Exits if a port is in use."""
+    """Runs all processes for the duration of the block. Exits if a port is in use."""
     if taken := taken_ports(setup):
         raise SystemExit(
             f"{taken[0]} is in use: end the process that listens on it (`ss -lntup` shows it), and try again"
@@ -128,17 +129,16 @@ def running(setup: ExampleSetup) -> Iterator[ExampleSetup]:
 
 
 def taken_ports(setup: ExampleSetup) -> list[str]:
-    """Descriptions of ports that other processes use: their answers could be mistaken for those of the example."""
+    """Describes the ports that other processes use, because their answers could be mistaken for the example's."""
     wanted = [
         ("127.0.0.1", setup.dns_port, socket.SOCK_DGRAM, "for DNS"),
         ("127.0.0.1", setup.dns_port, socket.SOCK_STREAM, "for DNS over TCP"),
         ("127.0.0.1", setup.http_port, socket.SOCK_STREAM, "for the node's HTTP API"),
-        *([("127.0.0.1", setup.console_port, socket.SOCK_STREAM, "for the console")] if setup.console_port else []),
-        *(
-            (address, setup.server_port, socket.SOCK_STREAM, f"for the {one} server")
-            for one, address in CARRIERS.items()
-        ),
     ]
+    if setup.console_port:
+        wanted.append(("127.0.0.1", setup.console_port, socket.SOCK_STREAM, "for the console"))
+    for carrier, address in CARRIERS.items():
+        wanted.append((address, setup.server_port, socket.SOCK_STREAM, f"for the {carrier} server"))
     return [f"{host}:{port}, {purpose}," for host, port, kind, purpose in wanted if not _can_bind(host, kind, port)]
 
 
@@ -151,20 +151,22 @@ def free_ports() -> tuple[int, int, int]:
 
 
 def _free_port(wanted: list[tuple[str, socket.SocketKind]]) -> int:
+    """A port that is free on all of these addresses, each with its kind of socket."""
+    first_address, _ = wanted[0]
     while True:
-        with socket.socket() as first:
-            first.bind((wanted[0][0], 0))
-            port: int = first.getsockname()[1]
+        with socket.socket() as probe:
+            probe.bind((first_address, 0))
+            port: int = probe.getsockname()[1]
         if all(_can_bind(address, kind, port) for address, kind in wanted):
             return port
 
 
 def _can_bind(address: str, kind: socket.SocketKind, port: int) -> bool:
-    with socket.socket(type=kind) as one:
+    with socket.socket(type=kind) as probe:
         if kind is socket.SOCK_STREAM:  # ignore closed connections of an earlier run
-            one.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:
-            one.bind((address, port))
+            probe.bind((address, port))
         except OSError:
             return False
     return True
@@ -173,17 +175,17 @@ def _can_bind(address: str, kind: socket.SocketKind, port: int) -> bool:
 def _wait_for_port(address: str, port: int) -> None:
     deadline = time.monotonic() + START_TIMEOUT
     while time.monotonic() < deadline:
-        with socket.socket() as one:
-            if one.connect_ex((address, port)) == 0:
+        with socket.socket() as probe:
+            if probe.connect_ex((address, port)) == 0:
                 return
         time.sleep(0.02)
     raise SystemExit(f"nothing listens on {address}:{port} after {START_TIMEOUT:g} s")
 
 
 def _is_ready(port: int) -> bool:
-    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    without_proxy = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     try:
-        with direct.open(f"http://127.0.0.1:{port}/readyz", timeout=2) as response:
+        with without_proxy.open(f"http://127.0.0.1:{port}/readyz", timeout=2) as response:
             return bool(response.status == 200)
     except OSError:
         return False

@@ -11,9 +11,9 @@ from typing import Any
 
 
 class Server(ThreadingTCPServer):
-    """Logs no error for connections that a health check has closed, because there are many after a pause.
+    """A server that logs no error when a health check closes its connection, as many do after a pause.
 
-    It is no HTTPServer, which looks up the name of its address: that takes ten seconds if no resolver answers.
+    HTTPServer is not used, because it looks up the name of its address: that takes ten seconds if no resolver answers.
     """
 
     allow_reuse_address = True

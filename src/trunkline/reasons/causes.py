@@ -4,18 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from trunkline.reasons.reason import Reason
+from trunkline.reasons.reason import Reason, reasons_among
 
 
 def causes_in(reason: Reason, *, is_cause: bool = False) -> Iterator[Reason | str]:
-    """What failed, without the pools through which it has an effect: each access domain may have its own. If nothing
-    did, the codes of the reason."""
+    """The innermost causes of a reason, or its innermost codes if it has no cause.
+
+    The pools through which a failure takes effect are left out, because each access domain may have its own.
+    """
     parameters = dict(reason.parameters)
-    is_cause = is_cause or "cause" in parameters
-    values = (parameters["cause"],) if "cause" in parameters else parameters.values()
-    inner = [one for value in values for one in (value if isinstance(value, tuple) else (value,))]
-    nested = [one for one in inner if isinstance(one, Reason)]
-    for one in nested:
-        yield from causes_in(one, is_cause=is_cause)
+    if "cause" in parameters:
+        is_cause = True
+        nested = reasons_among([parameters["cause"]])
+    else:
+        nested = reasons_among(parameters.values())
+    for inner in nested:
+        yield from causes_in(inner, is_cause=is_cause)
     if not nested:
         yield reason if is_cause or reason.code == "text" else reason.code

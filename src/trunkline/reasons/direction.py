@@ -1,12 +1,14 @@
-"""Marks that change the direction of text (Unicode Standard Annex 9). In a user's reason or remark they would reverse
-trunkline's own words beside it."""
+"""Marks that change the direction of text (Unicode Standard Annex 9).
+
+In a user's reason or remark, they would reverse the words of trunkline that follow.
+"""
 
 from __future__ import annotations
 
 import re
 
 DIRECTION_MARKS = "\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069"
-"""For a character class of a regular expression."""
+"""The marks, written for a character class of a regular expression."""
 
 _MARK = re.compile(f"[{DIRECTION_MARKS}]")
 

@@ -1,10 +1,12 @@
-"""Reasons as data: a code with parameters. They are converted to a sentence only for display: a language has a template
-for each code."""
+"""Reasons as data: a code with parameters.
+
+A reason becomes a sentence only for display. Each language has a template for each code.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import cache
@@ -18,9 +20,10 @@ if TYPE_CHECKING:
     from pydantic_core import CoreSchema
 
 MAX_DEPTH = 32
-"""Maximum nesting of reasons and lists that is read. Reasons of the node itself have up to about 20 levels."""
+"""The deepest nesting of reasons and lists that is decoded. A node's own reasons have up to about 20 levels."""
 
 _OPTIONAL = re.compile(r"\[([^\]{]*\{.*?)\]", re.DOTALL)
+"""A part of a template in square brackets that contains a parameter."""
 
 _COMMAND = re.compile(r"`trunkline [^`]*`")
 
@@ -28,14 +31,14 @@ _ARGUMENT = re.compile(r"(?<!`trunkline )\{(\w+)\}")
 """A parameter in a command, unless it is the name of the command."""
 
 REMEDY = " | "
-"""In a template, what follows says how to correct a problem."""
+"""Separates the message in a template from the remedy, which says how to correct the problem."""
 
 
 @dataclass(frozen=True, slots=True, init=False)
 class Reason:
     """Why something has a state. For example, the code `pool_down` has the parameters `pool` and `cause`.
 
-    A parameter is text, a number, another reason, or a tuple of texts or reasons. Those that are None are left out.
+    A parameter is text, a number, another reason, or a tuple of texts or reasons. A parameter that is None is left out.
     `str()` returns the sentence in English.
     """
 
@@ -44,29 +47,32 @@ class Reason:
 
     def __init__(self, code: str, /, **parameters: Any) -> None:
         object.__setattr__(self, "code", code)
-        given = tuple([(name, value) for name, value in parameters.items() if value is not None])
-        object.__setattr__(self, "parameters", given)
+        present = tuple([(name, value) for name, value in parameters.items() if value is not None])
+        object.__setattr__(self, "parameters", present)
 
     def __str__(self) -> str:
         return ENGLISH(self)
 
     @property
     def parts(self) -> tuple[str, str]:
-        """What is so, and how to correct it, in English; the latter is empty if there is nothing to do."""
+        """The message and the remedy, in English. The remedy is empty if there is nothing to do."""
         return ENGLISH.parts(self)
 
     @property
     def codes(self) -> frozenset[str]:
-        """Its code and those of the reasons in it."""
-        found = (one for _, value in self.parameters for one in (value if isinstance(value, tuple) else (value,)))
-        return frozenset({self.code}).union(*(one.codes for one in found if isinstance(one, Reason)))
+        """The code of this reason, and the codes of all reasons in it."""
+        codes = {self.code}
+        for inner in reasons_among(value for _, value in self.parameters):
+            codes |= inner.codes
+        return frozenset(codes)
 
     def with_remedy(self, remedy: Reason) -> Reason:
-        """The same, with something else to do about it."""
-        return Reason(self.code, **{**dict(self.parameters), "remedy": remedy})
+        """A copy of this reason with another remedy."""
+        parameters = dict(self.parameters) | {"remedy": remedy}
+        return Reason(self.code, **parameters)
 
     def as_json(self) -> dict[str, Any]:
-        """Such as `{"code": "pool_down", "pool": "unicom", "cause": {"code": "no_answer", "seconds": 1}}`."""
+        """The reason as JSON, such as `{"code": "pool_down", "pool": "unicom", "cause": {"code": "no_answer"}}`."""
         return {"code": self.code, **{name: _as_json(value) for name, value in self.parameters}}
 
     @classmethod
@@ -74,20 +80,29 @@ class Reason:
         """Makes pydantic use `as_json`."""
         from pydantic_core import core_schema  # a node answers DNS before it imports this
 
-        writes = core_schema.plain_serializer_function_ser_schema(cls.as_json)
-        return core_schema.is_instance_schema(cls, serialization=writes)
+        serializer = core_schema.plain_serializer_function_ser_schema(cls.as_json)
+        return core_schema.is_instance_schema(cls, serialization=serializer)
 
     @classmethod
     def __get_pydantic_json_schema__(cls, schema: CoreSchema, handler: Any) -> dict[str, Any]:
-        """For OpenAPI."""
+        """The schema for OpenAPI."""
         code = {"type": "string", "description": "see docs/reference/reasons.md"}
         return {"type": "object", "properties": {"code": code}, "required": ["code"], "additionalProperties": True}
 
 
-class Form(NamedTuple):
-    """A template for a set of given parameters: two texts for str.format, and the style of some parameters.
+def reasons_among(values: Iterable[Any]) -> list[Reason]:
+    """The reasons among the values of parameters, including the members of tuples."""
+    reasons = []
+    for value in values:
+        members = value if isinstance(value, tuple) else (value,)
+        reasons += [member for member in members if isinstance(member, Reason)]
+    return reasons
 
-    `arguments` are the parameters in commands. The texts name them `quoted_NAME` there.
+
+class Form(NamedTuple):
+    """A template, prepared for one set of parameters: two texts for `str.format`, and the styles of parameters.
+
+    `arguments` are the parameters that appear in commands, where the texts call them `quoted_NAME`.
     """
 
     message: str
@@ -108,20 +123,31 @@ def required_names(template: str) -> frozenset[str]:
     return names_in(_OPTIONAL.sub("", template))
 
 
-def form_of(template: str, given: set[str]) -> Form:
-    """Selects the parts of a template for the `given` parameters.
+def form_of(template: str, present: set[str]) -> Form:
+    """Selects the parts of a template for the parameters that are present.
 
     `{name}` is a parameter, `{name:, }` a list with its separator, `{count:,}` a number with separators, and
     `{count:item|items}` a number with what it counts. A part in square brackets is left out if one of its parameters is
     missing, as in `forced {state}[ by {by}]`. In a command between backticks, parameters are quoted for the shell.
     """
-    chosen = _OPTIONAL.sub(lambda found: found[1] if names_in(found[1]) <= given else "", template)
+
+    def keep_if_complete(optional: re.Match[str]) -> str:
+        content = optional[1]
+        return content if names_in(content) <= present else ""
+
+    chosen = _OPTIONAL.sub(keep_if_complete, template)
     arguments = tuple(name for command in _COMMAND.findall(chosen) for name in _ARGUMENT.findall(command))
     chosen = _COMMAND.sub(lambda command: _ARGUMENT.sub(r"{quoted_\1}", command[0]), chosen)
-    parts = [*Formatter().parse(chosen)]
-    text = "".join(_escaped(before) + (f"{{{name}}}" if name else "") for before, name, _, _ in parts)
-    message, _, remedy = text.partition(REMEDY)
-    return Form(message, remedy, {name: style for _, name, style, _ in parts if name and style}, arguments)
+    without_styles = ""
+    styles = {}
+    for literal, name, style, _ in Formatter().parse(chosen):
+        without_styles += _escaped(literal)
+        if name:
+            without_styles += "{" + name + "}"
+        if name and style:
+            styles[name] = style
+    message, _, remedy = without_styles.partition(REMEDY)
+    return Form(message, remedy, styles, arguments)
 
 
 def _escaped(text: str) -> str:
@@ -142,36 +168,44 @@ class Language:
         return self.templates["with_remedy"].format(message=message, remedy=remedy) if remedy else message
 
     def parts(self, reason: Reason) -> tuple[str, str]:
-        """The sentence without its remedy, and the remedy. A parameter `remedy` replaces that of the template."""
-        given = dict(reason.parameters)
-        key = (reason.code, *given)
-        form = self._forms.get(key) or self._forms.setdefault(key, form_of(self.templates[reason.code], {*given}))
+        """The sentence without its remedy, and the remedy. A parameter `remedy` replaces the template's remedy."""
+        values = dict(reason.parameters)
+        key = (reason.code, *values)
+        form = self._forms.get(key)
+        if form is None:
+            form = form_of(self.templates[reason.code], set(values))
+            self._forms[key] = form
         for name in form.arguments:
-            given[f"quoted_{name}"] = shell_arguments(str(given[name]))
-        for name, value in given.items():
+            values[f"quoted_{name}"] = shell_arguments(str(values[name]))
+        for name, value in values.items():
             if name in form.styles or name in self.shown or not isinstance(value, str | int):
-                given[name] = self._written(name, value, form.styles.get(name, ""))
-        remedy = given["remedy"] if "remedy" in given else form.remedy and form.remedy.format_map(given)
-        return form.message.format_map(given), remedy
+                values[name] = self._format(name, value, form.styles.get(name, ""))
+        remedy = values["remedy"] if "remedy" in values else form.remedy.format_map(values)
+        return form.message.format_map(values), remedy
 
-    def _written(self, name: str, value: Any, style: str) -> str:
+    def _format(self, name: str, value: Any, style: str) -> str:
         if isinstance(value, tuple):
-            return (style or ", ").join([self._written(name, one, "") for one in value])
+            separator = style or ", "
+            return separator.join([self._format(name, member, "") for member in value])
         if name in self.shown:
             return self.shown[name](value)
         if isinstance(value, str):
             return value
         if isinstance(value, int):
-            one, _, many = style.partition("|")
-            return f"{value} {one if value == 1 else many}" if many else f"{value:{style}}"
-        return f"{value:.10g}" if isinstance(value, float) else self(value)
+            singular, _, plural = style.partition("|")
+            if not plural:
+                return format(value, style)
+            return f"{value} {singular if value == 1 else plural}"
+        if isinstance(value, float):
+            return f"{value:.10g}"
+        return self(value)  # a nested reason
 
 
-def _moment(at: float) -> str:
+def _utc_time(at: float) -> str:
     return f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M:%S} UTC"
 
 
-ENGLISH = Language(TEMPLATES, {"at": _moment})
+ENGLISH = Language(TEMPLATES, {"at": _utc_time})
 
 
 Parameter = str | int | float | Reason | tuple[str | Reason, ...]
@@ -185,8 +219,8 @@ def text(sentence: str, remedy: str = "") -> Reason:
 
 def reason_of(error: BaseException) -> Reason:
     """The reason of an exception: its first argument, which can be a Reason or text."""
-    found = error.args[0] if error.args else None
-    return found if isinstance(found, Reason) else text(str(error))
+    argument = error.args[0] if error.args else None
+    return argument if isinstance(argument, Reason) else text(str(error))
 
 
 def several(reasons: Sequence[Reason]) -> Reason:
@@ -199,10 +233,10 @@ def steps(*reasons: Reason) -> Reason:
     return reasons[0] if len(reasons) == 1 else Reason("steps", steps=reasons)
 
 
-def read_reason(found: Any, sentence: str, remedy: str = "") -> Reason:
-    """Decodes a reason from JSON. If it is missing or its code is unknown here, the reason is the text `sentence`."""
+def read_reason(body: Any, sentence: str, remedy: str = "") -> Reason:
+    """Decodes a reason from JSON. If it is missing or this release does not know its code, `sentence` is used."""
     try:
-        return _from_json(found, MAX_DEPTH)
+        return _from_json(body, MAX_DEPTH)
     except (AttributeError, KeyError, TypeError, ValueError):
         return text(sentence, remedy)
 
@@ -210,23 +244,24 @@ def read_reason(found: Any, sentence: str, remedy: str = "") -> Reason:
 def _as_json(value: Any) -> Any:
     if isinstance(value, Reason):
         return value.as_json()
-    return [_as_json(one) for one in value] if isinstance(value, tuple) else value
+    return [_as_json(member) for member in value] if isinstance(value, tuple) else value
 
 
-def _from_json(found: Any, depth: int) -> Reason:
-    """Parameters that are not in the template are ignored."""
-    template = TEMPLATES[found["code"]]
-    if not depth or not required_names(template) <= found.keys():
-        raise ValueError(found["code"])
-    known = {*names_in(template), "remedy"} & found.keys()
-    return Reason(found["code"], **{name: _value(value, depth) for name, value in found.items() if name in known})
+def _from_json(body: Any, depth: int) -> Reason:
+    """Decodes a reason, and ignores the parameters that its template does not have."""
+    template = TEMPLATES[body["code"]]
+    if not depth or not required_names(template) <= body.keys():
+        raise ValueError(body["code"])
+    known = {*names_in(template), "remedy"}
+    parameters = {name: _value_from_json(value, depth) for name, value in body.items() if name in known}
+    return Reason(body["code"], **parameters)
 
 
-def _value(value: Any, depth: int) -> Any:
+def _value_from_json(value: Any, depth: int) -> Any:
     if isinstance(value, dict):
         return _from_json(value, depth - 1)
     if isinstance(value, list):
-        return tuple([_value(one, depth - 1) for one in value])
+        return tuple([_value_from_json(member, depth - 1) for member in value])
     if isinstance(value, str | int | float):
         return value
     raise TypeError(value)

@@ -1,21 +1,27 @@
-"""Users' text as a word of a command that an operator pastes into Bash, Zsh or Fish."""
+"""Quotes users' text as a word of a command that an operator pastes into Bash, Zsh or Fish."""
 
 from __future__ import annotations
 
 import re
 
 _PLAIN = re.compile(r"[\w@+:,./-][\w@%+=:,./-]*")
-"""At the start of a word, = has a meaning in Zsh and % in Fish."""
+"""A word that needs no quotes. At the start of a word, = has a meaning in Zsh, and % has one in Fish."""
 
-_QUOTABLE = re.compile(r"[^'\\]+|(.)")
-"""Fish reads a backslash as an escape even between single quotes, so it stands outside of them, as a quote does."""
+_QUOTABLE = re.compile(r"[^'\\]+|(?P<special>.)")
+"""Text that can be in single quotes, or else one quote or backslash. Fish reads a backslash in quotes as an escape."""
 
 
 def shell_word(text: str) -> str:
     """A word that each of these shells reads as exactly this text."""
+    if not text:
+        return "''"
     if _PLAIN.fullmatch(text):
         return text
-    return _QUOTABLE.sub(lambda part: f"\\{part[0]}" if part[1] else f"'{part[0]}'", text) or "''"
+    return _QUOTABLE.sub(_quoted, text)
+
+
+def _quoted(part: re.Match[str]) -> str:
+    return f"\\{part[0]}" if part["special"] else f"'{part[0]}'"
 
 
 def shell_arguments(*texts: str) -> str:

@@ -1,4 +1,4 @@
-"""What the HTTP API returns: frozen dataclasses without logic, known to the server and its clients.
+"""What the HTTP API returns: frozen dataclasses without logic, which the server and its clients share.
 
 They have no slots, because the client derives classes from them that are dictionaries too.
 """

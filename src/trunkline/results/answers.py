@@ -13,10 +13,10 @@ State = Literal["down", "forced_down", "drain", "held", "degraded", "empty"]
 
 @dataclass(frozen=True)
 class AnswerChange:
-    """The answer for clients on one line before and after: the zone's own records if the name is not steered.
+    """The answer for clients on one line, before and after a change.
 
-    `line` is the narrowest one that makes a difference, or "any". The TTLs are in seconds, and None if the name is not
-    steered.
+    If the name is not steered, the answer is the zone's own records, and its TTL is None. TTLs are in seconds. `line`
+    is the narrowest line that makes a difference, or "any".
     """
 
     access_domain: str
@@ -40,10 +40,10 @@ class DomainQueries:
 
 @dataclass(frozen=True)
 class Traffic:
-    """Counters since the process started, at the time `at` (seconds since the epoch): two of these make a rate.
+    """Query counters since the process started, read at the time `at` (seconds since the epoch).
 
-    `access_domains` are those with the most queries, `others` is the sum of the rest. `lines` are the clients' lines,
-    as far as access domains use them.
+    Two readings give a rate. `access_domains` has the names with the most queries, and `others` is the sum of the rest.
+    `lines` counts the queries by the client's line, for the lines that access domains use.
     """
 
     at: float
@@ -57,20 +57,20 @@ class Traffic:
 class Incident:
     """Something that fails or is not available, and what clients get because of it.
 
-    `kind` is address, pool or access_domain; `endpoint` is that of an address. `state` is
+    `kind` is address, pool or access_domain. Only an address has an `endpoint`. `state` is one of:
 
     down         its health checks fail, or it is a name of a hosted zone that has no address
-    forced_down  an operator set it down
+    forced_down  an operator forced it down
     drain        an operator drains it
     held         its health checks fail, but answers still contain it, because the brake limits how many may change
     degraded     health checks fail, but it is available: enough other monitors or locations succeed, or an operator
-                 set it up
+                 forced it up
     empty        a pool or an access domain without anything to answer with
 
-    `since` is in seconds since the epoch, None if unknown. `access_domains` is the number of those affected,
-    `unavailable` of those among them without any available address; `examples` are the first of them, by name.
-    `effect` says the same as a sentence, with the most frequent of the `changes`. `lines` are those for which an
-    address is down, if it is up for others.
+    `since` is in seconds since the epoch, or None if unknown. `access_domains` is the number of affected access
+    domains, and `unavailable` is how many of them have no available address. `examples` are the first of their names.
+    `effect` sums this up in a sentence, with the most frequent of the `changes`. If an address is down only for some
+    lines, `lines` lists them.
     """
 
     kind: str
@@ -91,7 +91,7 @@ class Incident:
 
 @dataclass(frozen=True)
 class Incidents:
-    """The worst incidents, and the number of all."""
+    """The worst incidents, and the total number of incidents."""
 
     count: int
     incidents: tuple[Incident, ...]
@@ -99,8 +99,11 @@ class Incidents:
 
 @dataclass(frozen=True)
 class AnswerEffect:
-    """Clients on `lines` of so many access domains get `after`, and would get `before` without the incident. The line
-    "any" is all clients. If more than a thousand different settings are concerned, not all are counted."""
+    """Clients on `lines` get `after`, and would get `before` without the incident.
+
+    The line "any" stands for all clients. `access_domains` is the number of names to which this applies. It is a lower
+    bound if they have more than a thousand different settings.
+    """
 
     lines: tuple[str, ...]
     before: tuple[str, ...]

@@ -19,8 +19,10 @@ class CheckedTask:
 
 @dataclass(frozen=True)
 class Check:
-    """One check: its time (seconds since the epoch), its latency in seconds (None if there was no response) and the
-    state of the task after it."""
+    """One check: its time, its latency, and the state of the task after it.
+
+    `at` is in seconds since the epoch. `latency` is in seconds, or None if there was no response.
+    """
 
     at: float
     latency: float | None
@@ -37,11 +39,11 @@ class TaskState(StrEnum):
 
 @dataclass(frozen=True)
 class LocationStatus:
-    """A location; `tasks` is the number of health checks that it runs, `heard` when it last sent anything (seconds
-    since the epoch).
+    """A location from which health checks run.
 
-    `here` says that this node itself checks from this location, `node` that some node does, and `silent` that it has
-    checks but no current report. `lines` are those that it is on, without `default`.
+    `tasks` is the number of its health checks. `heard` is the time of its last contact, in seconds since the epoch.
+    `here` says that this node itself checks from this location, and `node` that some node does. `silent` says that the
+    location has checks but no current report. `lines` are the lines that it is on, except `default`.
     """
 
     name: str

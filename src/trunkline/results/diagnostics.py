@@ -29,11 +29,15 @@ class Considered:
 class Explanation:
     """Why a client gets its answer. `answer` is what the engine returns: one text per record.
 
-    `chain` are the queried name and the targets of CNAMEs. `asker` is the client, `asker_lines` its lines, best first;
-    `line` is the one that decided, None if none did. `access_domain` is None if the zone's own records answer. `scope`
-    is the ECS scope, None if there was none. `at` is a time in the past (seconds since the epoch), None for now; then
-    `answer` has all addresses that answers were selected from. `drain_or_disable` says which pools the client gets
-    while its own is drained, and while it is disabled; it is empty if these are the same.
+    `chain` has the queried name and the targets of CNAMEs. `asker` is the client, and `asker_lines` are its lines, best
+    first. `line` is the line that decided, or None. `access_domain` is None if the zone's own records answer. `scope`
+    is the ECS scope, or None.
+
+    `at` is None for the present. For a time in the past (seconds since the epoch), `answer` has all addresses that
+    answers were selected from.
+
+    `drain_or_disable` says which pools the client gets while its own pool is drained, and while that pool is disabled.
+    It is empty if both have the same result.
     """
 
     name: str
@@ -63,7 +67,7 @@ class Explanation:
 class ProbeRow:
     """One row of the network probe: a client on a line, and its answer.
 
-    `milliseconds` is the time of the engine plus that of a query to the DNS port.
+    `milliseconds` is the engine's time plus the duration of a query to the DNS port.
     """
 
     line: str
@@ -81,8 +85,7 @@ class ProbeRow:
 
 @dataclass(frozen=True)
 class LostLine:
-    """Clients of a line that are served on their own line now, and would not be: their new answer, the rule and the
-    reason."""
+    """A line whose clients would no longer get a server on their own line, with their new answer and its reason."""
 
     access_domain: str
     line: str
@@ -109,12 +112,13 @@ class Fallback:
 class Simulation:
     """What would happen if some addresses failed, with the configuration of `revision` and the current health.
 
-    `addresses_out` would be removed from answers; `kept_by_hand` stay although they fail (manual mode, an override);
-    `unnoticed` have no monitor. `brake` is not empty if the brake would hold the changes until they are released, and
-    says why. `traffic` has the addresses and pools that would get more or fewer queries.
+    `addresses_out` would be removed from answers. `kept_by_hand` would stay, because of manual mode or an override.
+    `unnoticed` have no monitor. `brake` says why the brake would hold the changes until they are released; it is empty
+    if the brake would not. `traffic` has the addresses and pools that would get more or fewer queries.
 
-    Of the addresses that are cut from a line, `down_for` has those that would be down only for some lines, with these
-    lines. `ignored_cuts` would stay in all answers, because too few of the locations that decide would find them down.
+    Two fields describe addresses that are cut from a line. `down_for` lists the lines for which each would be down, if
+    it stays up for others. `ignored_cuts` would stay in all answers, because too few of the deciding locations would
+    find them down.
     """
 
     revision: int
@@ -146,8 +150,11 @@ class NameServer:
 
 @dataclass(frozen=True)
 class Delegation:
-    """Whether a zone is delegated correctly: the name servers in the parent zone, those in the zone, and the state of
-    each."""
+    """Whether a zone is delegated correctly.
+
+    `parent` lists the name servers in the parent zone, and `own` lists the name servers in the zone itself. `servers`
+    has the state of each.
+    """
 
     zone: str
     in_order: bool
@@ -162,8 +169,8 @@ class Delegation:
 class ParentDs:
     """The DS records of a zone at its parent: the data of each, and their TTL.
 
-    `in_order` says that resolvers that validate (DNSSEC) accept the zone's answers, with or without DS records. `next`
-    is what the operator has to do next, as a sentence and as data; None if no server of the parent answered.
+    `in_order` says that validating resolvers accept the zone's answers, with or without DS records. `next` is the
+    operator's next step as a sentence, and `next_reason` as data. Both are None if no server of the parent answered.
     """
 
     zone: str

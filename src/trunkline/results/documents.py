@@ -27,15 +27,14 @@ class ChangeKind(StrEnum):
 class DocumentChange:
     """The change of one object.
 
-    `fields` names the top-level fields that differ; for a zone's `records` the record sets that are + new, ~ changed or
-    - deleted: "+ mail.example.com A", at most 20 and then "… and 3 more".
+    `fields` names the top-level fields that differ. For a zone's `records`, it lists the record sets that are new (+),
+    changed (~) or deleted (-), as in "+ mail.example.com A". After 20 of them it ends with "… and 3 more".
 
-    `differences` has the old and new values, for lists those of each member, without secrets; at most 1,000. For
-    objects that viewers may not read it has only the names of the fields.
+    `differences` has up to 1,000 old and new values, without secrets. Lists are compared member by member. For objects
+    that viewers may not read, it has only the names of the fields.
 
-    `timing` says within how many seconds a new or changed monitor detects failures, or caches follow a new TTL;
-    for an access domain that is not enabled, that it does not answer; for a zone that is signed from now on, what to do
-    next.
+    `timing` is a note on when the change takes effect: how fast a new or changed monitor detects failures, how fast
+    caches follow a new TTL, that a disabled access domain does not answer, or the next step for a newly signed zone.
     """
 
     kind: str
@@ -48,8 +47,10 @@ class DocumentChange:
 
 @dataclass(frozen=True)
 class RecordChange:
-    """The data and TTL of a record set before and after a change. With `steered`, clients get neither, because an
-    access domain answers in its place."""
+    """The data and TTL of a record set before and after a change.
+
+    With `steered`, clients get neither the old nor the new data, because an access domain answers instead.
+    """
 
     name: str
     type: str
@@ -63,11 +64,13 @@ class RecordChange:
 
 @dataclass(frozen=True)
 class ZoneChange:
-    """How the answers of a zone change: the numbers of its record sets that are deleted, added and changed, and in
-    `records` these sets, the deleted ones first; at most 1,000 of all zones together.
+    """How the answers of a zone change.
 
-    `dnssec` is true if signing begins, false if it ends, otherwise null; all of its `record_sets` are affected then.
-    With `transferred`, the records will come from other primary servers, so they are not known yet.
+    `deleted`, `added` and `changed` count record sets. `records` lists these sets, the deleted ones first, up to 1,000
+    for all zones together.
+
+    `dnssec` is true if signing begins, false if it ends, and otherwise null. Either affects all `record_sets`. With
+    `transferred`, the records will come from other primary servers, so they are not known yet.
     """
 
     zone: str
@@ -84,12 +87,12 @@ class ZoneChange:
 class Plan:
     """What a change would do to objects and answers, and the revision that it was compared with.
 
-    `answers` are those of access domains, `zones` has the changes of all other answers. `traffic` has the
-    addresses and pools that get more or fewer queries.
+    `answers` has the changed answers of access domains, and `zones` has the changes of all other answers. `traffic` has
+    the addresses and pools that get more or fewer queries.
 
-    `answers_when_up` change later, if servers that are down are up by the checks that the change gives them.
+    `answers_when_up` would change later, if servers that are down pass their changed health checks.
 
-    `warnings` report valid but unusual settings in the objects concerned, `warning_reasons` the same as data.
+    `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
 
     revision: int
@@ -102,14 +105,14 @@ class Plan:
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "warning_reasons", tuple(one.reason for one in self.warnings))
+        object.__setattr__(self, "warning_reasons", tuple(warning.reason for warning in self.warnings))
 
 
 @dataclass(frozen=True)
 class ApplyResult:
     """The result of a change, and its revision; `published` says that the engine answers from it.
 
-    `warnings` report valid but unusual settings in the objects concerned, `warning_reasons` the same as data.
+    `warnings` report valid but unusual settings in the changed objects. `warning_reasons` has these warnings as data.
     """
 
     revision: int
@@ -119,12 +122,12 @@ class ApplyResult:
     warning_reasons: tuple[Reason, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "warning_reasons", tuple(one.reason for one in self.warnings))
+        object.__setattr__(self, "warning_reasons", tuple(warning.reason for warning in self.warnings))
 
 
 @dataclass(frozen=True)
 class RecordedChange:
-    """An object before and after a write, None if there was none. Both are empty if the reader may not see them."""
+    """An object before and after a write; None if it did not exist. Both are empty if the reader may not see them."""
 
     kind: str
     key: str
@@ -134,8 +137,10 @@ class RecordedChange:
 
 @dataclass(frozen=True)
 class HistoryEntry:
-    """One write: who, when (seconds since the epoch), why, and each object before and after. `left_out` is the number
-    of changes that are missing, because fewer were requested."""
+    """One write: who, when (seconds since the epoch), why, and each object before and after.
+
+    `left_out` is the number of changes beyond the requested limit.
+    """
 
     revision: int
     at: float
@@ -147,7 +152,7 @@ class HistoryEntry:
 
 @dataclass(frozen=True)
 class Referrer:
-    """An object that depends on another. `through` names the one in between, empty for a direct reference."""
+    """An object that depends on another. `through` names the object in between; it is empty for a direct reference."""
 
     kind: str
     key: str
@@ -156,7 +161,7 @@ class Referrer:
 
 @dataclass(frozen=True)
 class References:
-    """All objects that depend on one: direct references first, then references to those, and so on."""
+    """All objects that depend on an object: direct references first, then references to these, and so on."""
 
     kind: str
     key: str
@@ -174,7 +179,7 @@ class Preset:
 
 @dataclass(frozen=True)
 class Released:
-    """The revision of the release; the changes that were held are in effect."""
+    """The revision in which the brake was released. The changes that it held are in effect."""
 
     revision: int
 
@@ -188,8 +193,10 @@ class Rolled:
 
 @dataclass(frozen=True)
 class Retransferred:
-    """What a primary server has sent: the serial and the number of record sets. `serial_before` is the serial of the
-    records before, null if there were none; `changed` says whether others have taken their place."""
+    """The result of a zone transfer: the serial and the number of record sets that a primary server has sent.
+
+    `serial_before` is the previous serial, or null if the zone had no records. `changed` says whether they changed.
+    """
 
     zone: str
     server: str
@@ -202,8 +209,7 @@ class Retransferred:
 
 @dataclass(frozen=True)
 class ScenarioSetUp:
-    """The documents of a scenario by section, the result of writing them, if they were written, and the steps left to
-    do."""
+    """The documents of a scenario by section, and the steps that are left to do. `applied` is null in a dry run."""
 
     documents: Mapping[str, Sequence[Any]]
     applied: ApplyResult | None = None

@@ -13,10 +13,10 @@ State = Literal["running", "done", "refused", "failed"]
 
 @dataclass(frozen=True)
 class LayerValue:
-    """What one layer of the line table contains for a client, and for all others from `first` to `last`.
+    """What one layer of the line table contains for a client, and for all addresses from `first` to `last`.
 
-    `says` has its value for each field (carrier, province, country, cloud, search; for custom lines: line), `holds` the
-    fields in which this value is used. `words` is the text in the source of the layer.
+    `says` has the layer's value for each field: carrier, province, country, cloud and search, or line for custom lines.
+    `holds` lists the fields in which that value is used. `words` is the text in the source of the layer.
     """
 
     layer: str
@@ -29,8 +29,10 @@ class LayerValue:
 
 @dataclass(frozen=True)
 class ClientLines:
-    """The lines of a client, best first, which are the same from `first` to `last`; the resulting value of each field;
-    and the value of every layer, the top one first."""
+    """The lines of a client, best first. All addresses from `first` to `last` have the same lines.
+
+    `known` has the resulting value of each field, and `layers` has the values of every layer, the top one first.
+    """
 
     address: str
     lines: tuple[str, ...]
@@ -44,10 +46,11 @@ class ClientLines:
 class JobStatus:
     """The state of a job on the line table.
 
-    `state` is running, done, refused (by the guards, for the reasons in `faults`) or failed (with `error`). `began` and
-    `ended` are seconds since the epoch. `version` is the resulting table, `format` the detected format of the file,
-    `rows` its number of rows, `moved` the clients that the change moves to other lines. `follows` is the number of the
-    table that it was compared with. `waits`: the new table is used when the nodes that apply changes first use it.
+    `state` is running, done, refused (by the safety checks, for the reasons in `faults`) or failed (with `error`).
+    `began` and `ended` are seconds since the epoch. `version` identifies the resulting table. `format` is the detected
+    format of the file, and `rows` is its number of rows. `moved` describes the clients that move to other lines.
+    `follows` is the number of the table that the result was compared with. With `waits`, this node uses the new table
+    only after the nodes that apply changes first.
     """
 
     id: str
@@ -86,8 +89,11 @@ class LineImpact:
 
 @dataclass(frozen=True)
 class DomainImpact:
-    """Clients of an access domain that would get other answers: IPv4 addresses and IPv6 /48 networks, their shares (0
-    to 1) of all in either table, and a sentence with the largest change."""
+    """The clients of an access domain that would get other answers.
+
+    `v4` counts IPv4 addresses, and `v6` counts IPv6 /48 networks. The shares (0 to 1) are relative to all clients in
+    either table. `because` describes the largest change.
+    """
 
     access_domain: str
     v4: int
@@ -100,8 +106,11 @@ class DomainImpact:
 
 @dataclass(frozen=True)
 class TableImpact:
-    """The shares (0 to 1) of clients that move to other lines, of all in either table; the changes by line, the largest
-    first; and the access domains whose answers change."""
+    """The clients that move to other lines.
+
+    The shares (0 to 1) are relative to all clients in either table. `lines` has the changes by line, the largest first.
+    `access_domains` are the names whose answers change.
+    """
 
     v4_share: float
     v6_share: float
@@ -111,8 +120,10 @@ class TableImpact:
 
 @dataclass(frozen=True)
 class LayerStatus:
-    """A layer of the line table: its source, the date of its data (YYYY-MM-DD) and age, the fields that it has values
-    for, and its number of ranges. `imported` is False for layers of the package."""
+    """A layer of the line table: its source, the date (YYYY-MM-DD) and age of its data, and its number of ranges.
+
+    `speaks_of` lists the fields that it has values for. `imported` is false for built-in layers.
+    """
 
     name: str
     imported: bool
@@ -130,9 +141,9 @@ class LayerStatus:
 
 @dataclass(frozen=True)
 class TableStatus:
-    """The line table in use with custom lines: its layers, the top one first, and its size.
+    """The line table in use, including custom lines: its layers, the top one first, and its size.
 
-    `made` describes how it was built, None for the built-in table. `previous` says whether a rollback is possible.
+    `made` says how it was built; it is None for the built-in table. `previous` says whether a rollback is possible.
     """
 
     version: str
@@ -146,7 +157,7 @@ class TableStatus:
 
 @dataclass(frozen=True)
 class LineCoverage:
-    """What a line matches, as the best line or not: IPv4 addresses, IPv6 /48 networks, and prefixes."""
+    """The IPv4 addresses, IPv6 /48 networks and prefixes that are on a line, whether or not it is their best line."""
 
     line: str
     parent: str | None
@@ -158,8 +169,11 @@ class LineCoverage:
 
 @dataclass(frozen=True)
 class TableCoverage:
-    """The coverage of each line, the largest first, and how many public IPv4 addresses and IPv6 /48 networks match only
-    `default`. Most of the public IPv6 space is unassigned."""
+    """The coverage of each line, the largest first.
+
+    `unknown_v4` and `unknown_v6` count the public IPv4 addresses and IPv6 /48 networks that match only `default`. Most
+    of the public IPv6 space is unassigned.
+    """
 
     version: str
     v4: int
@@ -171,8 +185,11 @@ class TableCoverage:
 
 @dataclass(frozen=True)
 class TestedResolver:
-    """A known resolver, the line that it should be on (empty: no carrier's line), its operator, and the lines that the
-    table has for it."""
+    """A known resolver, tested against the line table.
+
+    `line` is the line that it should be on; empty means no carrier's line. `name` is its operator. `lines` are the
+    lines that the table has for it.
+    """
 
     address: str
     line: str
@@ -185,7 +202,7 @@ class TestedResolver:
 
 @dataclass(frozen=True)
 class Progress:
-    """The current step, and how much of it is done: `done` of `of`, both 0 if unknown."""
+    """The current step of a job. `done` is the amount done, and `of` is the total; both are 0 if unknown."""
 
     step: str = "waiting"
     done: int = 0
@@ -210,9 +227,13 @@ class TableInfo:
 
 @dataclass(frozen=True)
 class CatalogueLine:
-    """A line that pools may serve, published or custom. `aliases` are other codes for it; `matched` says whether the
-    line table has clients on it. `known` is for lines within a carrier, such as Telecom in Guangdong: of which part of
-    the carrier's IPv4 addresses (0 to 1) the province is known. The others match the carrier's line."""
+    """A line that pools may serve, built-in or custom.
+
+    `aliases` are other codes for it. `matched` says whether the line table has clients on it.
+
+    Lines within a carrier, such as Telecom in Guangdong, have `known`: the share (0 to 1) of the carrier's IPv4
+    addresses whose province is known. The other addresses match only the carrier's line.
+    """
 
     code: str
     name: str
@@ -233,8 +254,11 @@ class Used:
 
 @dataclass(frozen=True)
 class FieldAgreement:
-    """One field in one `family` (4 or 6): of the addresses for which they have a value, how many have the same value
-    in the table (`alike`), another one (`otherwise`) or none (`silent`). In IPv4 addresses or IPv6 /48 networks."""
+    """How well a file agrees with the line table in one field and one `family` (4 or 6).
+
+    Of the addresses with a value in the file, the table has the same value for `alike`, another value for `otherwise`,
+    and no value for `silent`. The unit is IPv4 addresses or IPv6 /48 networks.
+    """
 
     field: str
     family: int
@@ -245,7 +269,7 @@ class FieldAgreement:
 
 @dataclass(frozen=True)
 class Difference:
-    """A pair of different values: how many addresses have it, and the largest network among them."""
+    """A value in the table (`ours`) that differs in the file (`theirs`), with its size and its largest network."""
 
     field: str
     family: int

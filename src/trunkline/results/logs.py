@@ -9,8 +9,7 @@ from trunkline.reasons.reason import Reason
 
 @dataclass(frozen=True)
 class Logged:
-    """An entry of a log: its number, which only grows, its time (seconds since the epoch), and the document
-    concerned."""
+    """An entry of a log: its increasing number, its time (seconds since the epoch), and the object that it is about."""
 
     number: int
     at: float
@@ -22,8 +21,8 @@ class Logged:
 class LoggedAlert(Logged):
     """An alert, and the contact groups that it was sent to.
 
-    `severity` is warning or critical; a recovery has that of its failure. `not_sent` says why it was only logged.
-    `follows` has the addresses whose alerts of the same moment stand for this one about their pool.
+    `severity` is warning or critical; a recovery has the severity of its failure. `not_sent` says why the alert was
+    only logged. For a pool, `follows` lists the addresses whose simultaneous alerts are sent instead of this one.
     """
 
     event: str
@@ -51,7 +50,7 @@ class LoggedDelivery(Logged):
 
 @dataclass(frozen=True)
 class LoggedSwitch(Logged):
-    """The answers for clients of one line, before and since then, and why they changed."""
+    """The old and the new answer for clients of one line, and why it changed."""
 
     line: str
     before: tuple[str, ...]
@@ -62,7 +61,7 @@ class LoggedSwitch(Logged):
 
 @dataclass(frozen=True)
 class ChangedAnswers:
-    """The same change on one line of `count` access domains; `access_domains` are the first of them."""
+    """A change on one line that `count` access domains have in common; `access_domains` lists the first of them."""
 
     line: str
     before: tuple[str, ...]
@@ -75,10 +74,10 @@ class ChangedAnswers:
 
 @dataclass(frozen=True)
 class LoggedMoment(Logged):
-    """All answers that changed at one time, of `count` access domains.
+    """All answers that changed at one time, in `count` access domains.
 
-    `left_out` is the number of further, rarer `changes`. Unless it `is_complete`, more answers changed than the log
-    keeps, and all counts are lower bounds.
+    `left_out` is the number of rarer `changes` that are not listed. If `is_complete` is false, more answers changed
+    than the log keeps, and all counts are lower bounds.
     """
 
     count: int
@@ -89,7 +88,7 @@ class LoggedMoment(Logged):
 
 @dataclass(frozen=True)
 class LoggedStatus(Logged):
-    """The status of an address or a pool since then, by its checks. `held`: the brake kept the answers as they were."""
+    """The new status of an address or a pool according to its checks. With `held`, the brake kept the old answers."""
 
     health: str
     available: bool
@@ -110,10 +109,9 @@ class LoggedTable(Logged):
 
 @dataclass(frozen=True)
 class DeliveryResult:
-    """The result of sending an alert through one channel of a group, after so many `tries`.
+    """The result of sending an alert through one channel of a group; `tries` is the number of attempts.
 
-    `channel` is the channel's title, or the scheme of its URL. Neither it nor `detail` contains any other part of the
-    URL.
+    `channel` is the channel's title, or the scheme of its URL. No other part of the URL is in `channel` or `detail`.
     """
 
     alert: int

@@ -30,23 +30,23 @@ class RolloutState(StrEnum):
 class Member:
     """The status of a node. All times are in seconds since the epoch.
 
-    `revision`       of its newest configuration
-    `published`      the revision that it answers with
+    `revision`       the revision of its newest configuration
+    `published`      the revision that it answers from
     `heard`          when it last sent its status; None if it has not done so since this node started
-    `digest`         a digest of its answers: nodes with the same published revision should have the same one
+    `digest`         a digest of its answers, which should be equal for nodes with the same published revision
     `table_since`    when its newest line table was selected
     `alerted`        the time of the last event that it sent an alert for
     `rollout`        whether a newer revision or line table waits for other nodes
     `overrides`      the revision up to which it has applied overrides, which never wait
     `checked`        the last revision with which it answered correctly, if it applies changes first
-    `table_in_use`   when the line table was selected that it uses
-    `table_checked`  the same for the last line table with which it answered correctly
+    `table_in_use`   when the line table that it uses was selected
+    `table_checked`  when the last line table with which it answered correctly was selected
     `because`        why it does not answer from its newest revision
     `url`            the URL of its API for other nodes; empty if unknown
     `promotable`     whether its version can become the primary
-    `asks_to_take_over`  whether it becomes the primary only when the former one confirms it
+    `asks_to_take_over`  whether it becomes the primary only when the former primary confirms that
     `process`        a random text that differs between processes
-    `notified`       secondary zones for which it got a NOTIFY, each with the time of the last one
+    `notified`       the secondary zones for which it got a NOTIFY, each with the time of the last NOTIFY
     `schema_digest`  equal for nodes that can read the same fields and values; empty if the node announces nothing
     """
 
@@ -75,16 +75,17 @@ class Member:
 
     @property
     def followed(self) -> int:
-        """The newest revision that its answers take into account, at least the overrides in it."""
+        """The newest revision whose overrides are in effect on the node."""
         return max(self.published, self.overrides)
 
 
 @dataclass(frozen=True)
 class Promoted:
-    """The primary, and the revision from which on it decides about writes.
+    """The new primary, and the first revision for which it decides about writes.
 
-    `replaced` is the URL of a primary that could not be reached, empty after a planned switch: that loses no write.
-    `silent` are the other nodes that could not be reached then, with `force`: writes that only they have are missing.
+    `replaced` is the URL of a former primary that could not be reached. It is empty after a planned switch, which loses
+    no write. `silent` lists the other nodes that could not be reached during a forced switch. Writes that only these
+    nodes have are missing.
     """
 
     name: str
@@ -95,7 +96,7 @@ class Promoted:
 
 @dataclass(frozen=True)
 class RemovedNode:
-    """The node, and the revision without it."""
+    """The removed node, and the revision that removed it."""
 
     name: str
     revision: int

@@ -18,10 +18,10 @@ class CookieStatus:
 
 @dataclass(frozen=True)
 class TokenInfo:
-    """A token without its secret. Times are seconds since the epoch; `expires` None is never.
+    """A token without its secret. Times are seconds since the epoch; `expires` is None if it never expires.
 
-    `place` is the only location that it may report for, if there is one. `last_used` is the time of its last request to
-    this node, and `last_address` where that came from.
+    `place` limits the token to reports for that location. `last_used` is the time of its last request to this node, and
+    `last_address` is where that request came from.
     """
 
     name: str
@@ -81,7 +81,7 @@ class KeyAdded:
 
 @dataclass(frozen=True)
 class MadeToken:
-    """A new token. The secret cannot be read again; it is None if the request is a repetition."""
+    """A new token. The secret cannot be read again, so it is None in the response to a repeated request."""
 
     name: str
     expires: float | None
@@ -92,8 +92,11 @@ class MadeToken:
 
 @dataclass(frozen=True)
 class Permissions:
-    """What a role may do: the kinds of objects that it may write, and the routes under /v1 that it may use, each as
-    method and path, such as "DELETE /tokens/{name}"."""
+    """What a role may do.
+
+    `writable_kinds` are the kinds of objects that it may write. `routes` are the routes under /v1 that it may use, each
+    as method and path, such as "DELETE /tokens/{name}".
+    """
 
     writable_kinds: tuple[str, ...] = ()
     routes: tuple[str, ...] = ()
@@ -101,9 +104,11 @@ class Permissions:
 
 @dataclass(frozen=True)
 class Holder:
-    """Who sends a request: the name of the token, its role, and when it expires (seconds since the epoch; None is
-    never). `place` is the only location that it may report for, if there is one. `permissions` are those of the
-    role; older nodes do not send them."""
+    """The token of a request: its name, its role, and when it expires (seconds since the epoch; None is never).
+
+    `place` limits the token to reports for that location. `permissions` says what the role may do; older nodes do not
+    send it.
+    """
 
     name: str
     role: Role

@@ -1,4 +1,4 @@
-"""Numbers over time, as the API returns them."""
+"""Time series, as the API returns them."""
 
 from __future__ import annotations
 
@@ -10,14 +10,16 @@ from typing import Literal
 Range = Literal["1h", "24h", "7d", "30d"]
 
 RANGES: Mapping[str, tuple[int, int]] = {"1h": (60, 60), "24h": (300, 288), "7d": (3600, 168), "30d": (14400, 180)}
-"""For each range the seconds of a step, and the number of steps."""
+"""For each range: the seconds in a step, and the number of steps."""
 
 DEFAULT_RANGE: Range = "24h"
 
 
 class SeriesKind(StrEnum):
-    """What a series shows: queries per second of a line, an access domain, one of its lines, an address or a pool; the
-    mean latency of an address in seconds, or the share of its checks after which it was up."""
+    """What a series shows.
+
+    Queries are per second. Latency is the mean in seconds. Uptime is the share of checks after which an address was up.
+    """
 
     LINE_QUERIES = "line_queries"
     ACCESS_DOMAIN_QUERIES = "access_domain_queries"
@@ -30,8 +32,10 @@ class SeriesKind(StrEnum):
 
 @dataclass(frozen=True)
 class Series:
-    """The value of each step, the oldest first; null where there is none. `key` is a line, NAME/TYPE,
-    NAME/TYPE/LINE, an address or a pool."""
+    """The value of each step, the oldest first; null for a step without data.
+
+    `key` is a line, NAME/TYPE, NAME/TYPE/LINE, an address or a pool.
+    """
 
     kind: SeriesKind
     key: str
@@ -40,8 +44,11 @@ class Series:
 
 @dataclass(frozen=True)
 class Day:
-    """Series of one range. `start` is when the first step began, in seconds since the epoch; each takes `step`
-    seconds. The last step is not over yet."""
+    """The series of one range.
+
+    `start` is when the first step began, in seconds since the epoch. Each step takes `step` seconds, and the last one
+    is not over yet.
+    """
 
     start: float
     step: int

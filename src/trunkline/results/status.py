@@ -46,10 +46,10 @@ class TaskStatus:
 
 @dataclass(frozen=True)
 class OverrideStatus:
-    """An operator's override of an address; `expires` None is never.
+    """An operator's override of an address; `expires` is None if it has no end.
 
-    `still_answered` names access domains that answer with it all the same, because nothing better is available. For a
-    drained address `drained_at` is when its last TTL has expired: None while some clients still get it.
+    `still_answered` names the access domains that keep answering with the address, because nothing better is available.
+    `drained_at` is when a drained address has expired from all caches. It is None while some clients still get it.
     """
 
     state: str
@@ -63,7 +63,7 @@ class OverrideStatus:
 
 @dataclass(frozen=True)
 class DirectReferrers:
-    """How many objects refer to one directly, and the keys of some of them."""
+    """How many objects refer directly to an object, and the keys of some of them."""
 
     count: int
     some: tuple[str, ...]
@@ -74,10 +74,10 @@ NO_REFERRERS = DirectReferrers(0, ())
 
 @dataclass(frozen=True)
 class MonitorStatus:
-    """A monitor, and how many of its health checks succeed and fail. Others have no result yet.
+    """A monitor, and how many of its health checks succeed and fail. The other checks have no result yet.
 
-    `health` is "exceptional" if all results are failures, "ok_alert" if some are, and "ok_no_monitor" before the first.
-    `referrers` are addresses.
+    `health` is "exceptional" if all results are failures, "ok_alert" if some are, and "ok_no_monitor" if there is no
+    result yet. `referrers` are addresses.
     """
 
     name: str
@@ -116,7 +116,7 @@ class ZoneStatus:
 
 @dataclass(frozen=True)
 class LineHealth:
-    """An address or a pool for the clients on one line. The first of a client's lines that has a row counts.
+    """The health of an address or a pool for one line. A client gets the row of the first of its lines that has one.
 
     A row such as `telecom+cn_region_xinan` replaces the row of `telecom` for the clients on both lines.
     """
@@ -132,10 +132,13 @@ class LineHealth:
 class AddressStatus:
     """An address with its health; `tasks` has the result of each monitor, `referrers` are pools.
 
-    `held` says that the brake holds its change of status: answers still use the previous one. `because` then includes
-    the current result of its checks. `lines` is empty unless it is up for some lines and down for others; `available`
-    is then true or false for the line default. `unchecked` says that no location runs one of its checks now, so that
-    its health is the last known one.
+    `held` says that the brake holds its change of status, so answers still use the previous status. `because` then
+    includes the current result of its checks.
+
+    `lines` is empty unless the address is up for some lines and down for others. `available` then refers to the line
+    default.
+
+    `unchecked` says that no location runs one of its checks now, so its health is the last that is known.
     """
 
     name: str
@@ -157,8 +160,8 @@ class AddressStatus:
 class PoolStatus:
     """A pool with its health and the names of its addresses; `referrers` are access domains.
 
-    `on_duty` is the active address of a sequence without preemption, None for other policies. `lines` is as for an
-    address.
+    `on_duty` is the active address of a sequence without preemption; it is None for other policies. `lines` is empty
+    unless the pool is up for some lines and down for others.
     """
 
     name: str
@@ -189,12 +192,12 @@ class LineStatus:
 
 @dataclass(frozen=True)
 class DomainStatus:
-    """An access domain with its health and its answer for each line; none while it is disabled.
+    """An access domain with its health and its answer for each line. A disabled access domain has no answers.
 
-    `on_duty` is the active pool of a sequence without preemption, None for other policies. `failover` says within how
-    many seconds failures of its addresses are detected, and caches follow.
+    `on_duty` is the active pool of a sequence without preemption; it is None for other policies. `failover` says within
+    how many seconds failures of its addresses are detected, and caches follow.
 
-    `queries_per_second` is the mean of the last minute at this node. It is None unless it is requested, and if the
+    `queries_per_second` is the mean of the last minute at this node. It is None if it was not requested, or if the
     name is not among the 10,000 with the most queries.
     """
 
@@ -225,7 +228,7 @@ class ChangedStatuses:
 
 @dataclass(frozen=True)
 class ProblemStatus:
-    """A part of the node that does not work: a `code` for programs, a message with what still works, and since when."""
+    """A part of the node that does not work. `code` is for programs, and `message` also says what still works."""
 
     code: str
     message: str
@@ -244,11 +247,11 @@ class XdpStatus:
 
 @dataclass(frozen=True)
 class NodeStatus:
-    """The status of the node: whether it is ready, and the revision that it answers from. `stale` says that its answers
-    may be outdated.
+    """The status of the node: whether it is ready, and the revision that it answers from.
 
-    `held` says why the brake holds changes; it is empty if it holds none. `problems` are the parts of the node that do
-    not work now. `dns_xdp` has the interfaces that are served through AF_XDP.
+    `stale` says that its answers may be outdated. `held` says why the brake holds changes; it is empty if the brake
+    holds none. `problems` are the parts of the node that do not work now. `dns_xdp` has the interfaces that are served
+    through AF_XDP.
     """
 
     ready: bool
@@ -269,8 +272,8 @@ class NodeStatus:
 class BrakeStatus:
     """Whether the brake holds changes: since when, why, and of which addresses.
 
-    `per_cent` is the share of answers that may change within `window` seconds before someone must release the brake;
-    None is no limit.
+    `per_cent` is the share of answers that may change within `window` seconds before an operator must release the
+    brake. None means no limit.
     """
 
     held: bool
@@ -284,7 +287,7 @@ class BrakeStatus:
 
 @dataclass(frozen=True)
 class StatusCount:
-    """How many there are, how many of them are enabled, and how many of these are available."""
+    """The number of objects of a kind, how many of them are enabled, and how many of these are available."""
 
     total: int
     enabled: int
@@ -295,8 +298,8 @@ class StatusCount:
 class Summary:
     """The number of objects by section, and of health checks.
 
-    A health task is a monitor on an address at a port; a probe task is one of those at one location. `status` counts
-    addresses, pools and access domains by section; it is empty until the node answers.
+    A health task is a monitor on an address at a port. A probe task is a health task at one location. `status` counts
+    addresses, pools and access domains by section; it is empty until the node answers queries.
     """
 
     revision: int
@@ -315,8 +318,10 @@ class Alive:
 
 @dataclass(frozen=True)
 class Ready:
-    """Whether the node answers DNS queries, and why. `problems` are the parts of it that do not work now, `revision` is
-    that of its newest configuration."""
+    """Whether the node answers DNS queries, and why.
+
+    `problems` are the parts of the node that do not work now. `revision` is the revision of its newest configuration.
+    """
 
     ready: bool
     because: str
@@ -333,11 +338,11 @@ class Answering:
 
 @dataclass(frozen=True)
 class Changes:
-    """The newest configuration is at `revision`; `status` is that of the node.
+    """The revision of the newest configuration, and the status of the node.
 
-    `touched` has the rows that may have changed since the ETag that was sent, as the lists under `/status` return them.
-    It is null if any row may have changed, or more than a hundred, or if the request wants none. Created and deleted
-    objects are not included: they change the revision in `status`.
+    `touched` has the rows that may have changed since the ETag in the request, as the lists under `/status` return
+    them. It is null if all rows or more than a hundred may have changed, or if the request wants no rows. Created and
+    deleted objects are not included: they change the revision in `status`.
     """
 
     revision: int
@@ -357,7 +362,7 @@ class StatusRows:
 
 @dataclass(frozen=True)
 class Dependencies:
-    """Objects by section, and the status of those that have one."""
+    """Objects by section, and their statuses."""
 
     documents: Mapping[str, Sequence[Any]]
     status: StatusRows

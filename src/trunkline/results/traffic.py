@@ -7,15 +7,15 @@ from dataclasses import dataclass, field
 from trunkline.reasons.reason import Reason
 
 NEARLY_FULL = 0.8
-"""The part of its capacity from which an address has a warning."""
+"""The share of its capacity at which an address gets a warning."""
 
 
 @dataclass(frozen=True)
 class Load:
-    """The queries per second whose answer begins with this address, or with one from this pool.
+    """The queries per second whose answer begins with this address, or with an address from this pool.
 
-    `then` is the same after a change or a failure, null if there is none. `capacity` is that of the address;
-    `warning` says that 80 % of it or more are needed.
+    `now` is the current rate. `then` is the rate after a planned change or a simulated failure, and otherwise null.
+    Only an address has a `capacity`. `warning` says that 80 % of the capacity or more are needed.
     """
 
     name: str
@@ -32,23 +32,23 @@ class Load:
 
     @property
     def rate(self) -> float:
-        """The later one of both."""
+        """The rate after the change, or else the current rate."""
         return self.now if self.then is None else self.then
 
     @property
     def used(self) -> float:
-        """The part of the capacity that `rate` takes; 0 without one."""
+        """The share of the capacity that `rate` takes; 0 without a capacity."""
         return self.rate / self.capacity if self.capacity else 0.0
 
 
 @dataclass(frozen=True)
 class Loads:
-    """How the present answers divide the queries that this node counted in the last `seconds`, about a minute. Queries
-    at other nodes are not included.
+    """How the current answers divide the queries that this node counted in the last `seconds`, about a minute.
 
-    All other numbers are queries per second. `estimated` are divided by the size of the clients' networks, because the
-    answers distinguish clients that were counted under one line. `left_out` are for access domains beyond the 10,000
-    with the most queries.
+    Queries at other nodes are not included. All numbers except `seconds` are queries per second.
+
+    `estimated` queries were counted under one line whose clients get different answers, so they are divided by the size
+    of the clients' networks. `left_out` queries are for access domains beyond the 10,000 with the most queries.
     """
 
     seconds: float = 0.0
@@ -60,9 +60,12 @@ class Loads:
     @property
     def notes(self) -> tuple[Reason, ...]:
         """What the numbers cover."""
-        parts = {"traffic_estimated": self.estimated, "traffic_left_out": self.left_out}
-        limits = (Reason(code, rate=rate_text(rate)) for code, rate in parts.items() if rate)
-        return Reason("traffic_counted", seconds=round(self.seconds)), *limits
+        notes = [Reason("traffic_counted", seconds=round(self.seconds))]
+        if self.estimated:
+            notes.append(Reason("traffic_estimated", rate=rate_text(self.estimated)))
+        if self.left_out:
+            notes.append(Reason("traffic_left_out", rate=rate_text(self.left_out)))
+        return tuple(notes)
 
 
 def rate_text(rate: float) -> str:

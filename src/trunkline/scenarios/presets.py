@@ -24,7 +24,7 @@ from trunkline.scenarios.scenario import (
 )
 
 CARRIERS: Mapping[str, str] = {"mobile": "Mobile", "telecom": "Telecom", "unicom": "Unicom"}
-"""Line code → name of its pool."""
+"""The name of the pool for each carrier's line."""
 
 
 class HealthCheckOnly(ServerScenario):
@@ -78,7 +78,7 @@ class ActiveActive(ServerScenario):
     weights: tuple[Weight, ...] = Field((), description="weight of each data centre; default: equal weights")
 
     def pools(self) -> Iterable[PoolPlan]:
-        """DC-1, DC-2, …"""
+        """One pool for each data centre: DC-1, DC-2, …"""
         shares = zip(self.centres, weights_for(len(self.centres), self.weights), strict=True)
         for number, (endpoints, weight) in enumerate(shares, start=1):
             title = f"DC-{number}"
@@ -103,8 +103,8 @@ class MultiIsp(ServerScenario):
 
     def pools(self) -> Iterable[PoolPlan]:
         """Mobile, Telecom, Unicom and Global."""
-        found = {line: numbered_servers(title, getattr(self, line)) for line, title in CARRIERS.items()}
-        return _pools_by_line(found)
+        servers = {line: numbered_servers(title, getattr(self, line)) for line, title in CARRIERS.items()}
+        return _pools_by_line(servers)
 
 
 CENTRES = ("primary", "standby")
@@ -128,14 +128,14 @@ class ActiveStandbyMultiIsp(ServerScenario):
     standby_unicom: Endpoints = Field(("127.6.6.6",), description="the same for China Unicom")
 
     def pools(self) -> Iterable[PoolPlan]:
-        """Mobile Primary, Telecom Primary, Unicom Primary, Global Primary, then the same for the standby."""
+        """Mobile Primary, Telecom Primary, Unicom Primary and Global Primary, then these four for the standby."""
         for centre in CENTRES:
             suffix = f" {centre.capitalize()}"
-            found = {
+            servers = {
                 line: numbered_servers(f"{title}{suffix}", getattr(self, f"{centre}_{line}"))
                 for line, title in CARRIERS.items()
             }
-            yield from _pools_by_line(found, suffix)
+            yield from _pools_by_line(servers, suffix)
 
 
 class ActiveActiveMultiIsp(ServerScenario):
@@ -162,13 +162,16 @@ class ActiveActiveMultiIsp(ServerScenario):
 
     def pools(self) -> Iterable[PoolPlan]:
         """Mobile, Telecom, Unicom and Global."""
-        found = {line: self._servers(title, getattr(self, line)) for line, title in CARRIERS.items()}
-        return _pools_by_line(found, policy="weight")
+        servers = {line: self._servers(title, getattr(self, line)) for line, title in CARRIERS.items()}
+        return _pools_by_line(servers, policy="weight")
 
     def _servers(self, title: str, centres: Sequence[Endpoints]) -> Sequence[Server]:
-        weights = weights_for(max(len(getattr(self, line)) for line in CARRIERS), self.weights)
-        shares = enumerate(zip(centres, weights, strict=False), start=1)
-        return [one for at, (ends, weight) in shares for one in numbered_servers(f"{title} DC-{at}", ends, weight)]
+        centre_count = max(len(getattr(self, line)) for line in CARRIERS)
+        weights = weights_for(centre_count, self.weights)
+        servers = []
+        for number, (endpoints, weight) in enumerate(zip(centres, weights, strict=False), start=1):
+            servers += numbered_servers(f"{title} DC-{number}", endpoints, weight)
+        return servers
 
 
 _IN_ORDER: tuple[type[Scenario], ...] = (
@@ -193,8 +196,11 @@ def read_scenario(code: str, data: Any) -> Scenario:
 
 
 def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = ()) -> tuple[str, ...]:
-    """One sentence per step. `new_zone`: the scenario has created its zone. `lines` have locations, whose results are
-    not yet used by line."""
+    """What the user should do next, with one sentence for each step.
+
+    `new_zone` says that the scenario has created its zone. `lines` are the lines that have locations whose results are
+    not yet used by line.
+    """
     key = scenario.key
     steps = []
     if isinstance(scenario, Custom):
@@ -209,7 +215,7 @@ def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = (
             steps.append(
                 f"add A records for {names} to the zone {scenario.zone}: resolvers answer SERVFAIL without them"
             )
-    carriers = [one for one in CARRIERS if one in lines]
+    carriers = [carrier for carrier in CARRIERS if carrier in lines]
     if len(carriers) > 1 and isinstance(scenario, MultiIsp | ActiveStandbyMultiIsp | ActiveActiveMultiIsp):
         steps.append(
             f"there are locations on {' and '.join(carriers)}: with `by_line: true` in the settings, each carrier's "
@@ -224,8 +230,11 @@ def next_steps(scenario: Scenario, *, new_zone: bool, lines: Collection[str] = (
 
 
 def _pools_by_line(servers: Mapping[str, Sequence[Server]], suffix: str = "", policy: str = "") -> Iterator[PoolPlan]:
-    """One pool for the line of each carrier, and one for the line default with the servers of all. Without a policy,
-    the former use all their servers, and the latter the first available one."""
-    for line, found in servers.items():
-        yield PoolPlan(f"{CARRIERS[line]}{suffix}", found, policy or "round_robin", {"lines": [line]})
-    yield PoolPlan(f"Global{suffix}", [*chain(*servers.values())], policy or "sequence", {"lines": ["default"]})
+    """One pool for each carrier's line, and one pool for the line default with the servers of all carriers.
+
+    Without a policy, a carrier's pool uses all its servers, and the default pool uses the first available server.
+    """
+    for line, carrier_servers in servers.items():
+        yield PoolPlan(f"{CARRIERS[line]}{suffix}", carrier_servers, policy or "round_robin", {"lines": [line]})
+    all_servers = list(chain.from_iterable(servers.values()))
+    yield PoolPlan(f"Global{suffix}", all_servers, policy or "sequence", {"lines": ["default"]})

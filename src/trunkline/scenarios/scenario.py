@@ -23,7 +23,7 @@ from trunkline.documents.reference import DEFAULT_POLICY, Judgement
 EXAMPLE_NAME = "gtm.example.com"
 EXAMPLE_ZONE = "example.com"
 
-Whole = Annotated[int, Field(strict=True)]
+Integer = Annotated[int, Field(strict=True)]
 """An integer. The document that it is used in checks its range."""
 
 
@@ -37,13 +37,13 @@ class Scenario(Part):
     code: ClassVar[str]
     summary: ClassVar[str]
     servers: ClassVar[tuple[str, ...]] = ()
-    """Parameters with server addresses."""
+    """The names of the parameters with server addresses."""
     needs_all: ClassVar[bool] = True
-    """Whether all of these are required, or only one."""
+    """Whether all parameters in `servers` are required, or only one of them."""
 
     name: DomainName = Field(EXAMPLE_NAME, description="the domain name; wildcards such as *.example.com are possible")
     type: RecordType = Field("A", description="record type; with CNAME all addresses are domain names")
-    ttl: Whole = Field(60, description="seconds; the TTL of every answer")
+    ttl: Integer = Field(60, description="seconds; the TTL of every answer")
     zone: DomainName | None = Field(
         None, description="create this zone if it does not exist; default: a hosted zone must contain the name"
     )
@@ -55,20 +55,24 @@ class Scenario(Part):
 
     @model_validator(mode="before")
     @classmethod
-    def _use_example_values(cls, given: Any) -> Any:
-        if not isinstance(given, Mapping):
-            return given
-        if not any(field in given for field in ("name", *cls.servers)):
-            this_machine = {} if given.get("nameservers") else {"nameserver_addresses": ("127.0.0.1",)}
-            return {"zone": EXAMPLE_ZONE, **this_machine, **given}
-        given_fields = [field for field in ("name", *cls.servers) if given.get(field)]
-        if "name" not in given_fields:
+    def _use_example_values(cls, values: Any) -> Any:
+        if not isinstance(values, Mapping):
+            return values
+        essential_fields = ("name", *cls.servers)
+        if not any(field in values for field in essential_fields):
+            example: dict[str, Any] = {"zone": EXAMPLE_ZONE}
+            if not values.get("nameservers"):
+                example["nameserver_addresses"] = ("127.0.0.1",)
+            return {**example, **values}
+        if not values.get("name"):
             raise ValueError("name is missing: it is required if you give addresses")
-        if cls.needs_all and (missing := [field for field in cls.servers if field not in given_fields]):
-            raise ValueError(f"{missing[0]} is missing: with a name, {_joined(cls.servers, 'and')} are required")
-        if cls.servers and len(given_fields) == 1:
-            raise ValueError(f"there are no addresses: with a name, give {_joined(cls.servers, 'or')}")
-        return {**dict.fromkeys(cls.servers, ()), **given}
+        missing = [field for field in cls.servers if not values.get(field)]
+        if missing and cls.needs_all:
+            raise ValueError(f"{missing[0]} is missing: with a name, {_enumeration(cls.servers, 'and')} are required")
+        if missing and len(missing) == len(cls.servers):
+            raise ValueError(f"there are no addresses: with a name, give {_enumeration(cls.servers, 'or')}")
+        without_examples = dict.fromkeys(cls.servers, ())
+        return {**without_examples, **values}
 
     @model_validator(mode="after")
     def _is_inside_its_zone(self) -> Self:
@@ -78,7 +82,7 @@ class Scenario(Part):
 
     @model_validator(mode="after")
     def _check_nameserver_addresses(self) -> Self:
-        if any(endpoint_type(one) == "domain" for one in self.nameserver_addresses):
+        if any(endpoint_type(address) == "domain" for address in self.nameserver_addresses):
             raise ValueError("nameserver_addresses are IP addresses, not names")
         if self.nameserver_addresses and len(self._own_nameservers) not in (1, len(self.nameserver_addresses)):
             numbers = f"{len(self.nameserver_addresses)} addresses for {len(self._own_nameservers)} name servers"
@@ -102,8 +106,8 @@ class Scenario(Part):
 
     @property
     def _own_nameservers(self) -> tuple[str, ...]:
-        """Name servers inside the new zone. It needs address records for them."""
-        return tuple(one for one in self.zone_nameservers if self.zone and self.zone in with_parents(one))
+        """The name servers inside the new zone, which needs address records for them."""
+        return tuple(server for server in self.zone_nameservers if self.zone and self.zone in with_parents(server))
 
     @property
     def nameservers_without_address(self) -> tuple[str, ...]:
@@ -133,12 +137,12 @@ class Scenario(Part):
         """A and AAAA records for the name servers inside the zone. A single name server gets all addresses."""
         servers = self._own_nameservers
         owners = servers * len(self.nameserver_addresses) if len(servers) == 1 else servers
-        found: dict[tuple[str, str], list[str]] = {}
+        addresses: dict[tuple[str, str], list[str]] = {}
         for owner, address in zip(owners, self.nameserver_addresses, strict=False):
             type_ = "AAAA" if endpoint_type(address) == "IPv6" else "A"
             name = owner.removesuffix(f"{self.zone}").removesuffix(".") or "@"
-            found.setdefault((name, type_), []).append(address)
-        return [{"name": name, "type": type_, "data": data} for (name, type_), data in found.items()]
+            addresses.setdefault((name, type_), []).append(address)
+        return [{"name": name, "type": type_, "data": data} for (name, type_), data in addresses.items()]
 
     def _access_domain(self) -> Document:
         fields = {"name": self.name, "type": self.type, "ttl": self.ttl, "enabled": self.enable}
@@ -147,8 +151,8 @@ class Scenario(Part):
 
 Endpoints = tuple[Endpoint, ...]
 
-INTERVAL = 10.0
-"""Seconds between checks by default. That of monitors in general is a minute, which makes a failover slow."""
+DEFAULT_INTERVAL = 10.0
+"""Seconds between checks. A monitor's own default is a minute, which makes a failover slow."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -179,14 +183,14 @@ class ServerScenario(Scenario):
     """Additional fields of each address."""
 
     protocol: Literal["ping", "tcp", "http", "https"] = Field("http", description="protocol of the health checks")
-    port: Whole | None = Field(None, description="port of the health checks; default: that of the protocol")
+    port: Integer | None = Field(None, description="port of the health checks; default: that of the protocol")
     path: str | None = Field(None, description="path for http and https; default: /")
     host: str | None = Field(None, description="host name for http and https, also in TLS handshakes")
     interval: float | None = Field(
         None, strict=True, description="seconds between checks; default: 10, or a longer timeout"
     )
     timeout: float | None = Field(None, strict=True, description="seconds after which a check fails; default: 5")
-    evaluation_count: Whole | None = Field(
+    evaluation_count: Integer | None = Field(
         None, description="failures in a row after which a server is down; default: 2"
     )
     judgement: Judgement = Field(Judgement.ANY_OK, description="how many addresses of a pool must be available")
@@ -201,65 +205,72 @@ class ServerScenario(Scenario):
     @model_validator(mode="after")
     def _pool_names_match_named_pools(self) -> Self:
         """Two pools with the same name would become one."""
-        pools = [group.title for group in self._non_empty_pools()]
-        if self.pool_names and len(set(self.pool_names)) != len(pools):
-            number = f"{len(set(self.pool_names))} different pool_names for {len(pools)} pools"
-            raise ValueError(f"there are {number}: give one for each of {', '.join(pools)}")
+        titles = [plan.title for plan in self._non_empty_pools()]
+        name_count = len(set(self.pool_names))
+        if self.pool_names and name_count != len(titles):
+            numbers = f"{name_count} different pool_names for {len(titles)} pools"
+            raise ValueError(f"there are {numbers}: give one for each of {', '.join(titles)}")
         return self
 
     @property
     def name_prefix(self) -> str:
         """The prefix of document names. It differs for A and AAAA, so that both can exist for one name."""
+        if self.prefix:
+            return self.prefix
         label = next((label for label in self.name.split(".") if label != "*"), "any")
-        return self.prefix or (label if self.type == "A" else f"{label} {self.type}")
+        return label if self.type == "A" else f"{label} {self.type}"
 
     @abstractmethod
     def pools(self) -> Iterable[PoolPlan]:
-        """The pools in their order. Those without servers are not created. A ValueError refuses the parameters."""
+        """The pools in their order. A pool without servers is not created. Raises ValueError for invalid parameters."""
 
     def access_domain_fields(self) -> Mapping[str, Any]:
         """The policy, and a reference to each pool."""
-        pools = [{"pool": name, **group.reference} for name, group in self._named_pools()]
+        pools = [{"pool": name, **plan.reference} for name, plan in self._named_pools()]
         return {"policy": self.policy, "pools": pools}
 
     def backend_documents(self) -> tuple[Document, ...]:
         """The monitor, each endpoint as one address, and the pools."""
         names: dict[str, str] = {}
-        for server in (server for group in self.pools() for server in group.servers):
-            names.setdefault(server.endpoint, self._named(server.title))
+        for plan in self.pools():
+            for server in plan.servers:
+                names.setdefault(server.endpoint, self._named(server.title))
         monitor = self._named("check")
         addresses = (
             build_document("addresses", name=name, endpoint=endpoint, monitors=[monitor], **self.address_fields)
             for endpoint, name in names.items()
         )
-        pools = (self._pool(name, group, names) for name, group in self._named_pools())
+        pools = (self._pool(name, plan, names) for name, plan in self._named_pools())
         return (self._monitor(monitor), *addresses, *pools)
 
     def _non_empty_pools(self) -> list[PoolPlan]:
-        return [group for group in self.pools() if group.servers]
+        return [plan for plan in self.pools() if plan.servers]
 
     def _named_pools(self) -> Iterator[tuple[str, PoolPlan]]:
         """The name and plan of each pool."""
-        groups = self._non_empty_pools()
-        return zip(self.pool_names or [self._named(group.title) for group in groups], groups, strict=True)
+        plans = self._non_empty_pools()
+        names = self.pool_names or [self._named(plan.title) for plan in plans]
+        return zip(names, plans, strict=True)
 
     def _monitor(self, name: str) -> Document:
-        fields = ("port", "path", "host", "timeout", "evaluation_count")
-        given = {field: value for field in fields if (value := getattr(self, field)) is not None}
-        interval = self.interval if self.interval is not None else max(INTERVAL, self.timeout or 0.0)
-        return build_document("monitors", name=name, protocol=self.protocol, interval=interval, **given)
+        values = {field: getattr(self, field) for field in ("port", "path", "host", "timeout", "evaluation_count")}
+        fields = {field: value for field, value in values.items() if value is not None}
+        interval = self.interval
+        if interval is None:
+            interval = max(DEFAULT_INTERVAL, self.timeout or 0.0)
+        return build_document("monitors", name=name, protocol=self.protocol, interval=interval, **fields)
 
-    def _pool(self, name: str, group: PoolPlan, names: Mapping[str, str]) -> Document:
-        once: dict[str, Server] = {}
-        for server in group.servers:
-            once.setdefault(server.endpoint, server)
+    def _pool(self, name: str, plan: PoolPlan, names: Mapping[str, str]) -> Document:
+        by_endpoint: dict[str, Server] = {}
+        for server in plan.servers:
+            by_endpoint.setdefault(server.endpoint, server)
         return build_document(
             "pools",
             name=name,
-            type=endpoint_type(group.servers[0].endpoint),
-            policy=group.policy,
+            type=endpoint_type(plan.servers[0].endpoint),
+            policy=plan.policy,
             judgement=self.judgement,
-            addresses=[{"address": names[one.endpoint], "weight": one.weight} for one in once.values()],
+            addresses=[{"address": names[server.endpoint], "weight": server.weight} for server in by_endpoint.values()],
         )
 
     def _named(self, title: str) -> str:
@@ -283,12 +294,16 @@ def weights_for(number: int, weights: Sequence[Weight]) -> Sequence[Weight]:
 def build_document(section: str, **fields: Any) -> Document:
     """Creates a document of that section; raises DocumentError with its name and the invalid field."""
     model = SECTIONS[section]
-    place = f"{model.kind} {fields['name']}" + (f"/{fields['type']}" if model is AccessDomain else "")
-    return read_document(model, fields, lambda path: place)
+    source = f"{model.kind} {fields['name']}"
+    if model is AccessDomain:
+        source += f"/{fields['type']}"
+    return read_document(model, fields, lambda path: source)
 
 
-def _joined(words: tuple[str, ...], last: str) -> str:
-    return f" {last} ".join(filter(None, [", ".join(words[:-1]), words[-1]]))
+def _enumeration(words: tuple[str, ...], conjunction: str) -> str:
+    """Words as in a sentence: "a, b and c"."""
+    *others, last = words
+    return f"{', '.join(others)} {conjunction} {last}" if others else last
 
 
 class Custom(Scenario):
@@ -299,17 +314,20 @@ class Custom(Scenario):
 
 
 def schema_of(model: type[Scenario]) -> dict[str, Any]:
-    """A schema without references to definitions."""
+    """The JSON schema of a scenario's parameters, with all definitions inlined."""
     schema = model.model_json_schema()
     models = schema.pop("$defs", {})
     return {name: _inlined(part, models) for name, part in schema.items()}
 
 
 def _inlined(part: Any, models: dict[str, Any]) -> Any:
-    """Replaces references by their definitions. Keys next to a reference take precedence."""
+    """Replaces references with their definitions. Keys next to a reference take precedence."""
     if isinstance(part, list):
-        return [_inlined(one, models) for one in part]
+        return [_inlined(member, models) for member in part]
     if not isinstance(part, dict):
         return part
-    definition = _inlined(models[part["$ref"].rpartition("/")[2]], models) if "$ref" in part else {}
-    return definition | {name: _inlined(one, models) for name, one in part.items() if name != "$ref"}
+    definition = {}
+    if "$ref" in part:
+        model_name = part["$ref"].rpartition("/")[2]
+        definition = _inlined(models[model_name], models)
+    return definition | {key: _inlined(value, models) for key, value in part.items() if key != "$ref"}
