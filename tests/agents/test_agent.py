@@ -39,7 +39,7 @@ class SimulatedNode:
         tasks = {Task(f"server-{at}", "web", 80): Assignment(WEB, at) for at in endpoints}
         sent = encode_assignments("beijing", tasks).model_dump(mode="json")
         sent["reports"] = self.former_reports
-        sent["monitors"] = [{**one, "interval": 1.0, **fields} for one in sent["monitors"]]
+        sent["monitors"] = [{**monitor, "interval": 1.0, **fields} for monitor in sent["monitors"]]
         self.answers.put((sent, '"a tag"'))
 
     def assignments(self, location: str, *, known: str = "", wait: float = 0.0) -> Any:

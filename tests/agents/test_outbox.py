@@ -93,12 +93,12 @@ SECONDS = st.floats(0, 1e6)
 def test_reports_do_not_depend_on_the_clocks_of_both_machines(
     ago: float, lasts: float, skew: float, state: TaskState, unable: bool
 ) -> None:
-    made = report(LEFT, state, since=NOW - ago, expires=NOW + lasts, unable=unable)
-    decoded = CheckReport.model_validate(CheckReport.of(made, "127.0.0.1", NOW).model_dump())
+    sent = report(LEFT, state, since=NOW - ago, expires=NOW + lasts, unable=unable)
+    decoded = CheckReport.model_validate(CheckReport.of(sent, "127.0.0.1", NOW).model_dump())
     received = decoded.report("beijing", NOW + skew, at_most=1e9)
     assert (received.task, received.state, received.detail, received.unable) == (LEFT, state, "seen", unable)
-    assert received.since == pytest.approx(made.since + skew, abs=1e-3)
-    assert received.expires == pytest.approx(made.expires + skew, abs=1e-3)
+    assert received.since == pytest.approx(sent.since + skew, abs=1e-3)
+    assert received.expires == pytest.approx(sent.expires + skew, abs=1e-3)
 
 
 @pytest.mark.parametrize("knows_reasons", [True, False])

@@ -54,7 +54,7 @@ async def test_a_webhook_that_recovers_gets_one_message_with_all_alerts() -> Non
         clock.wake()
         outcomes = await results.next(2)
         titles = [hook.got.get_nowait()["title"] for _ in range(hook.got.qsize())]
-    assert [(one.alert, one.ok, one.tries) for one in outcomes] == [(1, True, 2), (2, True, 1)]
+    assert [(outcome.alert, outcome.ok, outcome.tries) for outcome in outcomes] == [(1, True, 2), (2, True, 1)]
     assert titles == ["trunkline: alert 1", "trunkline: alert 1 (+1 more)"]
 
 
@@ -116,7 +116,7 @@ async def test_a_test_message_reports_every_channel_in_order() -> None:
         outcomes = await send_test(ContactGroup(name="ops", channels=channels))
         assert hook.got.get_nowait()["title"] == "trunkline: a test"
     unset = "the environment variable TRUNKLINE_TEST_UNSET is not set"
-    assert [(one.channel, one.ok, one.tries, one.detail) for one in outcomes] == [
+    assert [(outcome.channel, outcome.ok, outcome.tries, outcome.detail) for outcome in outcomes] == [
         ("json", False, 1, "it answered 500"),
         ("hook", True, 1, "sent"),
         ("TRUNKLINE_TEST_UNSET", False, 0, unset),

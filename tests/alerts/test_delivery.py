@@ -47,7 +47,7 @@ async def test_an_alert_goes_to_each_channel_of_each_group() -> None:
     async with running(delivery := Delivery(results, send=post)):
         delivery.take(alert(7), [group("json://a", "json://b"), group("json://c", name="boss")])
         outcomes = await results.next(3)
-    assert {(one.group, one.channel, one.ok, one.tries) for one in outcomes} == {
+    assert {(outcome.group, outcome.channel, outcome.ok, outcome.tries) for outcome in outcomes} == {
         ("ops", "0", True, 1),
         ("ops", "1", True, 1),
         ("boss", "0", True, 1),
@@ -63,7 +63,7 @@ async def test_a_url_in_several_groups_gets_an_alert_once(monkeypatch: pytest.Mo
     async with running(delivery := Delivery(results, send=post)):
         delivery.take(alert(7), [OPS, group(HOOK, HOOK, name="boss"), hidden])
         outcomes = await results.next(3)
-    assert [one.group for one in outcomes] == ["ops", "boss", "night"]
+    assert [outcome.group for outcome in outcomes] == ["ops", "boss", "night"]
     assert post.titles == ["alert 7"]
 
 
@@ -125,7 +125,11 @@ async def test_alerts_that_waited_for_a_channel_are_sent_as_one_message() -> Non
         delivery.take(alert(3), [OPS])
         clock.wake()
         outcomes = await results.next(3)
-    assert [(one.alert, one.ok, one.tries) for one in outcomes] == [(1, True, 2), (2, True, 1), (3, True, 1)]
+    assert [(outcome.alert, outcome.ok, outcome.tries) for outcome in outcomes] == [
+        (1, True, 2),
+        (2, True, 1),
+        (3, True, 1),
+    ]
     assert post.titles == ["alert 1", "alert 1 (+2 more)"]
 
 
@@ -140,10 +144,10 @@ async def test_later_alerts_get_as_many_attempts_as_earlier_ones() -> None:
         assert await clock.sleeping() == 30
         delivery.take(alert(2), [OPS])
         clock.wake()
-        assert [(one.alert, one.ok, one.tries) for one in await results.next()] == [(1, False, 3)]
+        assert [(outcome.alert, outcome.ok, outcome.tries) for outcome in await results.next()] == [(1, False, 3)]
         assert await clock.sleeping() == 30
         clock.wake()
-        assert [(one.alert, one.ok, one.tries) for one in await results.next()] == [(2, True, 2)]
+        assert [(outcome.alert, outcome.ok, outcome.tries) for outcome in await results.next()] == [(2, True, 2)]
 
 
 async def test_only_recoveries_are_sent_as_good_news() -> None:
@@ -203,13 +207,13 @@ async def test_an_attempt_that_never_ends_is_given_up_and_delays_no_others() -> 
 
     async with running(delivery := Delivery(results, send=send, sleep=clock.sleep, gaps=[5], limit=0.05)):
         delivery.take(alert(1), both)
-        assert [(one.group, one.ok) for one in await results.next()] == [("boss", True)]
+        assert [(outcome.group, outcome.ok) for outcome in await results.next()] == [("boss", True)]
         await clock.sleeping()
         clock.wake()
         assert await results.next() == [DeliveryResult(1, "ops", "0", False, 2, "no answer within 0.05 s")]
         late.let.set()
         delivery.take(alert(2), both[:1])
-        assert [(one.alert, one.ok) for one in await results.next()] == [(2, True)]
+        assert [(outcome.alert, outcome.ok) for outcome in await results.next()] == [(2, True)]
 
 
 async def test_a_missing_environment_variable_is_reported_at_once() -> None:
@@ -233,7 +237,7 @@ async def test_above_the_limit_the_oldest_alerts_are_given_up() -> None:
             delivery.take(alert(number), [OPS])
         clock.wake()
         outcomes = await results.next(MAX_WAITING + 3)
-    assert [one.alert for one in outcomes if not one.ok] == [0, 1, 2]
+    assert [outcome.alert for outcome in outcomes if not outcome.ok] == [0, 1, 2]
     assert len(post.sent) == 2
 
 

@@ -67,7 +67,7 @@ class Site:
             if word[0] in "~!"
         ]
         disabled = [
-            self.config.addresses[one[1:]].model_copy(update={"enabled": False}) for one in words if one[0] == "-"
+            self.config.addresses[word[1:]].model_copy(update={"enabled": False}) for word in words if word[0] == "-"
         ]
         config = self.config.changed([*drains, *disabled], (), 2)
         verdicts = {
@@ -83,7 +83,7 @@ class Site:
         availability = Availability.of(config, verdicts)
         _, changes = self.tracker.take(EngineUpdate(self.now, config, availability, (), (), (), config.documents))
         alerts = alerts_for(changes, Situation(config, availability), self.gate, self.now)
-        self.logged += (alert_of(alert_entry(one)) for one in alerts)
+        self.logged += (alert_of(alert_entry(alert)) for alert in alerts)
         return alerts
 
     def titles(self, states: str, channel: Channel = MAIL) -> list[str]:

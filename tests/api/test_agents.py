@@ -39,29 +39,29 @@ def report(**fields: Any) -> dict[str, Any]:
 
 
 def task_of_shop(gtm: Client) -> TaskStatus:
-    (row,) = (one for one in gtm.statuses(AddressStatus) if one.name == "shop")
+    (row,) = (status for status in gtm.statuses(AddressStatus) if status.name == "shop")
     return row.tasks[0]
 
 
 def location_status(gtm: Client, name: str) -> LocationStatus:
-    return next(one for one in gtm.statuses(LocationStatus) if one.name == name)
+    return next(status for status in gtm.statuses(LocationStatus) if status.name == name)
 
 
 @pytest.mark.usefixtures("shop")
 def test_a_location_gets_its_checks(gtm: Client) -> None:
-    found = gtm.assignments(BEIJING)
-    assert found is not None
-    body, _ = found
+    assignments = gtm.assignments(BEIJING)
+    assert assignments is not None
+    body, _ = assignments
     assert body["tasks"] == [{"address": "shop", "endpoint": "127.0.0.1", "monitor": "web", "port": 1}]
-    assert [(one["name"], one["protocol"]) for one in body["monitors"]] == [("web", "tcp")]
+    assert [(monitor["name"], monitor["protocol"]) for monitor in body["monitors"]] == [("web", "tcp")]
 
 
 @pytest.mark.usefixtures("shop")
 def test_known_assignments_are_not_sent_again(gtm: Client) -> None:
-    found = gtm.assignments(BEIJING)
-    assert found is not None
-    assert gtm.assignments(BEIJING, known=found[1]) is None
-    assert gtm.assignments(BEIJING, known='"another"') == found
+    assignments = gtm.assignments(BEIJING)
+    assert assignments is not None
+    assert gtm.assignments(BEIJING, known=assignments[1]) is None
+    assert gtm.assignments(BEIJING, known='"another"') == assignments
 
 
 @pytest.mark.usefixtures("shop")
@@ -81,16 +81,16 @@ def test_a_waiting_request_returns_only_when_assignments_change(node: NodeProces
     gtm.apply([address("shop", "127.0.0.2", monitors=["web"])])
     changed = time.monotonic()
     request.join(10)
-    assert [one["endpoint"] for one in found[0][0]["tasks"]] == ["127.0.0.2"]
+    assert [task["endpoint"] for task in found[0][0]["tasks"]] == ["127.0.0.2"]
     assert waited[0] - changed < 1
 
 
 @pytest.mark.usefixtures("shop")
 def test_a_report_of_the_assigned_location_decides(gtm: Client) -> None:
     assert gtm.report(BEIJING, [report()]) == AcceptedReports(1, 0)
-    found = task_of_shop(gtm)
-    assert (found.state, found.detail, found.stale) == ("alert", "refused", False)
-    assert 4 < time.time() - found.since < 15
+    task = task_of_shop(gtm)
+    assert (task.state, task.detail, task.stale) == ("alert", "refused", False)
+    assert 4 < time.time() - task.since < 15
 
 
 @pytest.mark.usefixtures("shop")

@@ -48,12 +48,12 @@ def working(address: str) -> Reason:
     ],
 )
 def test_changes_with_the_same_cause_line_and_answers_are_one_group(rows: list[Any], expected: list[str]) -> None:
-    assert ["".join(one.access_domains) for one in group_answers(rows).groups] == expected
+    assert ["".join(group.access_domains) for group in group_answers(rows).groups] == expected
 
 
 def test_a_limit_of_groups_reads_no_further_than_needed() -> None:
     endless = iter([row("a"), row("b"), row("c", line="mobile"), row("d", line="telecom")])
     found = group_answers(endless, 1)
-    assert [one.access_domains for one in found.groups] == [("a", "b")]
+    assert [group.access_domains for group in found.groups] == [("a", "b")]
     assert found.following == row("c", line="mobile")
     assert next(endless).key == "d"

@@ -162,7 +162,7 @@ def test_invalid_query_parameters_are_named(
 ) -> None:
     refused = http.get(path, params=parameters)
     assert refused.status_code == 422
-    assert [(one["place"], one["field"]) for one in refused.json()["problems"]] == [("query", field)]
+    assert [(problem["place"], problem["field"]) for problem in refused.json()["problems"]] == [("query", field)]
 
 
 @pytest.mark.parametrize("name", ["", "."])

@@ -49,24 +49,26 @@ def test_the_selected_ones_are_planned_and_changed(
     client: Client, selection: dict[str, Any], filters: dict[str, Any], changed: list[str]
 ) -> None:
     edit = {**selection, "ttl": 30}
-    assert [one.key for one in client.plan_edit(edit, **filters).documents] == changed
-    assert [one.key for one in client.edit_many(edit, **filters).documents] == changed
-    assert [f"{one.name}/A" for one in client.statuses(DomainStatus) if one.ttl == 30] == changed
+    assert [document.key for document in client.plan_edit(edit, **filters).documents] == changed
+    assert [document.key for document in client.edit_many(edit, **filters).documents] == changed
+    assert [f"{status.name}/A" for status in client.statuses(DomainStatus) if status.ttl == 30] == changed
 
 
 def test_a_used_pool_is_replaced_and_deleted_in_one_write(client: Client) -> None:
     edit = {"keys": None, "pool": {"old": "Old", "new": "New", "delete": True}}
     before = client.documents().revision
-    assert {(one.before, one.after) for one in client.plan_edit(edit).answers} == {(("192.0.2.1",), ("192.0.2.2",))}
+    assert {(answer.before, answer.after) for answer in client.plan_edit(edit).answers} == {
+        (("192.0.2.1",), ("192.0.2.2",))
+    }
     done = client.edit_many(edit)
-    assert (done.revision, {one.key for one in done.documents}) == (before + 1, {"Old", A, B})
+    assert (done.revision, {document.key for document in done.documents}) == (before + 1, {"Old", A, B})
     found = client.get("access_domain", B).body
     assert (found["remark"], found["pools"][0]["pool"], found["pools"][0]["lines"]) == (
         "kept",
         "New",
         NEAREST[0]["lines"],
     )
-    assert "Old" not in {one["name"] for one in client.list("pool").body}
+    assert "Old" not in {document["name"] for document in client.list("pool").body}
 
 
 @pytest.mark.parametrize(
@@ -101,5 +103,5 @@ def test_a_refused_edit_changes_nothing(
     ],
 )
 def test_the_new_pool_takes_position_weight_and_lines(before: AccessDomain, new: str | None, after: list[Any]) -> None:
-    (found,) = edited([before], BulkEdit.model_validate({"keys": None, "pool": {"old": "Old", "new": new}}))
-    assert [(one.pool, one.serial, one.weight, one.lines) for one in found.pools] == after
+    (document,) = edited([before], BulkEdit.model_validate({"keys": None, "pool": {"old": "Old", "new": new}}))
+    assert [(pool.pool, pool.serial, pool.weight, pool.lines) for pool in document.pools] == after

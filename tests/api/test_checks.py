@@ -20,12 +20,12 @@ def test_results_have_latency_or_null_without_an_answer(gtm: Client) -> None:
         up = _checked_at("up", port)
         down = _checked_at("down", 1)
         gtm.apply([monitor("web", protocol="tcp", interval=1, timeout=0.5), up, down])
-        found = _checked(gtm)
-    (good,), (bad,) = (one.checks[-1:] for one in found)
+        checks = _checked(gtm)
+    (good,), (bad,) = (one.checks[-1:] for one in checks)
     assert (good.state, bad.latency) == ("ok", None)
     assert 0 < good.latency < 0.5
     assert time.time() - 60 < good.at < time.time() + 1
-    assert {(one.monitor, one.place) for one in found} == {("web", "here")}
+    assert {(one.monitor, one.place) for one in checks} == {("web", "here")}
 
 
 def _checked_at(name: str, port: int) -> Address:

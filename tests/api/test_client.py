@@ -136,7 +136,7 @@ def test_plain_http_needs_no_certificates(monkeypatch: pytest.MonkeyPatch, varia
 
 
 def pages_of(*bodies: str) -> list[httpx.Response]:
-    return [httpx.Response(200, text=one) for one in bodies]
+    return [httpx.Response(200, text=document) for document in bodies]
 
 
 def test_unchanged_rows_of_a_list_stay_the_same_objects(gtm: Client) -> None:

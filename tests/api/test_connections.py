@@ -115,7 +115,7 @@ async def test_a_request_without_a_response_is_not_idle(port: int, monkeypatch: 
 async def test_many_connections_at_once_are_reduced_to_the_limit(port: int) -> None:
     made = [await connect(port, QUICK) for _ in range(20)]
     answers = await asyncio.gather(*(reader.read() for reader, _ in made), return_exceptions=True)
-    answered = [one for one in answers if isinstance(one, bytes) and one.endswith(b"ok")]
+    answered = [answer for answer in answers if isinstance(answer, bytes) and answer.endswith(b"ok")]
     assert len(answered) >= 3
     await request(*await connect(port, b""))
 

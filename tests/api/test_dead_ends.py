@@ -18,8 +18,8 @@ MANY = [address(f"m{n}", f"m{n}.x.example.com") for n in range(20)]
 
 
 def www(client: Client) -> DomainStatus:
-    (found,) = client.statuses(DomainStatus, contains="www")
-    return found
+    (status,) = client.statuses(DomainStatus, contains="www")
+    return status
 
 
 @pytest.mark.parametrize(
@@ -48,7 +48,7 @@ def test_an_access_domain_is_down_if_its_cname_leads_to_no_address(
     found = www(gtm)
     assert (found.health, found.available) == (("exceptional", False) if because else ("ok", True))
     assert because in found.because
-    assert [one.name for one in gtm.incidents().incidents] == (["cdn"] if because else [])
+    assert [incident.name for incident in gtm.incidents().incidents] == (["cdn"] if because else [])
 
 
 def test_many_names_that_lead_to_each_other_through_a_wildcard_are_down(gtm: Client) -> None:
@@ -60,13 +60,15 @@ def test_many_names_that_lead_to_each_other_through_a_wildcard_are_down(gtm: Cli
 def test_lists_and_counts_agree_and_follow_the_zone(gtm: Client) -> None:
     gtm.apply([zone(), *BASE, WWW, domain("half.example.com", ["P", "IP"], policy="weight")])
     down = [
-        one.name
+        status.name
         for shape in (AddressStatus, PoolStatus, DomainStatus)
-        for one in gtm.statuses(shape, health="exceptional")
+        for status in gtm.statuses(shape, health="exceptional")
     ]
     assert down == ["cdn", "P", "www.example.com"]
-    assert [one.name for one in gtm.statuses(DomainStatus, health="ok_alert")] == ["half.example.com"]
+    assert [status.name for status in gtm.statuses(DomainStatus, health="ok_alert")] == ["half.example.com"]
     assert gtm.summary().status["access_domains"].available == 1
     gtm.put(zone("example.com", records("to.x", "A", IP)))
     assert www(gtm).health == "ok"
-    assert ["NXDOMAIN" in str(one) for one in gtm.plan([zone()]).warnings if one.place == "address cdn"] == [True]
+    assert [
+        "NXDOMAIN" in str(warning) for warning in gtm.plan([zone()]).warnings if warning.place == "address cdn"
+    ] == [True]

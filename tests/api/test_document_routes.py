@@ -42,14 +42,14 @@ def test_every_section_has_an_example_here() -> None:
     assert {document.kind for document in OF_EACH_KIND} == {model.kind for model in SECTIONS.values()}
 
 
-@pytest.mark.parametrize("number", range(len(OF_EACH_KIND)), ids=[one.kind for one in OF_EACH_KIND])
+@pytest.mark.parametrize("number", range(len(OF_EACH_KIND)), ids=[document.kind for document in OF_EACH_KIND])
 def test_a_created_document_can_be_read(gtm: Client, http: httpx.Client, number: int) -> None:
     *needed, document = OF_EACH_KIND[: number + 1]
     gtm.apply(needed)
-    made = http.put(path(document), json=document.model_dump(mode="json"))
+    response = http.put(path(document), json=document.model_dump(mode="json"))
     read = http.get(path(document))
-    assert (made.status_code, read.status_code) == (201, 200)
-    assert made.headers["etag"] == read.headers["etag"] == f'"{made.json()["revision"]}"'
+    assert (response.status_code, read.status_code) == (201, 200)
+    assert response.headers["etag"] == read.headers["etag"] == f'"{response.json()["revision"]}"'
     assert type(document).model_validate(read.json()).key == document.key
 
 
@@ -151,7 +151,7 @@ def test_the_history_can_be_limited_to_what_changed(gtm: Client) -> None:
     patched, _, created = gtm.history(limit=3, changes=2)
     b = {"name": "b", "endpoint": "192.0.2.2"}
     assert patched.changes == (RecordedChange("address", "b", b, {**b, "remark": "new"}),)
-    assert ([one.key for one in created.changes], created.left_out) == (["a", "b"], 1)
+    assert ([change.key for change in created.changes], created.left_out) == (["a", "b"], 1)
 
 
 def test_a_zone_file_can_be_written_and_read(gtm: Client) -> None:
@@ -168,7 +168,7 @@ def test_a_broken_zone_file_is_refused_with_its_line(http: httpx.Client) -> None
 
 def test_documents_of_all_kinds_are_applied_together(gtm: Client) -> None:
     gtm.apply(config(OF_EACH_KIND).documents.values())
-    assert {section: len(found) for section, found in gtm.documents().body.items()} == dict.fromkeys(SECTIONS, 1)
+    assert {section: len(document) for section, document in gtm.documents().body.items()} == dict.fromkeys(SECTIONS, 1)
 
 
 @pytest.mark.parametrize(

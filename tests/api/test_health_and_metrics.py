@@ -43,15 +43,15 @@ def test_new_secondary_zone_does_not_make_a_node_unhealthy(gtm: Client) -> None:
 def test_metrics_show_available_addresses(node: NodeProcess, gtm: Client) -> None:
     gtm.apply([zone(), address("up"), pool("P", ["up"]), domain(pools=["P"]), address("down", "192.0.2.2")])
     gtm.put(override("down", "down"))
-    found = metrics(node)
-    assert found['trunkline_address_up{address="up"}'] == 1
-    assert found['trunkline_address_up{address="down"}'] == 0
-    assert found['trunkline_address_enabled{address="up"}'] == 1
-    assert found['trunkline_address_enabled{address="down"}'] == 0
-    assert found['trunkline_pool_available{pool="P"}'] == found['trunkline_pool_enabled{pool="P"}'] == 1
-    assert found['trunkline_access_domain_available{name="gtm.example.com",type="A"}'] == 1
-    assert found["trunkline_ready"] == 1
-    assert found["trunkline_revision"] == found["trunkline_store_revision"] == gtm.documents().revision
+    samples = metrics(node)
+    assert samples['trunkline_address_up{address="up"}'] == 1
+    assert samples['trunkline_address_up{address="down"}'] == 0
+    assert samples['trunkline_address_enabled{address="up"}'] == 1
+    assert samples['trunkline_address_enabled{address="down"}'] == 0
+    assert samples['trunkline_pool_available{pool="P"}'] == samples['trunkline_pool_enabled{pool="P"}'] == 1
+    assert samples['trunkline_access_domain_available{name="gtm.example.com",type="A"}'] == 1
+    assert samples["trunkline_ready"] == 1
+    assert samples["trunkline_revision"] == samples["trunkline_store_revision"] == gtm.documents().revision
 
 
 def test_labels_come_from_documents_only(node: NodeProcess, gtm: Client) -> None:
@@ -101,6 +101,6 @@ def test_a_node_that_waits_for_its_first_checks_is_not_ready(tmp_path: Path, sil
 
 
 def test_the_tutorial_can_be_applied_over_http(gtm: Client) -> None:
-    applied = gtm.apply(one.document for one in read_texts([("gtm.yaml", TUTORIAL.read_text())]))
+    applied = gtm.apply(text.document for text in read_texts([("gtm.yaml", TUTORIAL.read_text())]))
     assert len(applied.documents) == 10
     assert applied.published

@@ -133,7 +133,7 @@ def test_the_client_retries_when_the_connection_breaks(node: Any, gtm: Client, l
     transport = Breaking(losing, httpx.ReadError)
     with Client(node.url, node.token, transport=transport) as broken:
         applied = broken.put(address("a", "127.9.0.1"), expected=0)
-    assert [one.what for one in applied.documents] == ["created"]
+    assert [document.what for document in applied.documents] == ["created"]
     assert len({request.headers[ONCE] for request in transport.seen}) == 1
     assert len(gtm.history("address", "a", since=0)) >= 1
 

@@ -15,16 +15,16 @@ DESK = CustomLine(name="desk", networks=("202.96.128.86/32",))
 
 
 def test_layers_are_listed_from_the_top_with_their_sources(gtm: Client) -> None:
-    found = gtm.line_table()
-    layers = {layer.name: layer for layer in found.layers}
+    table = gtm.line_table()
+    layers = {layer.name: layer for layer in table.layers}
     assert [*layers] == ["special", "supernets", "asn", "country"]
     assert layers["asn"].speaks_of == ("carrier", "province", "cloud")
     assert layers["country"].speaks_of == ("country",)
     assert layers["country"].licence == "CC BY 4.0"
-    assert layers["asn"].date in found.version
+    assert layers["asn"].date in table.version
     assert layers["asn"].age_days >= 0
     assert layers["special"].age_days is None
-    assert {layer.imported for layer in found.layers} == {False}
+    assert {layer.imported for layer in table.layers} == {False}
 
 
 def test_custom_lines_are_the_top_layer(gtm: Client) -> None:
@@ -38,7 +38,7 @@ def test_an_address_shows_the_value_of_every_layer(gtm: Client) -> None:
     found = gtm.lines_of("202.96.128.86")
     assert found.lines == ("desk", "lab", "telecom", "internal", "default")
     assert (found.first, found.last) == ("202.96.128.86", "202.96.128.86")
-    values = [(one.layer, one.says, one.holds) for one in found.layers]
+    values = [(layer.layer, layer.says, layer.holds) for layer in found.layers]
     assert values == [
         ("own lines", {"line": "desk"}, ("line",)),
         ("own lines", {"line": "lab"}, ("line",)),
@@ -64,7 +64,7 @@ def test_an_address_shows_the_value_of_every_layer(gtm: Client) -> None:
 def test_both_address_families_are_supported(gtm: Client, address: str, lines: list[str], layers: list[str]) -> None:
     gtm.apply([LAB])
     found = gtm.lines_of(address)
-    assert ([*found.lines], [one.layer for one in found.layers]) == (lines, layers)
+    assert ([*found.lines], [layer.layer for layer in found.layers]) == (lines, layers)
 
 
 def test_special_purpose_networks_clear_every_field(gtm: Client) -> None:
@@ -79,13 +79,13 @@ def test_an_invalid_address_is_refused(gtm: Client, text: str) -> None:
 
 
 def test_coverage_of_a_line_includes_narrower_lines(gtm: Client) -> None:
-    found = gtm.coverage("telecom")
-    rows = found.lines
+    coverage = gtm.coverage("telecom")
+    rows = coverage.lines
     assert rows[0].line == "telecom"
     assert {"cn_telecom_huanan", "cn_telecom_guangdong"} < {row.line for row in rows}
     assert not [row for row in rows if "telecom" not in row.line]
     assert rows[0].v4 > 100_000_000
-    assert 0 < found.unknown_v4 < 0.01 * found.v4
+    assert 0 < coverage.unknown_v4 < 0.01 * coverage.v4
 
 
 def test_coverage_includes_custom_lines(gtm: Client) -> None:
@@ -103,14 +103,14 @@ def test_coverage_of_empty_and_unknown_lines(gtm: Client) -> None:
 def test_known_resolvers_are_on_their_carriers_lines(gtm: Client) -> None:
     results = gtm.test_resolvers()
     assert len(results) >= 90
-    assert [one for one in results if not one.right] == []
+    assert [result for result in results if not result.right] == []
 
 
 def test_your_own_resolvers_can_be_tested_with_custom_lines(gtm: Client) -> None:
     gtm.apply([LAB])
     rows = "address,line,name\n198.51.100.7,lab,ours\n202.96.128.86,unicom,\n8.8.8.8,,Google\n"
     results = gtm.test_resolvers(rows)
-    assert [(one.address, one.right) for one in results] == [
+    assert [(result.address, result.right) for result in results] == [
         ("198.51.100.7", True), ("202.96.128.86", False), ("8.8.8.8", True),
     ]  # fmt: skip
     assert results[1].because == "matches telecom, not unicom"

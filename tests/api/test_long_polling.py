@@ -16,25 +16,25 @@ from trunkline.results.status import AddressStatus, Changes
 
 
 def test_a_known_etag_waits_for_a_change(gtm: Client) -> None:
-    found = gtm.changes()
-    assert found is not None
-    assert gtm.changes(known=found[1]) is None
+    changes = gtm.changes()
+    assert changes is not None
+    assert gtm.changes(known=changes[1]) is None
     gtm.apply([address("shop", "127.0.0.1")])
-    later = gtm.changes(known=found[1])
+    later = gtm.changes(known=changes[1])
     assert later is not None
-    assert later[0].revision > found[0].revision
-    assert later[1] != found[1]
+    assert later[0].revision > changes[0].revision
+    assert later[1] != changes[1]
 
 
 def test_a_failing_check_returns_the_affected_rows(gtm: Client) -> None:
-    found = gtm.changes()
-    assert found is not None
-    assert found[0].touched is None  # without a known state there are no differences
+    changes = gtm.changes()
+    assert changes is not None
+    assert changes[0].touched is None  # without a known state there are no differences
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
         quick = monitor("quick", protocol="tcp", port=port, interval=1, timeout=0.5, evaluation_count=1)
         gtm.apply([quick, address("fails", "127.0.0.1", monitors=["quick"]), address("stays", "127.0.0.2")])
-        moved = _until(gtm, found, "fails", "ok")
+        moved = _until(gtm, changes, "fails", "ok")
     touched = _until(gtm, moved, "fails", "exceptional")[0].touched
     assert touched is not None
     without_rows = gtm.changes(known=moved[1], rows=False)
@@ -57,13 +57,13 @@ def _until(gtm: Client, found: tuple[Changes, str], name: str, health: str) -> t
 
 
 def test_a_waiting_request_returns_when_documents_change(gtm: Client, node: NodeProcess) -> None:
-    found = gtm.changes()
-    assert found is not None
+    changes = gtm.changes()
+    assert changes is not None
     returned_at: list[float] = []
 
     def wait() -> None:
         with Client(node.url, node.token) as other:
-            assert other.changes(known=found[1], wait=30) is not None
+            assert other.changes(known=changes[1], wait=30) is not None
             returned_at.append(time.monotonic())
 
     waiting = threading.Thread(target=wait)
@@ -96,6 +96,6 @@ def test_queries_are_counted_by_access_domain_and_line(gtm: Client, node: NodePr
     after = gtm.traffic()
     assert after.queries > before.queries
     assert after.at > before.at
-    (row,) = (one for one in after.access_domains if one.name == "counted.example.com")
+    (row,) = (domain for domain in after.access_domains if domain.name == "counted.example.com")
     assert (row.type, row.queries) == ("A", 1)
     assert after.lines["default"] > before.lines.get("default", 0)

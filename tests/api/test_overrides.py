@@ -31,7 +31,7 @@ def read(gtm: Client) -> Any:
 
 
 def status(gtm: Client, name: str = "a") -> AddressStatus:
-    return next(one for one in gtm.statuses(AddressStatus) if one.name == name)
+    return next(status for status in gtm.statuses(AddressStatus) if status.name == name)
 
 
 @pytest.mark.usefixtures("served")
@@ -55,8 +55,10 @@ def test_applying_the_same_file_again_changes_nothing(gtm: Client, way: str) -> 
 def test_clearing_an_override_can_be_planned(gtm: Client) -> None:
     gtm.put(override("a", "down"))
     planned = gtm.plan_deletion("override", "a")
-    assert [(one.kind, one.key, one.what) for one in planned.documents] == [("override", "a", "deleted")]
-    moved = {(one.access_domain, *one.before, *one.after) for one in planned.answers}
+    assert [(document.kind, document.key, document.what) for document in planned.documents] == [
+        ("override", "a", "deleted")
+    ]
+    moved = {(answer.access_domain, *answer.before, *answer.after) for answer in planned.answers}
     assert moved == {(f"{name}.example.com/A", "127.9.0.2", "127.9.0.1") for name in ("short", "long")}
     assert read(gtm)["state"] == "down"
     with pytest.raises(StillReferenced, match="pool P"):
@@ -99,19 +101,19 @@ def test_an_expiry_in_the_past_is_refused(gtm: Client, http: httpx.Client, metho
 def test_a_drain_ends_after_the_largest_ttl(gtm: Client) -> None:
     ends = time.time() + 3600
     gtm.put(override("a", "drain", expires=ends))
-    found = status(gtm).override
-    assert found is not None
-    assert (found.state, found.expires, found.still_answered) == ("drain", ends, ())
-    assert found.drained_at == found.since + 50
+    stored = status(gtm).override
+    assert stored is not None
+    assert (stored.state, stored.expires, stored.still_answered) == ("drain", ends, ())
+    assert stored.drained_at == stored.since + 50
 
 
 @pytest.mark.usefixtures("served")
 def test_an_address_that_is_still_answered_is_not_drained(gtm: Client) -> None:
     gtm.apply([override("a", "drain"), override("b", "drain")])
-    found = status(gtm).override
-    assert found is not None
-    assert found.still_answered == ("long.example.com/A", "short.example.com/A")
-    assert found.drained_at is None
+    stored = status(gtm).override
+    assert stored is not None
+    assert stored.still_answered == ("long.example.com/A", "short.example.com/A")
+    assert stored.drained_at is None
 
 
 @pytest.mark.usefixtures("served")

@@ -32,9 +32,11 @@ def world(gtm: Client) -> None:
     gtm.apply(WORLD)
 
 
-def keys(found: httpx.Response) -> list[str]:
-    assert found.status_code == 200, found.text
-    return [f"{one['name']}/{one['type']}" if "ttl" in one and "pools" in one else one["name"] for one in found.json()]
+def keys(response: httpx.Response) -> list[str]:
+    assert response.status_code == 200, response.text
+    return [
+        f"{one['name']}/{one['type']}" if "ttl" in one and "pools" in one else one["name"] for one in response.json()
+    ]
 
 
 @pytest.mark.parametrize("path", ["/v1/addresses", "/v1/status/addresses"])
@@ -129,14 +131,14 @@ def test_filters_select_matching_documents(
 @pytest.mark.usefixtures("world")
 def test_a_document_is_read_with_everything_that_it_uses(gtm: Client) -> None:
     found = gtm.dependencies("access_domain", ["x.example.com/A", "missing.example.com/A"]).body
-    assert {section: [one["name"] for one in rows] for section, rows in found.documents.items()} == {
+    assert {section: [row["name"] for row in rows] for section, rows in found.documents.items()} == {
         "access_domains": ["x.example.com"],
         "pools": ["P"],
         "addresses": ["a"],
         "overrides": ["a"],
     }
-    assert [one.available for one in found.status.pools] == [False]
-    assert [one.access_domains for one in gtm.statuses(ZoneStatus)] == [1, 2]
+    assert [pool.available for pool in found.status.pools] == [False]
+    assert [status.access_domains for status in gtm.statuses(ZoneStatus)] == [1, 2]
     (monitor,) = gtm.dependencies("monitor", ["web"]).body.status.monitors
     assert (monitor.checks, monitor.referrers) == (1, DirectReferrers(1, ("c",)))
 

@@ -30,16 +30,16 @@ def test_record_sets_are_counted_by_their_meaning(
     gtm: Client, sets: list[dict[str, Any]], fields: dict[str, Any], listed: list[str]
 ) -> None:
     gtm.put(zone("example.com", WWW, MAIL))
-    found = gtm.plan([zone("example.com", *sets, **fields)]).zones
-    assert [f"{one.what} {one.name.partition('.')[0]}" for it in found for one in it.records] == listed
+    zones = gtm.plan([zone("example.com", *sets, **fields)]).zones
+    assert [f"{record.what} {record.name.partition('.')[0]}" for it in zones for record in it.records] == listed
     counts = tuple(sum(one.startswith(what) for one in listed) for what in ("deleted", "created", "changed"))
-    assert [(one.deleted, one.added, one.changed) for one in found] == ([counts] if listed else [])
+    assert [(one.deleted, one.added, one.changed) for one in zones] == ([counts] if listed else [])
 
 
 def test_the_default_ttl_changes_all_record_sets_without_their_own(gtm: Client) -> None:
     gtm.put(zone("example.com", WWW, MAIL))
     (found,) = gtm.plan([zone("example.com", WWW, MAIL, ttl=300)]).zones
-    ttls = {one.name: (one.ttl_before, one.ttl_after) for one in found.records}
+    ttls = {record.name: (record.ttl_before, record.ttl_after) for record in found.records}
     assert ttls["www.example.com"] == (600, 300)
     assert "mail.example.com" not in ttls
 
@@ -57,4 +57,7 @@ def test_new_deleted_signed_and_transferred_zones_change_answers(gtm: Client) ->
 def test_records_that_an_access_domain_replaces_are_marked(gtm: Client) -> None:
     gtm.apply([zone("example.com", WWW, MAIL), address("a"), pool("P", ["a"]), domain("www.example.com", ["P"])])
     (found,) = gtm.plan([zone("example.com")]).zones
-    assert {one.name: one.steered for one in found.records} == {"mail.example.com": False, "www.example.com": True}
+    assert {record.name: record.steered for record in found.records} == {
+        "mail.example.com": False,
+        "www.example.com": True,
+    }

@@ -17,7 +17,7 @@ def test_documents_that_are_not_sent_are_deleted(gtm: Client) -> None:
     gtm.apply([address("a"), address("b"), pool("P", ["a"])])
     gtm.apply([address("a")], prune=True)
     assert gtm.list("pool").body == []
-    assert [one["name"] for one in gtm.list("address").body] == ["a"]
+    assert [document["name"] for document in gtm.list("address").body] == ["a"]
 
 
 @pytest.mark.parametrize("verb", [Client.apply, Client.plan])

@@ -31,12 +31,12 @@ def test_renaming_is_one_write_and_changes_no_answer(gtm: Client) -> None:
     before = gtm.documents().revision
     former = gtm.get("override", "a").body
     planned = gtm.plan_rename("address", "a", "b")
-    assert [(one.kind, one.key, one.what) for one in planned.documents] == CHANGED
+    assert [(document.kind, document.key, document.what) for document in planned.documents] == CHANGED
     assert planned.answers == ()
     assert gtm.documents().revision == before
     done = gtm.rename("address", "a", "b")
     assert (done.revision, done.documents) == (before + 1, planned.documents)
-    assert [one["address"] for one in gtm.get("pool", "P").body["addresses"]] == ["b"]
+    assert [address["address"] for address in gtm.get("pool", "P").body["addresses"]] == ["b"]
     assert gtm.get("override", "b").body == former | {"name": "b"}
     assert gtm.explain("x.example.com", "127.0.0.1").answer == ("127.9.0.1",)
     written = gtm.history(limit=1)[0]

@@ -156,16 +156,20 @@ PARAMETERS: Mapping[str, dict[str, str]] = {
 
 def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[Role, httpx.Client]) -> None:
     gtm.apply([GROUP, SETTINGS, address("a")])
-    made = gtm.documents().revision
+    revision = gtm.documents().revision
     gtm.put(ContactGroup.model_validate({**GROUP.model_dump(), "remark": "at night"}))
     gtm.test_contact_group("on-call")
     open_to = [one.split()[1] for one, may in roles_by_route().items() if one.startswith("GET") and Role.VIEWER in may]
-    requests = {**{path: {} for path in open_to if "{" not in path}, **PARAMETERS, "/rollback": {"revision": str(made)}}
-    requests["/undo"] = {"revision": str(made + 1)}
+    requests = {
+        **{path: {} for path in open_to if "{" not in path},
+        **PARAMETERS,
+        "/rollback": {"revision": str(revision)},
+    }
+    requests["/undo"] = {"revision": str(revision + 1)}
     for role in (Role.VIEWER, Role.OPERATOR):
         responses = {path: clients[role].get(f"/v1{path}", params=parameters) for path, parameters in requests.items()}
-        assert {path: found.status_code for path, found in responses.items() if found.status_code != 200} == {}
-        assert [path for path, found in responses.items() if SECRET in found.text] == []
+        assert {path: response.status_code for path, response in responses.items() if response.status_code != 200} == {}
+        assert [path for path, response in responses.items() if SECRET in response.text] == []
         assert "contact_groups" not in responses["/documents"].json()
         assert responses["/history"].json()[0]["changes"] == [
             {"kind": "contact_group", "key": "on-call", "before": {}, "after": {}}
@@ -231,8 +235,8 @@ def test_an_export_without_secrets_can_be_applied(gtm: Client, node: NodeProcess
     assert SECRET not in str(exported)
     documents = documents_of(read_data(exported))
     assert gtm.plan(documents).documents == ()
-    changed = [one.model_copy(update={"remark": "new"}) for one in documents]
-    assert {one.kind for one in gtm.apply(changed).documents} == {"address", "contact_group", "monitor"}
+    changed = [document.model_copy(update={"remark": "new"}) for document in documents]
+    assert {document.kind for document in gtm.apply(changed).documents} == {"address", "contact_group", "monitor"}
     assert gtm.get("contact_group", "on-call").body["channels"] == GROUP.model_dump(mode="json")["channels"]
     assert gtm.get("monitor", "web").body["headers"]["Authorization"] == SECRET
     gtm.delete("monitor", "web")

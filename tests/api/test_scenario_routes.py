@@ -23,41 +23,41 @@ WWW = {
 }
 
 
-def written(found: ScenarioSetUp) -> list[tuple[str, str]]:
+def written(scenario: ScenarioSetUp) -> list[tuple[str, str]]:
     """Kind and key of each document that a write made."""
-    assert found.applied is not None
-    return sorted((change.kind, change.key) for change in found.applied.documents)
+    assert scenario.applied is not None
+    return sorted((change.kind, change.key) for change in scenario.applied.documents)
 
 
 def test_scenarios_are_listed_with_their_parameters(gtm: Client) -> None:
-    found = gtm.scenarios()
-    assert [one.name for one in found] == list(SCENARIOS)
-    assert all(one.summary for one in found)
-    (standby,) = (one.parameters for one in found if one.name == "active_standby")
+    scenarios = gtm.scenarios()
+    assert [one.name for one in scenarios] == list(SCENARIOS)
+    assert all(one.summary for one in scenarios)
+    (standby,) = (one.parameters for one in scenarios if one.name == "active_standby")
     assert standby["properties"]["sequence_mode"]["enum"] == ["preemptive", "non_preemptive"]
-    assert "$ref" not in str(found)
+    assert "$ref" not in str(scenarios)
 
 
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_each_scenario_is_one_write(gtm: Client, name: str) -> None:
     before = gtm.documents().revision
-    found = gtm.set_up(name, {}, why="try it")
-    assert {change.what for change in found.applied.documents} == {"created"}
-    assert ("access_domain", "gtm.example.com/A") in written(found)
-    assert found.applied.revision == gtm.history()[0].revision > before
+    scenario = gtm.set_up(name, {}, why="try it")
+    assert {change.what for change in scenario.applied.documents} == {"created"}
+    assert ("access_domain", "gtm.example.com/A") in written(scenario)
+    assert scenario.applied.revision == gtm.history()[0].revision > before
     assert gtm.history()[0].why == "try it"
     assert len([past for past in gtm.history() if past.revision > before and past.by == "local"]) == 1
 
 
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_a_dry_run_returns_the_documents_to_apply(gtm: Client, name: str) -> None:
-    found = gtm.set_up(name, {}, dry_run=True)
-    assert found.applied is None
+    scenario = gtm.set_up(name, {}, dry_run=True)
+    assert scenario.applied is None
     assert gtm.list("access_domain").body == []
-    applied = gtm.apply(one.document for one in read_data(found.documents))
+    applied = gtm.apply(entry.document for entry in read_data(scenario.documents))
     gtm.apply([], prune=False)
     assert sorted((change.kind, change.key) for change in applied.documents) == sorted(
-        (one.document.kind, one.document.key) for one in read_data(found.documents)
+        (entry.document.kind, entry.document.key) for entry in read_data(scenario.documents)
     )
 
 
@@ -87,8 +87,10 @@ def test_a_second_setup_names_every_document_but_the_zone(gtm: Client) -> None:
 
 def test_a_and_aaaa_of_one_name_can_coexist(gtm: Client) -> None:
     gtm.set_up("active_standby", WWW)
-    found = gtm.set_up("active_standby", WWW | {"type": "AAAA", "primary": ["::1"], "standby": ["2001:db8::1"]} | QUIET)
-    assert ("pool", "www AAAA Primary-DC") in written(found)
+    scenario = gtm.set_up(
+        "active_standby", WWW | {"type": "AAAA", "primary": ["::1"], "standby": ["2001:db8::1"]} | QUIET
+    )
+    assert ("pool", "www AAAA Primary-DC") in written(scenario)
 
 
 QUIET: dict[str, Any] = {"interval": 86_400.0}
@@ -97,8 +99,8 @@ QUIET: dict[str, Any] = {"interval": 86_400.0}
 
 def test_an_existing_zone_is_used_unchanged(gtm: Client) -> None:
     gtm.put(zone("example.com", records("mail", "A", "127.0.0.9")))
-    found = gtm.set_up("active_standby", WWW)
-    assert not [kind for kind, _ in written(found) if kind == "zone"]
+    scenario = gtm.set_up("active_standby", WWW)
+    assert not [kind for kind, _ in written(scenario) if kind == "zone"]
     assert len(gtm.get("zone", "example.com").body["records"]) == 2
 
 

@@ -84,10 +84,12 @@ def openapi(url: str) -> schemathesis.BaseSchema:
         found = {"zones": [], "pools": [], "addresses": [], "access_domains": []}
         for section, kind in {"zones": "zone", "pools": "pool", "access_domains": "access_domain"}.items():
             found[section] = [
-                one.model_dump(mode="json") for (of, _), one in tutorial_config().documents.items() if of == kind
+                document.model_dump(mode="json")
+                for (of, _), document in tutorial_config().documents.items()
+                if of == kind
             ]
         found["addresses"] = [
-            {"name": one.name, "endpoint": one.endpoint} for one in tutorial_config().addresses.values()
+            {"name": address.name, "endpoint": address.endpoint} for address in tutorial_config().addresses.values()
         ]
         assert http.post("/v1/apply", json=found).is_success
     return schemathesis.openapi.from_url(f"{url}/openapi.json", timeout=60)

@@ -16,7 +16,7 @@ def test_a_number_for_a_boolean_is_accepted_with_a_warning(http: httpx.Client) -
     applied = http.post("/v1/apply", json={"addresses": [{"name": "b", "endpoint": "192.0.2.2", "enabled": "yes"}]})
     patched = http.patch("/v1/addresses/a", json={"enabled": 1})
     warnings = [one.json()["warnings"][0] for one in (put, applied, patched)]
-    assert [(one["field"], one["message"], one["remedy"]) for one in warnings] == [
+    assert [(warning["field"], warning["message"], warning["remedy"]) for warning in warnings] == [
         ("enabled", "0 is read as false", "write false"),
         ("enabled", "'yes' is read as true", "write true"),
         ("enabled", "1 is read as true", "write true"),

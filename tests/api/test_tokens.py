@@ -35,8 +35,8 @@ def test_health_routes_need_no_token(node: NodeProcess, path: str) -> None:
 
 
 def test_a_token_is_valid_until_it_is_revoked(node: NodeProcess, gtm: Client) -> None:
-    made = gtm.create_token("alice")
-    with node.client(made.secret) as alice:
+    token = gtm.create_token("alice")
+    with node.client(token.secret) as alice:
         assert alice.status().ready
         gtm.revoke_token("alice")
         with pytest.raises(Unauthorized, match="not known"):
@@ -45,10 +45,10 @@ def test_a_token_is_valid_until_it_is_revoked(node: NodeProcess, gtm: Client) ->
 
 def test_an_expired_token_is_refused(node: NodeProcess, gtm: Client) -> None:
     expires = time.time() + 0.3
-    made = gtm.create_token("brief", expires=expires)
+    token = gtm.create_token("brief", expires=expires)
     while time.time() < expires:
         gtm.status()
-    with node.client(made.secret) as brief, pytest.raises(Unauthorized, match="the token brief expired on"):
+    with node.client(token.secret) as brief, pytest.raises(Unauthorized, match="the token brief expired on"):
         brief.status()
     assert [one.expired for one in gtm.tokens() if one.name == "brief"] == [True]
     gtm.revoke_token("brief")
@@ -65,7 +65,7 @@ def test_an_agents_token_can_be_bound_to_one_location(node: NodeProcess, gtm: Cl
                 request("shanghai")
         gtm.rename("place", "beijing", "beijing-telecom")
         assert agent.assignments("beijing-telecom")
-    assert [one.place for one in gtm.tokens()] == ["beijing-telecom", None]
+    assert [token.place for token in gtm.tokens()] == ["beijing-telecom", None]
     gtm.revoke_token("agent-1")
 
 
@@ -77,12 +77,12 @@ def test_a_token_cannot_be_bound_to_what_it_does_not_report_for(gtm: Client, rol
 
 def test_the_list_shows_the_last_use_of_each_token(node: NodeProcess, gtm: Client) -> None:
     secret = gtm.create_token("carol", role="viewer").secret
-    unused = {one.name: one for one in gtm.tokens()}["carol"]
+    unused = {token.name: token for token in gtm.tokens()}["carol"]
     assert (unused.last_used, unused.last_address) == (None, "")
     began = time.time()
     behind_proxy = {"Authorization": f"Bearer {secret}", "X-Forwarded-For": "192.0.2.7"}
     httpx.get(f"{node.url}/v1/status", headers=behind_proxy).raise_for_status()
-    used = {one.name: one for one in gtm.tokens()}
+    used = {token.name: token for token in gtm.tokens()}
     assert used["carol"].last_address == "192.0.2.7"
     assert used["local"].last_address == "127.0.0.1"
     assert began <= used["carol"].last_used <= time.time()

@@ -65,7 +65,11 @@ def test_later_changes_of_other_records_stay(gtm: Client) -> None:
     write(www=2, new=6, mail=4)
     assert "records: it was changed again later" in refusal(gtm, second)
     gtm.undo(first)
-    found = {one["name"]: one["data"] for one in gtm.get("zone", "example.com").body["records"] if one["type"] == "A"}
+    found = {
+        record["name"]: record["data"]
+        for record in gtm.get("zone", "example.com").body["records"]
+        if record["type"] == "A"
+    }
     assert (found["www"], found["old"], found["mail"]) == (["192.0.2.1"], ["192.0.2.5"], ["192.0.2.4"])
     assert "new" not in found
 
@@ -102,6 +106,6 @@ def test_the_token_of_a_location_gets_its_former_name_back(gtm: Client) -> None:
     gtm.put(Location(name="old"))
     gtm.create_token("its agent", role="agent", location="old")
     gtm.undo(gtm.rename("place", "old", "new").revision)
-    places = [one.place for one in gtm.tokens() if one.name == "its agent"]
+    places = [token.place for token in gtm.tokens() if token.name == "its agent"]
     gtm.revoke_token("its agent")
     assert places == ["old"]

@@ -50,19 +50,19 @@ def blast(load: Path, to: str, folder: Path, queries: Iterable[Query], *argument
     framed = b""
     expected = b""
     senders = b""
-    for one in queries:
-        options = [dns.edns.ECSOption.from_text(one.subnet)] if one.subnet else None
+    for query in queries:
+        options = [dns.edns.ECSOption.from_text(query.subnet)] if query.subnet else None
         message = dns.message.make_query("www.example.com", "A", options=options).to_wire()
         framed += struct.pack("!H", len(message)) + message
-        expected += ip_address(one.expected).packed + bytes([one.scope, 0, 0, 0])
-        senders += ip_address(one.source).packed
+        expected += ip_address(query.expected).packed + bytes([query.scope, 0, 0, 0])
+        senders += ip_address(query.source).packed
     files = {"queries": framed, "expected": expected} | ({"sources": senders} if sources else {})
     for name, written in files.items():
         (folder / name).write_bytes(written)
         arguments += (f"--{name}", str(folder / name))
-    found = run(load, "blast", "--to", to, "--seconds", "0.4", "--warm-up", "0.05", "--check-every", "1", *arguments)
-    assert found["sent"] == found["answered"] + found["lost"] + found["in_flight"] > 0
-    return found
+    result = run(load, "blast", "--to", to, "--seconds", "0.4", "--warm-up", "0.05", "--check-every", "1", *arguments)
+    assert result["sent"] == result["answered"] + result["lost"] + result["in_flight"] > 0
+    return result
 
 
 def serve(engine: Engine) -> str:
@@ -87,51 +87,51 @@ def echo(load: Path) -> Iterator[str]:
     "arguments", [(), ("--flows", "3"), ("--segments", "1"), ("--rate", "2000"), ("--outstanding", "1")]
 )
 def test_an_echo_returns_every_query(load: Path, tmp_path: Path, echo: str, arguments: tuple[str, ...]) -> None:
-    found = blast(load, echo, tmp_path, [Query(), Query(subnet="127.1.2.0/24")], *arguments)
-    assert found["answered"] > 0
-    assert found["rcodes"] == {"0": found["answered"]}
-    assert found["wrong"] == found["checked"] == found["answered"], "an echo has no address"
+    result = blast(load, echo, tmp_path, [Query(), Query(subnet="127.1.2.0/24")], *arguments)
+    assert result["answered"] > 0
+    assert result["rcodes"] == {"0": result["answered"]}
+    assert result["wrong"] == result["checked"] == result["answered"], "an echo has no address"
 
 
 def test_a_rate_is_kept(load: Path, tmp_path: Path, echo: str) -> None:
-    found = blast(load, echo, tmp_path, [Query()], "--rate", "500", "--outstanding", "10")
-    assert found["sent"] <= 500 * found["seconds"] + 1 + 10, "those that were under way at the start are counted too"
-    assert found["sent"] > 10
+    result = blast(load, echo, tmp_path, [Query()], "--rate", "500", "--outstanding", "10")
+    assert result["sent"] <= 500 * result["seconds"] + 1 + 10, "those that were under way at the start are counted too"
+    assert result["sent"] > 10
 
 
 def test_right_answers_of_an_engine_are_right(load: Path, tmp_path: Path, engine: Engine) -> None:
     queries = [Query(), Query(subnet="127.1.2.0/24", expected=THEIRS, scope=16), Query(subnet="10.0.0.0/24", scope=2)]
     pids = ("--pids", str(os.getpid()))
-    found = blast(load, serve(engine), tmp_path, queries, *pids)
-    assert found["checked"] == found["answered"] > 0
-    assert (found["wrong"], found["scopes_differ"]) == (0, 0)
-    assert found["cpu"][0]["pid"] == os.getpid()
-    assert found["cpu"][0]["seconds"] > 0
+    result = blast(load, serve(engine), tmp_path, queries, *pids)
+    assert result["checked"] == result["answered"] > 0
+    assert (result["wrong"], result["scopes_differ"]) == (0, 0)
+    assert result["cpu"][0]["pid"] == os.getpid()
+    assert result["cpu"][0]["seconds"] > 0
 
 
 def test_a_wrong_answer_and_a_wrong_scope_are_counted_each(load: Path, tmp_path: Path, engine: Engine) -> None:
     queries = [Query(expected=THEIRS), Query(subnet="127.1.2.0/24", expected=THEIRS, scope=17), Query(), Query()]
-    found = blast(load, serve(engine), tmp_path, queries, "--outstanding", "4")
-    quarter = found["checked"] / 4
-    assert found["wrong"] == pytest.approx(quarter, abs=4)
-    assert found["scopes_differ"] == pytest.approx(quarter, abs=4)
+    result = blast(load, serve(engine), tmp_path, queries, "--outstanding", "4")
+    quarter = result["checked"] / 4
+    assert result["wrong"] == pytest.approx(quarter, abs=4)
+    assert result["scopes_differ"] == pytest.approx(quarter, abs=4)
     assert quarter > 8, "enough to compare"
 
 
 def test_queries_come_from_their_sources(load: Path, tmp_path: Path, engine: Engine) -> None:
     queries = [Query(source="127.0.9.9"), Query(source="127.1.9.9", expected=THEIRS)]
-    found = blast(load, serve(engine), tmp_path, queries, sources=True)
-    assert found["checked"] > 0
-    assert found["wrong"] == 0
+    result = blast(load, serve(engine), tmp_path, queries, sources=True)
+    assert result["checked"] > 0
+    assert result["wrong"] == 0
 
 
 def test_unanswered_queries_are_lost(load: Path, tmp_path: Path) -> None:
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as silent:
         silent.bind(("127.0.0.1", 0))
         host, port = silent.getsockname()
-        found = blast(load, f"{host}:{port}", tmp_path, [Query()], "--outstanding", "4")
-    assert (found["answered"], found["in_flight"]) == (0, 4)
-    assert found["lost"] >= 4
+        result = blast(load, f"{host}:{port}", tmp_path, [Query()], "--outstanding", "4")
+    assert (result["answered"], result["in_flight"]) == (0, 4)
+    assert result["lost"] >= 4
 
 
 @pytest.mark.parametrize(
@@ -158,17 +158,17 @@ def test_floods_of_queries_count_responses(load: Path, engine: Engine) -> None:
         (("random-names", "--zone", "example.net"), True),
         (("one-source", "--name", "www.example.com"), False),
     ]:
-        found = run(load, "flood", *arguments, *to)
-        assert 0 < found["answered"] <= found["sent"] <= 200
-        assert found["refused"] == (found["answered"] if refused else 0)
+        result = run(load, "flood", *arguments, *to)
+        assert 0 < result["answered"] <= result["sent"] <= 200
+        assert result["refused"] == (result["answered"] if refused else 0)
 
 
 def test_silent_connections_are_kept_and_reopened(load: Path, engine: Engine) -> None:
     arguments = ("flood", "silent-tcp", "--connections", "20", "--seconds", "1.5")
-    found = run(load, *arguments, "--to", serve(engine), "--trickle")
-    assert found["most_open"] == 20
-    assert found["opened"] == found["open"] + found["closed"]
-    assert found["sent"] >= 20
+    result = run(load, *arguments, "--to", serve(engine), "--trickle")
+    assert result["most_open"] == 20
+    assert result["opened"] == result["open"] + result["closed"]
+    assert result["sent"] >= 20
     nobody = run(load, *arguments, "--to", "127.0.0.1:1")
     assert nobody["opened"] == 0
     assert nobody["refused"] > 20

@@ -14,12 +14,12 @@ from packets import MalformedMessage, Response, read
 def response(*answer: str, options: tuple[dns.edns.Option, ...] = ()) -> bytes:
     """A response of these record sets, each as "name type data, data"."""
     query = dns.message.make_query("www.Example.com", "MX", options=options or None)
-    made = dns.message.make_response(query, our_payload=1232)
-    made.use_edns(0, dns.flags.DO, 1232, options=options)
+    reply = dns.message.make_response(query, our_payload=1232)
+    reply.use_edns(0, dns.flags.DO, 1232, options=options)
     for line in answer:
         name, type_, data = line.split(" ", 2)
-        made.answer.append(from_text(name, 60, "IN", type_, *data.split(", ")))
-    return made.to_wire()
+        reply.answer.append(from_text(name, 60, "IN", type_, *data.split(", ")))
+    return reply.to_wire()
 
 
 def test_compression_case_and_order_do_not_matter() -> None:

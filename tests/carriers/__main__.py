@@ -26,15 +26,15 @@ def answers(network):
 def change(network, broken):
     """Returns the seconds after which all answers were right and stayed so, and what went wrong."""
     before = network.broken
-    wanted = {one: expected(one, broken) for one in CARRIERS}
-    unmoved = [one for one in CARRIERS if reached(one, before) and reached(one, broken)]
-    unmoved = [one for one in unmoved if expected(one, before) == wanted[one]]
+    wanted = {carrier: expected(carrier, broken) for carrier in CARRIERS}
+    unmoved = [carrier for carrier in CARRIERS if reached(carrier, before) and reached(carrier, broken)]
+    unmoved = [carrier for carrier in unmoved if expected(carrier, before) == wanted[carrier]]
     network.set_broken(broken)
     began = time.monotonic()
     right_since = None
     problems = set()
     while (elapsed := time.monotonic() - began) < WATCHED:
-        wrong = {key: got for key, got in answers(network).items() if got != wanted[key[0]]}
+        wrong = {key: answer for key, answer in answers(network).items() if answer != wanted[key[0]]}
         problems |= {f"{one} moved to {sorted(got)} at {node}" for (one, node), got in wrong.items() if one in unmoved}
         right_since = None if wrong else time.monotonic() - began if right_since is None else right_since
         if elapsed > LIMIT:
@@ -50,7 +50,7 @@ def silent_location(network):
     problems = change(network, {("mobile", "mobile")})[1]
     with network.silenced("mobile"):
         time.sleep(EXPIRED)
-        wrong = {key: got for key, got in answers(network).items() if got != expected(key[0], network.broken)}
+        wrong = {key: answer for key, answer in answers(network).items() if answer != expected(key[0], network.broken)}
         problems += [f"silent: {key} gets {sorted(got)}" for key, got in wrong.items()]
     return problems
 

@@ -118,9 +118,9 @@ def test_an_export_names_the_sections_that_the_token_may_not_read(run: Run, gtm:
 
 
 def test_an_export_has_the_documents_as_they_were_written(run: Run) -> None:
-    exported = {(one.document.kind, one.document.key): one for one in read_texts([("all", run("export").stdout)])}
+    exported = {(text.document.kind, text.document.key): text for text in read_texts([("all", run("export").stdout)])}
     written = read_texts([("gtm.yaml", TUTORIAL.read_text().replace(", monitors: [web]", ""))])
-    assert {key: one.document for key, one in exported.items()} == {
+    assert {key: document.document for key, document in exported.items()} == {
         (one.document.kind, one.document.key): one.document for one in written
     }
     assert "addresses: [server-mobile, server-telecom, server-unicom]" in run("export").stdout
@@ -195,9 +195,9 @@ def test_a_line_is_found_by_its_alias_and_suggested_if_misspelt(run: Run) -> Non
 
 
 def test_only_the_secret_is_on_standard_output(run: Run, gtm: Client, node: object) -> None:
-    made = run("token", "create", "dave", "--expires", "90d")
-    assert run("show", TRUNKLINE_TOKEN=made.stdout.strip()).exit_code == 0
-    assert "dave" in made.stderr
+    result = run("token", "create", "dave", "--expires", "90d")
+    assert run("show", TRUNKLINE_TOKEN=result.stdout.strip()).exit_code == 0
+    assert "dave" in result.stderr
     assert run("token", "revoke", "dave").exit_code == 0
 
 

@@ -49,7 +49,7 @@ def test_it_returns_at_once_if_another_server_fails(run: Run, gtm: Client) -> No
     thread.join()
     assert ended.exit_code == 11, ended.output
     assert "aborted: server-unicom failed meanwhile" in ended.stdout
-    assert [one["name"] for one in gtm.list("override").body] == ["server-unicom"]
+    assert [document["name"] for document in gtm.list("override").body] == ["server-unicom"]
 
 
 @pytest.fixture

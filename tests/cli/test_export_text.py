@@ -53,8 +53,10 @@ def test_text_is_that_of_a_whole_section():
         "settings": settings,
         "lines": [{"name": "office", "networks": ["192.0.2.0/24"]}],
     }
-    bodies = sections_of(one.document for one in read_data(given))
-    assert sections_to_yaml(given) == "\n".join(to_yaml({name: list(map(_short, one))}) for name, one in bodies.items())
+    bodies = sections_of(entry.document for entry in read_data(given))
+    assert sections_to_yaml(given) == "\n".join(
+        to_yaml({name: list(map(_short, document))}) for name, document in bodies.items()
+    )
 
 
 DATA = [

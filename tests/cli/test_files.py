@@ -33,7 +33,7 @@ def write(path: str, text: str) -> Path:
 
 
 def keys(*paths: Path, origin: str | None = None) -> list[str]:
-    return [one.document.key for one in read_paths(paths, origin)]
+    return [path.document.key for path in read_paths(paths, origin)]
 
 
 def test_a_folder_is_read_through_with_all_it_holds() -> None:
@@ -50,8 +50,8 @@ def test_zone_files_with_other_names_in_a_folder_cause_a_warning() -> None:
     write("all/.git/db.example.net", f"@ 300 IN SOA ns1 h 1 2 3 4 5\n{ZONE}")
     write("all/hosts.inc", "www A 192.0.2.1 ; the SOA is elsewhere\n")
     os.mkfifo("all/pipe")  # reading it would never end
-    (one,) = read_paths([Path("all")])
-    (warning,) = one.warnings
+    (path,) = read_paths([Path("all")])
+    (warning,) = path.warnings
     assert str(warning) == (
         "all: not read, because the name does not end in .zone: old/db.example.net (rename zone files)"
     )

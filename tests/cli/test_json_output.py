@@ -129,7 +129,7 @@ def test_token_commands_print_json(run_json: Any) -> None:
 
 def test_every_command_is_covered(cli: typer.Typer) -> None:
     commands = typer.main.get_command(cli).commands  # type: ignore[attr-defined]
-    listed = {name: getattr(one, "commands", {}) for name, one in commands.items() if not one.hidden}
+    listed = {name: getattr(command, "commands", {}) for name, command in commands.items() if not command.hidden}
     subcommands = {f"{name} {below}" for name, group in listed.items() for below in group if not group[below].hidden}
     tried = {" ".join(typed.split()[:2]) if listed[typed.split()[0]] else typed.split()[0] for typed in TYPED}
     without_group = {name for name, group in listed.items() if not group}
@@ -138,7 +138,7 @@ def test_every_command_is_covered(cli: typer.Typer) -> None:
 
 
 def test_an_explanation_in_json_has_every_step(run_json: Any) -> None:
-    found = run_json("explain www.example.com --from 221.130.33.52")
-    assert (found["line"], found["answer"]) == ("mobile", ["127.1.1.1"])
-    assert found["chain"] == ["www.example.com", "gtm.example.com"]
-    assert [pool["name"] for pool in found["pools"] if pool["chosen"]] == ["Mobile"]
+    printed = run_json("explain www.example.com --from 221.130.33.52")
+    assert (printed["line"], printed["answer"]) == ("mobile", ["127.1.1.1"])
+    assert printed["chain"] == ["www.example.com", "gtm.example.com"]
+    assert [pool["name"] for pool in printed["pools"] if pool["chosen"]] == ["Mobile"]

@@ -51,9 +51,9 @@ def test_an_unchecked_address_is_shown(run: Run, gtm: Client) -> None:
 
 
 def test_json_has_both_the_document_and_its_status(run: Run) -> None:
-    found = json.loads(run("show", "address", "shop", "--json").stdout)
-    assert found["document"]["name"] == found["status"]["name"] == "shop"
-    assert [one["place"] for one in found["status"]["tasks"][0]["places"]] == ["beijing"]
+    printed = json.loads(run("show", "address", "shop", "--json").stdout)
+    assert printed["document"]["name"] == printed["status"]["name"] == "shop"
+    assert [location["place"] for location in printed["status"]["tasks"][0]["places"]] == ["beijing"]
 
 
 def test_the_state_of_each_location_is_shown(run: Run) -> None:
@@ -67,8 +67,8 @@ def test_the_state_of_each_location_is_shown(run: Run) -> None:
 
 
 def test_a_token_for_one_location_is_an_agents(run: Run) -> None:
-    made = run("token", "create", "agent-1", "--place", "beijing")
-    assert made.stderr.splitlines() == ["the secret of agent-1, which cannot be shown again:"]
-    assert re.search(r"agent for beijing +never", run("token", "whoami", TRUNKLINE_TOKEN=made.stdout.strip()).stdout)
+    result = run("token", "create", "agent-1", "--place", "beijing")
+    assert result.stderr.splitlines() == ["the secret of agent-1, which cannot be shown again:"]
+    assert re.search(r"agent for beijing +never", run("token", "whoami", TRUNKLINE_TOKEN=result.stdout.strip()).stdout)
     assert re.search(r"agent-1 +agent for beijing .* from 127\.0\.0\.1 ", run("token", "list").stdout)
     run("token", "revoke", "agent-1")

@@ -50,7 +50,7 @@ def find(tree: Any, command: str) -> Any:
     [(old, today, command) for old, (today, commands) in FLAGS.items() for command in commands.split("; ")],
 )
 def test_an_old_flag_works_beside_the_new_one(tree: Any, old: str, today: str, command: str) -> None:
-    (option,) = (one for one in find(tree, command).params if old in one.opts)
+    (option,) = (parameter for parameter in find(tree, command).params if old in parameter.opts)
     assert option.opts == [today, old]
 
 

@@ -117,9 +117,9 @@ def test_a_past_answer_is_explained(run: Run, gtm: Client) -> None:
         pass
     run("override", "server-telecom", "down", "--reason", "disk swap")
     then = time.strftime("%Y-%m-%dT%H:%M:%S", time.localtime(before)) + f"{before % 1:.6f}"[1:]
-    was = run(*explain, "--at", then)
-    assert "as it was at" in was.stdout, was.output
-    assert "127.2.2.2" in was.stdout
+    result = run(*explain, "--at", then)
+    assert "as it was at" in result.stdout, result.output
+    assert "127.2.2.2" in result.stdout
     assert "127.2.2.2," not in run(*explain).stdout
 
 
@@ -195,7 +195,7 @@ def test_forgotten_records_of_dynamic_updates_can_be_deleted(run: Run, gtm: Clie
     gtm.apply([zone("example.net", dynamic_records=forgotten)])
     deleted = run("zone", "delete-dynamic", "_acme-challenge.WWW.example.net", "txt", "--reason", "forgotten")
     assert "- _acme-challenge.www.example.net TXT" in deleted.stdout
-    assert [one["type"] for one in gtm.get("zone", "example.net").body["dynamic_records"]] == ["SPF"]
+    assert [record["type"] for record in gtm.get("zone", "example.net").body["dynamic_records"]] == ["SPF"]
     assert run("zone", "delete-dynamic", "_acme-challenge.www.example.net").exit_code == 0
     again = run("zone", "delete-dynamic", "_acme-challenge.www.example.net", "TXT")
     assert again.exit_code == 4

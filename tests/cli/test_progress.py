@@ -16,7 +16,7 @@ def test_progress_is_shown_on_terminals_only(tmp_path, monkeypatch, capsys, is_t
     monkeypatch.setattr(progress, "SLOW_TEXT_LENGTH", 1)
     monkeypatch.setattr(Console, "is_terminal", is_terminal)
     monkeypatch.setattr(sys.stdout, "isatty", lambda: is_terminal)
-    assert [one.document.name for one in read_paths([tmp_path])] == ["a", "b"]
+    assert [path.document.name for path in read_paths([tmp_path])] == ["a", "b"]
     with progress.waiting_for_node(progress.SLOW_DOCUMENT_COUNT):
         pass
     shown = capsys.readouterr()

@@ -54,7 +54,7 @@ def test_each_data_centre_is_an_option_and_weights_are_a_list(run: Run, gtm: Cli
     centres = ["--centres", "127.1.1.1,127.1.1.2", "--centres", "127.2.2.2"]
     assert run("scenario", "active-active", *WWW, *centres, "--weights", "3,1").exit_code == 0
     domain = gtm.get("access_domain", "www.example.com/A").body
-    assert [(one["pool"], one["weight"]) for one in domain["pools"]] == [("www DC-1", 3), ("www DC-2", 1)]
+    assert [(pool["pool"], pool["weight"]) for pool in domain["pools"]] == [("www DC-1", 3), ("www DC-2", 1)]
     assert len(gtm.get("pool", "www DC-1").body["addresses"]) == 2
 
 
@@ -69,9 +69,9 @@ def test_a_dry_run_writes_yaml_that_apply_takes(run: Run, gtm: Client, name: str
 
 
 def test_as_json_the_documents_come_with_what_was_done(run: Run) -> None:
-    found = json.loads(run(*STANDBY, "--json").stdout)
-    assert {change["what"] for change in found["applied"]["documents"]} == {"created"}
-    assert found["documents"]["access_domains"][0]["name"] == "www.example.com"
+    printed = json.loads(run(*STANDBY, "--json").stdout)
+    assert {change["what"] for change in printed["applied"]["documents"]} == {"created"}
+    assert printed["documents"]["access_domains"][0]["name"] == "www.example.com"
     assert json.loads(run("scenario", "custom", "b.example.com", "--dry-run", "--json").stdout)["applied"] is None
 
 

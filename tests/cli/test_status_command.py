@@ -33,10 +33,10 @@ def printed(
 ) -> list[str]:
     texts = (ProblemStatus("part", f"part {number} does not work", WHY, 1e3) for number in range(problems))
     node = replace(NODE, problems=tuple(texts), held=held)
-    found = Incidents(len(incidents), tuple(incidents))
+    present = Incidents(len(incidents), tuple(incidents))
     terminal = Console(width=width, highlight=False, markup=False)
     with terminal.capture() as output:
-        for line in render(node, found, terminal, 1130.0, show_all=show_all):
+        for line in render(node, present, terminal, 1130.0, show_all=show_all):
             terminal.print(Escaped(line))
     return output.get().splitlines()
 
@@ -79,7 +79,9 @@ def test_a_drained_server_is_an_incident_until_the_drain_ends(run: Run, gtm: Cli
     assert ended.exit_code == 0
     assert "server-unicom draining for" in ended.stdout
     assert "clients on unicom now get 127.1.1.1" in ended.stdout
-    found = json.loads(run("status", "--json").stdout)
-    assert [(one["name"], one["reason"]["why"]) for one in found["incidents"]] == [("server-unicom", "new disks")]
+    printed = json.loads(run("status", "--json").stdout)
+    assert [(incident["name"], incident["reason"]["why"]) for incident in printed["incidents"]] == [
+        ("server-unicom", "new disks")
+    ]
     gtm.delete("override", "server-unicom")
     assert run("status").stdout.splitlines()[0] == "no problems"

@@ -86,9 +86,9 @@ def test_query_without_question_and_cookie_is_a_format_error(host: Host) -> None
 
 
 def test_cookie_is_valid_for_one_address(host: Host) -> None:
-    here = cookie_of(answered(host.engine, query_with_cookie(CLIENT)))
-    assert answered(host.engine, query_with_cookie(here, questions=0), "10.0.0.2").rcode() == dns.rcode.BADCOOKIE
-    assert answered(host.engine, query_with_cookie(here, questions=0), "2001:db8::1").rcode() == dns.rcode.BADCOOKIE
+    cookie = cookie_of(answered(host.engine, query_with_cookie(CLIENT)))
+    assert answered(host.engine, query_with_cookie(cookie, questions=0), "10.0.0.2").rcode() == dns.rcode.BADCOOKIE
+    assert answered(host.engine, query_with_cookie(cookie, questions=0), "2001:db8::1").rcode() == dns.rcode.BADCOOKIE
 
 
 def test_cookie_of_the_previous_secret_is_accepted_and_replaced() -> None:

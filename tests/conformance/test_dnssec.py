@@ -30,7 +30,10 @@ TYPES = ("A", "AAAA", "CNAME", "TXT", "MX", "NS", "SOA", "SRV", "DS", "DNSKEY", 
 
 def without_signatures(zone: ZoneRecords) -> ZoneRecords:
     """Some names have RRSIG records of their own, which the engine does not check."""
-    kept = {name: tuple(one for one in sets if one.type != RdataType.RRSIG) for name, sets in zone.names.items()}
+    kept = {
+        name: tuple(record_set for record_set in sets if record_set.type != RdataType.RRSIG)
+        for name, sets in zone.names.items()
+    }
     return replace(zone, names=kept)
 
 
@@ -268,7 +271,7 @@ def test_signed_responses_have_the_records_of_unsigned_ones() -> None:
         assert unsigned(with_proofs.answer) == unsigned(plain.answer), f"{name} {type} {subnet}"
         assert unsigned(with_proofs.authority, RdataType.DS) == unsigned(plain.authority)
         assert unsigned(with_proofs.additional) == unsigned(plain.additional)
-        absent = any(NXNAME in listed_types(one) for one in with_proofs.authority if one.rdtype == RdataType.NSEC)
+        absent = any(NXNAME in listed_types(rrset) for rrset in with_proofs.authority if rrset.rdtype == RdataType.NSEC)
         assert plain.rcode() == (dns.rcode.NXDOMAIN if absent else with_proofs.rcode())
 
 

@@ -15,8 +15,8 @@ EDE = dns.edns.OptionType.EDE
 
 
 def reasons(response: dns.message.Message) -> list[tuple[int, str]]:
-    found = options_of(response, EDE)
-    return [(int(one.code), one.text or "") for one in found if isinstance(one, dns.edns.EDEOption)]
+    options = options_of(response, EDE)
+    return [(int(one.code), one.text or "") for one in options if isinstance(one, dns.edns.EDEOption)]
 
 
 @pytest.mark.parametrize(

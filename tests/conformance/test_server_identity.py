@@ -49,9 +49,9 @@ def test_nsid_takes_no_space_from_the_answer(host: Host) -> None:
 @pytest.mark.parametrize("type", ["TXT", "ANY"])
 def test_chaos_names_return_version_and_server_id(host: Host, name: str, text: str, type: str) -> None:
     response = host.send(chaos(name, type))
-    (found,) = response.answer
-    assert (found.name.to_text(), found.rdclass, found.ttl) == (f"{name}.", dns.rdataclass.CH, 0)
-    assert ([one.to_text() for one in found], is_authoritative(response)) == ([text], True)
+    (rrset,) = response.answer
+    assert (rrset.name.to_text(), rrset.rdclass, rrset.ttl) == (f"{name}.", dns.rdataclass.CH, 0)
+    assert ([one.to_text() for one in rrset], is_authoritative(response)) == ([text], True)
 
 
 @pytest.mark.parametrize(

@@ -112,6 +112,9 @@ def test_missing_type_is_nodata(typed: Host, type: str) -> None:
 def test_type_by_number_equals_the_named_type() -> None:
     """RFC 3597 section 5."""
     text = HEAD + "www 60 TYPE1 \\# 4 c0000250\nwww 60 CLASS1 TYPE16 \\# 2 0161\n"
-    found = compile_zone(read_zone_file(text, "example.com", "types.zone").zone, 1)
-    sets = {(one.type, one.rdatas) for one in found.names[dns.name.from_text("www.example.com").to_wire()]}
+    compiled = compile_zone(read_zone_file(text, "example.com", "types.zone").zone, 1)
+    sets = {
+        (record_set.type, record_set.rdatas)
+        for record_set in compiled.names[dns.name.from_text("www.example.com").to_wire()]
+    }
     assert sets == {(1, (b"\xc0\x00\x02\x50",)), (16, (b"\x01a",))}

@@ -24,11 +24,11 @@ def findings(page: Page, within: str = "html", **options: object) -> list[str]:
 
 def findings_in_both_themes(page: Page) -> list[str]:
     """Themes differ only in colours, so only the rules about those run twice."""
-    found = findings(page)
+    violations = findings(page)
     is_dark = page.evaluate(IS_DARK)
     page.emulate_media(color_scheme="light" if is_dark else "dark")
     try:
         page.wait_for_function(f"dark => {IS_DARK} !== dark", arg=is_dark)
-        return found + findings(page, runOnly=["color-contrast", "link-in-text-block"])
+        return violations + findings(page, runOnly=["color-contrast", "link-in-text-block"])
     finally:
         page.emulate_media(color_scheme="dark" if is_dark else "light")

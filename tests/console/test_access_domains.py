@@ -74,7 +74,7 @@ def test_the_ttl_of_50_names_is_changed_in_six_clicks(
     expect(page.get_by_text("Applied as revision")).to_be_visible()
     assert page.evaluate("+sessionStorage.clicks") == 6
     ttls = [console.tutorial.node.response(CLIENT, f"{name}.example.com").answer[0].ttl for name in ("shop49", "site1")]
-    assert (ttls, sum(one.ttl == 30 for one in client.statuses(DomainStatus))) == ([30, 60], 50)
+    assert (ttls, sum(status.ttl == 30 for status in client.statuses(DomainStatus))) == ([30, 60], 50)
 
 
 def test_a_pool_is_replaced_in_120_names_in_six_clicks(
@@ -161,7 +161,7 @@ def test_the_search_finds_what_rows_show_and_exactly_those_are_changed(
     expect(page.locator(".plan-fields")).to_have_text({"en": "enabled true → false", "zh": "启用 开 → 关"}[t.language])
     agree(page, t)
     expect(page.locator("tbody .chip")).to_contain_text([t("Disabled")] * 2)
-    assert [one.name for one in client.statuses(DomainStatus, enabled=False)] == [
+    assert [status.name for status in client.statuses(DomainStatus, enabled=False)] == [
         "shop1.example.com",
         "site1.example.com",
     ]
@@ -178,7 +178,7 @@ def test_selected_names_that_have_left_the_list_are_not_changed(open_page: Open,
     button(page, "Disable").click()
     agree(page, EN)
     expect(page.get_by_text("Applied as revision")).to_be_visible()
-    assert [one.name for one in client.statuses(DomainStatus, enabled=False)] == ["shop4.example.com"]
+    assert [status.name for status in client.statuses(DomainStatus, enabled=False)] == ["shop4.example.com"]
 
 
 def test_a_viewer_can_select_nothing(open_page: Open) -> None:

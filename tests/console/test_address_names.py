@@ -14,11 +14,11 @@ def address(name: str, endpoint: str) -> AddressStatus:
 
 
 def pool(name: str, *addresses: str) -> Json:
-    return {"name": name, "addresses": [{"address": one} for one in addresses]}
+    return {"name": name, "addresses": [{"address": address} for address in addresses]}
 
 
 def domain(name: str, *pools: str) -> Json:
-    return {"name": name, "type": "A", "pools": [{"pool": one} for one in pools]}
+    return {"name": name, "type": "A", "pools": [{"pool": pool} for pool in pools]}
 
 
 ENDPOINTS = {"shop": "192.0.2.1", "blog": "192.0.2.1", "other": "192.0.2.2"}

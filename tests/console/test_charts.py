@@ -40,7 +40,7 @@ def test_the_axis_begins_with_the_data_but_covers_an_hour(known: int, steps: int
 def test_lines_beyond_the_colours_are_added_up_and_unused_ones_left_out() -> None:
     series = [Series(SeriesKind.LINE_QUERIES, f"line-{number}", (10.0 - number, None)) for number in range(8)]
     curves = line_curves([*series, Series(SeriesKind.LINE_QUERIES, "unused", (0.0, None))], T)
-    assert [one.title for one in curves] == [*(f"line-{number}" for number in range(5)), "3 other lines"]
+    assert [curve.title for curve in curves] == [*(f"line-{number}" for number in range(5)), "3 other lines"]
     assert [*curves[-1].values] == [5.0 + 4.0 + 3.0, None]
 
 
@@ -48,15 +48,15 @@ def test_a_line_has_the_same_colour_whatever_its_rank() -> None:
     series = [
         Series(SeriesKind.LINE_QUERIES, line, (1.0,)) for line in ("mobile", "telecom", "cn_mobile_beijing", "us")
     ]
-    colors = {one.title: one.color for one in line_curves(series, T)}
-    assert {one.title: one.color for one in line_curves(series[:0:-1], T)}.items() < colors.items()
+    colors = {curve.title: curve.color for curve in line_curves(series, T)}
+    assert {curve.title: curve.color for curve in line_curves(series[:0:-1], T)}.items() < colors.items()
     assert len({*colors.values()}) == 4
 
 
 def test_queries_of_a_name_whose_line_was_not_recorded_are_shown_too() -> None:
     mobile = Series(SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, "www/A/mobile", (None, None, 6.0, 9.9))
     total = Series(SeriesKind.ACCESS_DOMAIN_QUERIES, "www/A", (None, 10.0, 10.0, 10.0))
-    assert [(one.title, [*one.values]) for one in name_curves([mobile, total], T)] == [
+    assert [(curve.title, [*curve.values]) for curve in name_curves([mobile, total], T)] == [
         ("mobile", [None, None, 6.0, 9.9]),
         ("Line not recorded", [None, 10.0, 4.0, 0.0]),
     ]

@@ -52,23 +52,23 @@ def command_of(pid: int | str) -> bytes:
 def test_a_node_starts_restarts_and_ends_its_console(tmp_path: Path) -> None:
     port = free_port()
     with running_node(tmp_path / "state", "--console", f"127.0.0.1:{port}") as node:
-        eventually(lambda: page_of(port), lambda found: found == 200)
+        eventually(lambda: page_of(port), lambda page: page == 200)
         (before,) = consoles(node)
         os.kill(before, signal.SIGKILL)
-        eventually(lambda: consoles(node), lambda found: len(found) == 1 and found != [before])
-        eventually(lambda: page_of(port), lambda found: found == 200)
+        eventually(lambda: consoles(node), lambda consoles: len(consoles) == 1 and consoles != [before])
+        eventually(lambda: page_of(port), lambda page: page == 200)
         (now,) = consoles(node)
         assert os.getpriority(os.PRIO_PROCESS, now) > os.getpriority(os.PRIO_PROCESS, node.process.pid)
-    eventually(lambda: page_of(port), lambda found: found == 0)
+    eventually(lambda: page_of(port), lambda page: page == 0)
 
 
 def test_a_console_ends_when_its_node_is_killed(tmp_path: Path) -> None:
     port = free_port()
     with running_node(tmp_path / "state", "--console", f"127.0.0.1:{port}") as node:
-        eventually(lambda: page_of(port), lambda found: found == 200)
+        eventually(lambda: page_of(port), lambda page: page == 200)
         (console,) = consoles(node)
         node.process.send_signal(signal.SIGKILL)
-        eventually(lambda: command_of(console), lambda found: b"console" not in found)
+        eventually(lambda: command_of(console), lambda command: b"console" not in command)
 
 
 def test_a_port_in_use_is_reported_with_a_remedy(tmp_path: Path) -> None:

@@ -61,12 +61,12 @@ def test_a_server_is_taken_out_with_three_clicks_and_put_back_with_two(
     expect(dialog.get_by_label(t("Reason (visible to all users)"))).to_be_focused()
     page.keyboard.type("disks")
     button(dialog, t("Drain")).click()
-    eventually(node.answers, lambda found: found["unicom"] == {MOBILE})
+    eventually(node.answers, lambda answers: answers["unicom"] == {MOBILE})
     assert page.evaluate("sessionStorage.clicks") == "3"
     console.go(page, "/")
     button(page, t("Put back …")).click()
     button(dialog, t("Apply")).click()
-    eventually(node.answers, lambda found: found["unicom"] == {UNICOM})
+    eventually(node.answers, lambda answers: answers["unicom"] == {UNICOM})
     assert page.evaluate("sessionStorage.clicks") == "5"
 
 
@@ -92,7 +92,7 @@ def test_a_server_with_one_failing_monitor_is_on_home_and_its_form_can_take_it_o
     problem.page.get_by_role("option", name=t("all"), exact=True).click()
     expect(form.locator(".changed-answers")).to_contain_text(MOBILE)
     button(form, t("Save")).click()
-    eventually(console.tutorial.node.answers, lambda found: found["unicom"] == {MOBILE})
+    eventually(console.tutorial.node.answers, lambda answers: answers["unicom"] == {MOBILE})
 
 
 def test_lists_and_the_search_find_what_rows_show(

@@ -29,7 +29,7 @@ def cut(console):
         client.apply(
             [
                 Settings(by_line=True),
-                *(Location(name=one, lines=(one,)) for one in CARRIERS),
+                *(Location(name=carrier, lines=(carrier,)) for carrier in CARRIERS),
                 given.monitor("far", port=80, interval=600, places=CARRIERS),
                 given.address("server-mobile", "127.1.1.1", monitors=["far"]),
             ]

@@ -87,7 +87,7 @@ def test_pools_are_reordered_by_keyboard_and_mouse(open_page: Open, client: Clie
 
 def shares_of(client: Client) -> list[tuple[object, ...]]:
     shares = client.get("access_domain", "gtm.example.com/A").body["pools"]
-    return sorted((one["serial"], one["pool"], *one["lines"]) for one in shares)
+    return sorted((share["serial"], share["pool"], *share["lines"]) for share in shares)
 
 
 def test_invalid_input_is_reported_at_its_field_and_kept(open_page: Open) -> None:

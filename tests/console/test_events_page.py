@@ -128,10 +128,10 @@ def test_maintenance_is_planned_in_local_time_and_cancelled(open_page: Open, con
 
 def test_an_operator_is_not_led_to_a_change_that_needs_an_admin(open_page: Open, console: TutorialConsole) -> None:
     with console.tutorial.node.client() as client:
-        own = client.put(Location(name="somewhere"), why="for operators").revision
+        revision = client.put(Location(name="somewhere"), why="for operators").revision
         client.put(EVERY_CHANGE, why="for admins")
     page = open_page("/events?log=writes", role="operator")
-    expect(page.get_by_role("button", name=f"Undo revision {own}")).to_be_visible()
+    expect(page.get_by_role("button", name=f"Undo revision {revision}")).to_be_visible()
     expect(entry(page, "for admins").get_by_role("button", name="Undo")).to_have_count(0)
-    page.get_by_role("button", name=f"Roll back to revision {own}").click()
+    page.get_by_role("button", name=f"Roll back to revision {revision}").click()
     expect(page.get_by_text("This also changes Settings global, which only admins may do")).to_be_visible()

@@ -72,7 +72,7 @@ def outage(shared_console: TutorialConsole) -> TutorialConsole:
         gtm = client.get("access_domain", "gtm.example.com/A").body
         client.apply([domain(**{**gtm, "name": f"n{number}.example.com"}) for number in range(NAMES)])
     tutorial.servers["unicom"].kill()
-    eventually(tutorial.node.answers, lambda found: found["unicom"] == {MOBILE})
+    eventually(tutorial.node.answers, lambda answers: answers["unicom"] == {MOBILE})
     return shared_console
 
 

@@ -20,13 +20,15 @@ NAME = "shop.example.com"
 
 
 def test_every_preset_has_a_title_and_a_summary_in_both_languages() -> None:
-    assert {one.replace("-", "_") for one in SCENARIOS} == TITLES.keys() == SUMMARIES.keys()
+    assert {scenario.replace("-", "_") for scenario in SCENARIOS} == TITLES.keys() == SUMMARIES.keys()
     texts = [*TITLES.values(), *SUMMARIES.values(), *FIELDS.values()]
     assert [text for text in texts if text not in CHINESE] == []
 
 
 def test_every_parameter_of_a_preset_is_described_in_both_languages() -> None:
-    parameters = {(name, field.description) for one in SCENARIOS.values() for name, field in one.model_fields.items()}
+    parameters = {
+        (name, field.description) for scenario in SCENARIOS.values() for name, field in scenario.model_fields.items()
+    }
     texts = {FIELDS.get(name, name) for name, _ in parameters} | {description for _, description in parameters}
     assert texts - CHINESE.keys() == {"enable", "put the name into service at once; default: by `trunkline enable`"}, (
         "not in the form"

@@ -38,8 +38,8 @@ def related() -> RelatedDocuments:
 def test_every_field_of_a_form_exists_and_has_texts_in_both_languages(kind: str) -> None:
     models = PROTOCOLS.values() if kind == "monitor" else [KINDS[kind]]
     known = {name for model in models for name in model.model_fields}
-    assert {one.name for one in fields(kind)} <= known
-    texts = {text for one in fields(kind) for text in (one.label, one.hint, *one.choices.values())}
+    assert {field.name for field in fields(kind)} <= known
+    texts = {text for field in fields(kind) for text in (field.label, field.hint, *field.choices.values())}
     assert NEW_LABELS[kind] in CHINESE
     assert [text for text in sorted(texts) if text not in CHINESE and not text.isupper() and len(text) > 4] == []
 
@@ -56,7 +56,7 @@ def test_every_field_of_a_form_exists_and_has_texts_in_both_languages(kind: str)
     ],
 )
 def test_fields_without_an_effect_are_hidden(kind: str, values: dict[str, Any], shown: set[str]) -> None:
-    conditional = [one for one in fields(kind) if not one.applies({})]
+    conditional = [field for field in fields(kind) if not field.applies({})]
     assert {one.name for one in conditional if one.applies(values)} == shown
 
 
@@ -143,7 +143,7 @@ def test_an_ip_address_is_added_to_a_pool_with_four_clicks_after_its_answers_are
         expect(form.get_by_text("Another user changed this")).to_be_visible()
         save(page)
         pool = client.get("pool", "Unicom").body
-        assert [one["address"] for one in pool["addresses"]] == ["server-unicom", "127.3.3.4"]
+        assert [address["address"] for address in pool["addresses"]] == ["server-unicom", "127.3.3.4"]
         assert pool["remark"] == "theirs"
         assert client.get("address", "127.3.3.4").body["monitors"] == [{"monitor": "web", "port": None}]
 
@@ -167,4 +167,4 @@ def test_an_access_domain_is_created_together_with_its_pool(open_page: Open, con
     with console.tutorial.node.client() as client:
         domain = client.get("access_domain", "new.example.com/A").body
         assert domain["enabled"]
-        assert [(one["pool"], one["lines"]) for one in domain["pools"]] == [("Berlin", ["default"])]
+        assert [(pool["pool"], pool["lines"]) for pool in domain["pools"]] == [("Berlin", ["default"])]

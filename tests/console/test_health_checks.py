@@ -26,7 +26,8 @@ def report(location: str, state: str, since: float | None = 1.0) -> LocationRepo
 
 def row(name: str, *reports: LocationReport) -> AddressStatus:
     tasks = tuple(
-        TaskStatus("web", None, one.state, "", text(""), one.since, stale=False, places=(one,)) for one in reports
+        TaskStatus("web", None, report.state, "", text(""), report.since, stale=False, places=(report,))
+        for report in reports
     )
     return AddressStatus(name, "192.0.2.1", True, "ok", True, "", text(""), tasks)
 
@@ -62,7 +63,9 @@ def test_locations_with_tasks_or_reports_are_shown() -> None:
 
 def test_the_latency_of_a_cell_is_that_of_its_slowest_answered_check() -> None:
     def task(address: str, *latencies: float | None) -> CheckedTask:
-        return CheckedTask(address, "web", None, "here", tuple(Check(0.0, one, TaskState.OK) for one in latencies))
+        return CheckedTask(
+            address, "web", None, "here", tuple(Check(0.0, latency, TaskState.OK) for latency in latencies)
+        )
 
     assert latencies([task("a", 0.1), task("a", 0.3), task("a"), task("b", None)]) == {("a", "here"): 0.3}
 
@@ -72,7 +75,7 @@ def test_each_status_lasts_until_the_next_one_and_the_latest_until_now() -> None
         LoggedStatus(1, at, "address", "a", health, available=True, enabled=True, because="", reason=text(""))
         for at, health in ((30.0, "ok"), (10.0, "exceptional"))
     ]
-    assert [(one.state.code, one.start, one.end) for one in periods(Translator(), log, 40.0)] == [
+    assert [(period.state.code, period.start, period.end) for period in periods(Translator(), log, 40.0)] == [
         ("ok", 30.0, 40.0),
         ("down", 10.0, 30.0),
     ]

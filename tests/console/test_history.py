@@ -71,7 +71,7 @@ def test_a_revision_is_restored_unless_someone_wrote_meanwhile(open_page: Open, 
         page.get_by_role("button", name="Apply").click()
         expect(page.get_by_role("listitem").filter(has_text=f"rollback to revision {wanted}")).to_be_visible()
         assert admin.get("place", "one").body["city"] == ""
-        assert [one["name"] for one in admin.list("place").body] == ["one"]
+        assert [document["name"] for document in admin.list("place").body] == ["one"]
         admin.delete("place", "one")
 
 

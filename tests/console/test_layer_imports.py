@@ -34,9 +34,9 @@ def test_a_file_gives_its_layer_a_name(file: str, name: str) -> None:
 def test_counts_progress_and_author_of_a_table_are_readable() -> None:
     assert (counts_text(1024, 256), counts_text(0, 3), counts_text(0, 0)) == ("+1,024 −256", "−3", "–")
     assert (step_text(Translator("zh"), "reading"), step_text(Translator(), "new")) == ("正在读取文件…", "new")
-    made = TableInfo("import", "root", "newer", 0.0, "1", "2", ())
-    assert created_text(Translator(), made).endswith("by root: newer")
-    assert created_text(Translator(), replace(made, why="")).endswith("by root")
+    info = TableInfo("import", "root", "newer", 0.0, "1", "2", ())
+    assert created_text(Translator(), info).endswith("by root: newer")
+    assert created_text(Translator(), replace(info, why="")).endswith("by root")
 
 
 def _choose(page: Page, file: Path) -> None:

@@ -32,8 +32,8 @@ ANSWERING = Reason("answering", revision=7)
 def notices_for(language: str = "en", *reasons: Reason, **status: Any) -> tuple[Notice, ...]:
     """`reasons` is the state of the node."""
     reason = several(reasons or [ANSWERING])
-    found = NodeStatus(True, str(reason), reason, False, 7, "", {}, ())
-    return notices(Translator(language, zone_of("UTC")), ConsoleState(replace(found, **status)))
+    node_status = NodeStatus(True, str(reason), reason, False, 7, "", {}, ())
+    return notices(Translator(language, zone_of("UTC")), ConsoleState(replace(node_status, **status)))
 
 
 def test_a_healthy_node_causes_no_notice() -> None:
@@ -50,12 +50,12 @@ def test_a_healthy_node_causes_no_notice() -> None:
 def test_a_problem_of_the_node_is_shown_once_with_what_still_works(language: str, sentences: list[str]) -> None:
     (notice,) = notices_for(language, ANSWERING, FAILURE, problems=(STORE,), stale=True)
     assert notice.since == 12.0
-    assert [one for one in sentences if one not in notice.text] == []
+    assert [sentence for sentence in sentences if sentence not in notice.text] == []
 
 
 def test_other_reasons_for_old_answers_are_shown_separately() -> None:
-    found = notices_for("en", Reason("answering_snapshot", at=0), FAILURE, problems=(STORE,), stale=True)
-    assert found[1:] == (Notice("Answering from the snapshot of 1970-01-01 00:00:00"),)
+    notices = notices_for("en", Reason("answering_snapshot", at=0), FAILURE, problems=(STORE,), stale=True)
+    assert notices[1:] == (Notice("Answering from the snapshot of 1970-01-01 00:00:00"),)
 
 
 def test_ages_are_updated_without_new_data(open_page: Open) -> None:

@@ -77,7 +77,7 @@ def test_the_browser_stores_no_token_and_sends_its_cookie_to_no_other_site(
     open_page: Open, console: TutorialConsole
 ) -> None:
     page = open_page("/")
-    (cookie,) = [one for one in page.context.cookies() if one["name"] == "trunkline"]
+    (cookie,) = [cookie for cookie in page.context.cookies() if cookie["name"] == "trunkline"]
     assert cookie["httpOnly"]
     assert cookie["sameSite"] == "Strict"
     assert console.token not in cookie["value"]
@@ -158,9 +158,9 @@ def test_times_use_the_time_zone_of_the_browser(open_page: Open) -> None:
 
 def test_an_unknown_path_shows_a_message_and_a_link_to_the_home_page(open_page: Open, console: TutorialConsole) -> None:
     page = open_page("/", locale="zh-CN")
-    found = page.goto(f"{console.url}/nowhere/at-all")
-    assert found is not None
-    assert found.status == 404
+    response = page.goto(f"{console.url}/nowhere/at-all")
+    assert response is not None
+    assert response.status == 404
     expect(page.get_by_role("heading", name="页面不存在")).to_be_visible()
     page.get_by_role("link", name="首页").click()
     expect(page.get_by_role("heading", name="首页")).to_be_visible()

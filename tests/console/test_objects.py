@@ -125,7 +125,7 @@ def test_the_main_settings_and_changed_ones_are_shown_in_words(
 )
 def test_the_best_of_pages_documents_and_lines_is_first(typed: str, first: str) -> None:
     t = Translator(lines={"unicom": CatalogueLine("unicom", "China Unicom", "中国联通", "default", "isp")})
-    documents = [one for one in DOCUMENTS if typed.lower() in one[1].name.lower()]
+    documents = [document for document in DOCUMENTS if typed.lower() in document[1].name.lower()]
     assert find(t, ConsoleState(), all_pages(), typed, documents)[0].path == first
 
 

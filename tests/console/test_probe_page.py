@@ -52,7 +52,7 @@ def test_a_line_is_found_by_its_name_and_a_grid_shows_the_provinces(open_page: O
 
 def test_the_map_has_every_province_once() -> None:
     provinces = {code.removeprefix(MAINLAND) for code in catalogue() if code.startswith(MAINLAND)}
-    areas = {one.code.removeprefix(MAINLAND) for one in catalogue().values() if one.parent == "internal"}
+    areas = {line.code.removeprefix(MAINLAND) for line in catalogue().values() if line.parent == "internal"}
     assert sorted(PROVINCES.values()) == sorted(provinces - areas)
     assert sorted(" ".join(MAP_ROWS).replace("--", "").split()) == sorted(PROVINCES)
 
@@ -113,7 +113,7 @@ def test_the_grid_has_only_carriers_and_provinces_with_clients() -> None:
         line("aws", "default", "cloud"),
     ]
     known = {"cn_telecom_guangdong", "cstnet", "aws"}
-    layout = region_layout(Translator(lines={one.code: one for one in lines}), known)
+    layout = region_layout(Translator(lines={line.code: line for line in lines}), known)
     assert layout.carriers == ("telecom",)
     assert layout.areas == {"Cn_Region_South": {"Cn_Region_Guangdong": ("cn_telecom_guangdong",)}}
     assert layout.groups == {"Other carriers": ("cstnet",), "Clouds": ("aws",)}

@@ -65,5 +65,5 @@ def test_recent_changes_are_read_after_the_node_has_logged_them(monkeypatch: pyt
         assert _rows(newest.read(seen, 7))[0] == switches
 
 
-def _rows(found: RecentActivity) -> tuple[Any, Any]:
-    return [one.number for one in found.switches], [write.revision for write in found.writes]
+def _rows(activity: RecentActivity) -> tuple[Any, Any]:
+    return [switch.number for switch in activity.switches], [write.revision for write in activity.writes]

@@ -89,5 +89,5 @@ SERVED = {**address("192.0.2.1"), "pools": [POOL], "zones": [{"name": "example.c
 def test_every_refusal_is_translated(data: dict[str, Any]) -> None:
     problems = refused(data)
     assert problems
-    messages = [Translator("zh").problem(one) for one in problems]
+    messages = [Translator("zh").problem(problem) for problem in problems]
     assert [text for text in messages if ENGLISH.search(COMMAND.sub("", text))] == []

@@ -38,7 +38,7 @@ def test_a_saved_zone_draft_keeps_writes_of_others_to_other_records() -> None:
 
 def test_changes_of_others_to_drafted_records_are_conflicts() -> None:
     now = body({**OTHER, "data": ["192.0.2.5"]}, {"name": "new", "type": "A", "data": ["192.0.2.4"]})
-    now["records"] = [one for one in now["records"] if one["name"] != WWW["name"]]
+    now["records"] = [record for record in now["records"] if record["name"] != WWW["name"]]
     again, clashes = ZoneDraft.of(Zone.model_validate(now), 9).with_saved_changes(drafted())
     assert sorted(clashes) == ["new A", "other A", "www A"]
     assert marks(again) == {"new A": "changed", "www A": "new", "other A": "deleted"}

@@ -100,7 +100,7 @@ def test_every_text_gets_the_values_that_it_contains() -> None:
     for source in SOURCES:
         for node in ast.walk(ast.parse(source.read_text())):
             if isinstance(node, ast.Call) and _text_argument(node) == 0 and node.args:
-                given = {one.arg for one in node.keywords}
+                given = {keyword.arg for keyword in node.keywords}
                 shown = [set(re.findall(r"\{(\w+)\}", text)) for text in _literals(node.args[0])]
                 wrong += [f"{source.name}:{node.lineno}"] if any(one != given for one in shown) else []
     assert wrong == []

@@ -20,5 +20,5 @@ def draft(*records: Any) -> ZoneDraft:
     return ZoneDraft.of(Zone(**body(*records)), 7)
 
 
-def marks(found: ZoneDraft) -> dict[str, str]:
-    return {f"{row.shown.name} {row.shown.type}": row.mark for row in found.rows if row.mark}
+def marks(draft: ZoneDraft) -> dict[str, str]:
+    return {f"{row.shown.name} {row.shown.type}": row.mark for row in draft.rows if row.mark}

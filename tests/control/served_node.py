@@ -62,9 +62,9 @@ async def served(folder: Path, *documents: Document, host: str = "127.0.0.1") ->
     async with harness.running():
         await harness.first_checks()
         await harness.put(*documents)
-        found = Served(harness, port)
-        running = asyncio.create_task(found.requests.run())
-        yield found
+        server = Served(harness, port)
+        running = asyncio.create_task(server.requests.run())
+        yield server
         running.cancel()
         with suppress(asyncio.CancelledError):
             await running

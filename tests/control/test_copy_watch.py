@@ -77,7 +77,7 @@ class Watched:
         await self._watch.compare()
         self._now += after
         await self._watch.compare()
-        found = [one.message for one in self._harness.node.problems.present if one.code == PROBLEM]
+        found = [problem.message for problem in self._harness.node.problems.present if problem.code == PROBLEM]
         return found[0] if found else ""
 
 
@@ -102,37 +102,37 @@ async def watched(folder: Path) -> AsyncIterator[Watched]:
     ],
 )
 async def test_another_serial_is_reported(tmp_path: Path, serial: Callable[[int], int | None], expected: str) -> None:
-    async with watched(tmp_path) as found:
-        await found.write(1)
-        present = await found.write(2)
-        found.secondary.serial = serial(present)
-        assert await found.problem(after=LATE_AFTER - 1) == ""
-        problem = await found.problem()
+    async with watched(tmp_path) as watch:
+        await watch.write(1)
+        present = await watch.write(2)
+        watch.secondary.serial = serial(present)
+        assert await watch.problem(after=LATE_AFTER - 1) == ""
+        problem = await watch.problem()
         assert expected in problem
         assert bool(problem) == bool(expected)
-        found.secondary.serial = present
-        assert await found.problem() == ""
+        watch.secondary.serial = present
+        assert await watch.problem() == ""
 
 
 async def test_the_zone_gets_a_higher_serial_than_a_server_that_is_ahead(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """As after an export was applied to an empty store."""
-    async with watched(tmp_path) as found:
-        await found.write(1)
-        found.secondary.serial = 2026122201
+    async with watched(tmp_path) as watch:
+        await watch.write(1)
+        watch.secondary.serial = 2026122201
 
         async def serial_at(*_: object) -> int | None:
-            return found.secondary.serial
+            return watch.secondary.serial
 
         monkeypatch.setattr(copy_watch, "serial_at", serial_at)
-        assert "has serial 2026122201, and the nodes have 2026122202" in await found.problem()
-        found.secondary.serial = found.serial
-        assert found.serial == 2026122202
-        assert await found.problem(after=0) == ""
-        found.secondary.serial = 2026122299
-        await found.write(2)
-        assert "ignores the lower" in await found.problem()
+        assert "has serial 2026122201, and the nodes have 2026122202" in await watch.problem()
+        watch.secondary.serial = watch.serial
+        assert watch.serial == 2026122202
+        assert await watch.problem(after=0) == ""
+        watch.secondary.serial = 2026122299
+        await watch.write(2)
+        assert "ignores the lower" in await watch.problem()
 
 
 async def test_an_internal_error_with_one_server_does_not_stop_the_others(
@@ -146,33 +146,33 @@ async def test_an_internal_error_with_one_server_does_not_stop_the_others(
         return await exchange(payload, target, seconds)
 
     monkeypatch.setattr(copy_watch, "exchange", failing)
-    async with watched(tmp_path) as found:
-        found.others = ("127.0.0.9",)
-        await found.write(1)
-        assert "still has serial 0" in await found.problem()
+    async with watched(tmp_path) as watch:
+        watch.others = ("127.0.0.9",)
+        await watch.write(1)
+        assert "still has serial 0" in await watch.problem()
 
 
 async def test_a_server_is_queried_once_after_a_change(tmp_path: Path) -> None:
-    async with watched(tmp_path) as found:
-        found.secondary.serial = await found.write(1)
+    async with watched(tmp_path) as watch:
+        watch.secondary.serial = await watch.write(1)
         for _ in range(3):
-            assert await found.problem() == ""
-        assert found.secondary.queries == 1
+            assert await watch.problem() == ""
+        assert watch.secondary.queries == 1
 
 
 async def test_a_server_may_be_behind_a_zone_that_changes_all_the_time(tmp_path: Path) -> None:
-    async with watched(tmp_path) as found:
+    async with watched(tmp_path) as watch:
         for ttl in range(1, 4):
-            found.secondary.serial = await found.write(ttl)
-            await found.problem(after=0)
-            await found.write(ttl + 10)
-            assert await found.problem() == ""
-        await found.write(1)
-        assert "still has serial" in await found.problem()
+            watch.secondary.serial = await watch.write(ttl)
+            await watch.problem(after=0)
+            await watch.write(ttl + 10)
+            assert await watch.problem() == ""
+        await watch.write(1)
+        assert "still has serial" in await watch.problem()
 
 
 async def test_a_server_that_signs_its_copy_has_its_own_serials(tmp_path: Path) -> None:
-    async with watched(tmp_path) as found:
-        found.secondary.serial = await found.write(1) + 500
-        found.secondary.is_signed = True
-        assert await found.problem() == ""
+    async with watched(tmp_path) as watch:
+        watch.secondary.serial = await watch.write(1) + 500
+        watch.secondary.is_signed = True
+        assert await watch.problem() == ""

@@ -29,6 +29,6 @@ async def checked(answers: dict[str, str]) -> Delegation:
     [({}, "delegation_complete", "delegates to ns1"), (DS, "parent_with_ds", "has a DS record")],
 )
 def test_a_ds_record_in_the_parent_zone_is_reported(more: dict[str, str], code: str, text: str) -> None:
-    found = asyncio.run(checked(ANSWERS | more))
-    assert (found.in_order, text in found.because) == (not more, True), found
-    assert (found.reason.code, str(found.reason)) == (code, found.because)
+    result = asyncio.run(checked(ANSWERS | more))
+    assert (result.in_order, text in result.because) == (not more, True), result
+    assert (result.reason.code, str(result.reason)) == (code, result.because)

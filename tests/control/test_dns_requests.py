@@ -38,7 +38,7 @@ def message(name: str, opcode: Opcode = Opcode.NOTIFY, type_: str = "SOA") -> dn
 
 @pytest.mark.parametrize("transport", ["udp", "tcp"])
 async def test_notify_is_accepted_from_primary_servers_only(tmp_path: Path, transport: str) -> None:
-    async with served(tmp_path, SECONDARY, OTHERS, PRIMARY) as found:
+    async with served(tmp_path, SECONDARY, OTHERS, PRIMARY) as server:
         for name, rcode in (
             ("Secondary.Example", Rcode.NOERROR),
             ("others.example", Rcode.REFUSED),
@@ -46,40 +46,40 @@ async def test_notify_is_accepted_from_primary_servers_only(tmp_path: Path, tran
             ("www.secondary.example", Rcode.NOTAUTH),
             ("unknown.example", Rcode.NOTAUTH),
         ):
-            assert await found.ask(message(name), transport) == rcode, name
-        assert found.notified == ["secondary.example"]
-        assert (found.counted(transport, "NOTAUTH"), found.counted(transport, "NOERROR")) == (3, 1)
+            assert await server.ask(message(name), transport) == rcode, name
+        assert server.notified == ["secondary.example"]
+        assert (server.counted(transport, "NOTAUTH"), server.counted(transport, "NOERROR")) == (3, 1)
 
 
 async def test_notify_is_accepted_from_anywhere_with_the_key_of_the_zone(tmp_path: Path) -> None:
     signed = given.zone("others.example", primaries=("192.0.2.1",), tsig=KEY)
-    async with served(tmp_path, signed) as found:
-        assert await found.ask(message("others.example"), "udp") == Rcode.REFUSED
+    async with served(tmp_path, signed) as server:
+        assert await server.ask(message("others.example"), "udp") == Rcode.REFUSED
         query = message("others.example")
         query.use_tsig(dns.tsigkeyring.from_text({KEY["name"]: KEY["secret"]}))
-        assert await found.ask(query, "udp") == Rcode.NOERROR  # dnspython verifies the signature of the response
+        assert await server.ask(query, "udp") == Rcode.NOERROR  # dnspython verifies the signature of the response
         unknown = message("others.example")
         unknown.use_tsig(dns.tsigkeyring.from_text({"unknown": KEY["secret"]}))
         with pytest.raises(dns.tsig.PeerBadKey):
-            await found.ask(unknown, "udp")
-        assert found.notified == ["others.example"]
+            await server.ask(unknown, "udp")
+        assert server.notified == ["others.example"]
 
 
 async def test_without_zones_that_use_it_notify_is_not_implemented(tmp_path: Path) -> None:
-    async with served(tmp_path, PRIMARY) as found:
+    async with served(tmp_path, PRIMARY) as server:
         for transport in ("udp", "tcp"):
-            assert await found.ask(message("primary.example"), transport) == Rcode.NOTIMP
+            assert await server.ask(message("primary.example"), transport) == Rcode.NOTIMP
 
 
 async def test_response_comes_from_the_address_that_was_asked(tmp_path: Path) -> None:
-    async with served(tmp_path, SECONDARY, host="0.0.0.0") as found:
+    async with served(tmp_path, SECONDARY, host="0.0.0.0") as server:
         for address in ("127.0.0.1", "127.0.0.7"):  # the client accepts no response from another one
-            assert await found.ask(message("secondary.example"), "udp", to=address) == Rcode.NOERROR
+            assert await server.ask(message("secondary.example"), "udp", to=address) == Rcode.NOERROR
 
 
 async def test_connection_answers_queries_before_and_after_a_notify(tmp_path: Path) -> None:
-    async with served(tmp_path, SECONDARY) as found:
-        reader, writer = await asyncio.open_connection("127.0.0.1", found.port)
+    async with served(tmp_path, SECONDARY) as server:
+        reader, writer = await asyncio.open_connection("127.0.0.1", server.port)
         query = message("secondary.example", Opcode.QUERY)
         notify = message("secondary.example")
         sent = [query, query, notify, query, notify]
@@ -96,12 +96,12 @@ async def test_connection_answers_queries_before_and_after_a_notify(tmp_path: Pa
 
 
 async def test_idle_connections_make_room_for_new_ones(tmp_path: Path) -> None:
-    async with served(tmp_path, SECONDARY) as found:
+    async with served(tmp_path, SECONDARY) as server:
         notify = message("secondary.example")
         opened = []
         async with asyncio.timeout(TIMEOUT):
             for _ in range(connections.MAX_PER_CLIENT + 2):
-                reader, writer = await asyncio.open_connection("127.0.0.1", found.port)
+                reader, writer = await asyncio.open_connection("127.0.0.1", server.port)
                 writer.write(notify.to_wire(prepend_length=True))
                 assert await reader.readexactly(2)
                 opened.append((reader, writer))
@@ -112,14 +112,14 @@ async def test_idle_connections_make_room_for_new_ones(tmp_path: Path) -> None:
 
 
 async def test_too_long_and_invalid_messages_harm_nobody(tmp_path: Path) -> None:
-    async with served(tmp_path, SECONDARY) as found:
+    async with served(tmp_path, SECONDARY) as server:
         good = message("secondary.example")
         wire = good.to_wire()
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sender:
             for end in range(len(wire)):
-                sender.sendto(wire[:end], ("127.0.0.1", found.port))
-            sender.sendto(wire + bytes(2000), ("127.0.0.1", found.port))
-        assert await found.ask(good, "udp") == Rcode.NOERROR
+                sender.sendto(wire[:end], ("127.0.0.1", server.port))
+            sender.sendto(wire + bytes(2000), ("127.0.0.1", server.port))
+        assert await server.ask(good, "udp") == Rcode.NOERROR
 
 
 def test_only_other_messages_than_queries_are_requests() -> None:

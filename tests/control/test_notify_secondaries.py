@@ -62,17 +62,20 @@ async def announcing(folder: Path, **options: object) -> AsyncIterator[tuple[Nod
     )
     async with NodeHarness(folder).running() as harness:
         await harness.first_checks()
-        found = Announcements(harness.node, delays=lambda: iter([0.01] * 1000), **options)  # type: ignore[arg-type]
-        running = asyncio.create_task(found.run())
+        announcements = Announcements(harness.node, delays=lambda: iter([0.01] * 1000), **options)  # type: ignore[arg-type]
+        running = asyncio.create_task(announcements.run())
         try:
-            yield harness, secondary, found
+            yield harness, secondary, announcements
         finally:
             running.cancel()
             transport.close()
 
 
-def failures(harness: NodeHarness, found: Announcements) -> dict[str, str]:
-    return {server: str(reason) for server, reason in found.failures(harness.node.config.zones["example.com"]).items()}
+def failures(harness: NodeHarness, announcements: Announcements) -> dict[str, str]:
+    return {
+        server: str(reason)
+        for server, reason in announcements.failures(harness.node.config.zones["example.com"]).items()
+    }
 
 
 async def write(harness: NodeHarness, *documents: Document) -> int:

@@ -56,9 +56,9 @@ async def checked(
 def test_resolvers_accept_a_zone_if_a_ds_record_fits_its_keys(
     ds: str | None, signed: bool, accepted: bool, code: str
 ) -> None:
-    found = asyncio.run(checked(ds, signed=signed))
-    assert (found.in_order, found.reason.code, found.ttl) == (accepted, code, 60 if ds else None)
-    assert [one.upper() for one in found.ds] == ([ds] if ds else [])
+    result = asyncio.run(checked(ds, signed=signed))
+    assert (result.in_order, result.reason.code, result.ttl) == (accepted, code, 60 if ds else None)
+    assert [one.upper() for one in result.ds] == ([ds] if ds else [])
 
 
 @pytest.mark.parametrize(
@@ -84,8 +84,8 @@ def test_the_next_step_is_what_the_parent_has_not_done(
 
 def test_a_silent_parent_is_reported() -> None:
     node: Any = SimpleNamespace(config=config(zone("example.com")))
-    found = asyncio.run(check_parent_ds(node, "example.com", Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=1)))
-    assert (found.in_order, found.reason.code, found.next) == (False, "parent_silent", None)
+    result = asyncio.run(check_parent_ds(node, "example.com", Lookup(resolver="127.0.0.1", parent="127.0.0.1", port=1)))
+    assert (result.in_order, result.reason.code, result.next) == (False, "parent_silent", None)
 
 
 def test_a_resolver_that_does_not_know_the_root_zone_is_reported() -> None:

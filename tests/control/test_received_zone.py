@@ -49,10 +49,10 @@ def test_changes_give_the_same_records_as_a_whole_transfer(before: set[Record], 
             name, _, rdata = parsed(record)
             transaction.delete_exact(name, rdata)
         add(transaction, after - before)
-    found = received.record_sets()
-    assert found == transferred(after).records
+    sets = received.record_sets()
+    assert sets == transferred(after).records
     touched = {(f"{name}.example.com.".removeprefix("@."), type_) for name, type_, _ in before ^ after}
-    same = [one for one in found if (one.name, one.type) not in touched]
+    same = [one for one in sets if (one.name, one.type) not in touched]
     assert all(any(one is known for known in zone.records) for one in same)
 
 

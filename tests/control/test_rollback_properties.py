@@ -46,7 +46,7 @@ class Follower:
         self.table = given.carriers()
 
     async def _write(self, edits: list[Edit], candidate: Config, **account: Any) -> int:
-        self.written = {(one.kind, one.key): (one.body, one) for one in edits}, candidate
+        self.written = {(edit.kind, edit.key): (edit.body, edit) for edit in edits}, candidate
         return await self.store.write(edits, at=time.time(), expected=candidate.revision, **account)
 
     async def wait_for_revision(self, revision: int, **_: object) -> bool:
@@ -66,7 +66,7 @@ documents: st.SearchStrategy[Document] = st.one_of(
     st.builds(lambda name, state: given.override(name, state), names, st.sampled_from(["up", "down"])),
     st.builds(lambda name, number: given.zone(f"{name}.example", ttl=60 + number), names, st.integers(0, 1)),
 )
-sets = st.lists(documents, max_size=5, unique_by=lambda one: (one.kind, one.key))
+sets = st.lists(documents, max_size=5, unique_by=lambda document: (document.kind, document.key))
 steps: st.SearchStrategy[Step] = st.one_of(
     st.tuples(st.just("apply"), sets),
     st.tuples(st.just("prune"), sets),
@@ -112,8 +112,8 @@ async def some_past(story: list[Step]) -> tuple[Node, dict[int, Config]]:
 
 def split(config: Config) -> tuple[dict[Key, Document], dict[Key, Document]]:
     """What is declared, and what is not."""
-    declared = {key: one for key, one in config.documents.items() if belongs_in_file(key)}
-    return declared, {key: one for key, one in config.documents.items() if key not in declared}
+    declared = {key: document for key, document in config.documents.items() if belongs_in_file(key)}
+    return declared, {key: document for key, document in config.documents.items() if key not in declared}
 
 
 @settings(max_examples=60)

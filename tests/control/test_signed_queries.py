@@ -71,9 +71,9 @@ QUERIES: Sequence[tuple[str, str, dict[str, Any]]] = [
 ]
 
 
-async def ask(found: Served, transport: str, query: dns.message.Message) -> dns.message.Message:
+async def ask(server: Served, transport: str, query: dns.message.Message) -> dns.message.Message:
     send = dns.asyncquery.udp if transport == "udp" else dns.asyncquery.tcp
-    return await send(query, "127.0.0.1", TIMEOUT, found.port)
+    return await send(query, "127.0.0.1", TIMEOUT, server.port)
 
 
 def content(response: dns.message.Message) -> object:
@@ -88,13 +88,13 @@ def content(response: dns.message.Message) -> object:
 
 @pytest.mark.parametrize("transport", ["udp", "tcp"])
 async def test_a_signed_response_is_the_unsigned_one_with_a_signature(tmp_path: Path, transport: str) -> None:
-    async with served(tmp_path, *DOCUMENTS) as found:
+    async with served(tmp_path, *DOCUMENTS) as server:
         for name, type_, options in QUERIES:
-            plain = await ask(found, transport, dns.message.make_query(name, type_, **options))
+            plain = await ask(server, transport, dns.message.make_query(name, type_, **options))
             for one in (TRANSFER, UPDATES, PRIMARY, MD5):
                 query = dns.message.make_query(name, type_, **options)
                 query.use_tsig(key_of(one))
-                response = await ask(found, transport, query)  # dnspython verifies the signature
+                response = await ask(server, transport, query)  # dnspython verifies the signature
                 assert response.had_tsig
                 assert content(response) == content(plain), (name, type_, one.name)
 
@@ -102,12 +102,12 @@ async def test_a_signed_response_is_the_unsigned_one_with_a_signature(tmp_path: 
 async def test_the_signature_fits_into_the_response(tmp_path: Path) -> None:
     """A response that has no room for it is truncated, and the client comes over TCP."""
     sets = [given.records(f"n{count}", "TXT", *[f'"{"x" * 40}{one}"' for one in range(count)]) for count in range(1, 9)]
-    async with served(tmp_path, given.zone("example.com", *sets, updates=[{"key": UPDATES}])) as found:
+    async with served(tmp_path, given.zone("example.com", *sets, updates=[{"key": UPDATES}])) as server:
         truncated = list[bool]()
         for count in range(1, 9):
             query = dns.message.make_query(f"n{count}.example.com", "TXT")
             query.use_tsig(key_of(UPDATES))
-            response = await ask(found, "udp", query)
+            response = await ask(server, "udp", query)
             assert len(response.wire or b"") <= 512
             truncated.append(bool(response.flags & dns.flags.TC))
         assert truncated == sorted(truncated)
@@ -129,18 +129,18 @@ ERRORS = [
 async def test_an_invalid_signature_is_refused(
     tmp_path: Path, transport: str, other: TsigKey, error: Rcode, late: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async with served(tmp_path, *DOCUMENTS) as found:
+    async with served(tmp_path, *DOCUMENTS) as server:
         query = dns.message.make_query("gtm.example.com", "A", use_edns=0, payload=1232)
         query.use_tsig(key_of(other))
         then = time.time() - late
         with monkeypatch.context() as changed:
             changed.setattr(time, "time", lambda: then)
             wire = query.to_wire()
-        answer = await found.exchange(wire, transport)
+        answer = await server.exchange(wire, transport)
         response = dns.message.from_wire(answer, keyring=False)
         assert (response.rcode(), response.edns, response.answer) == (Rcode.NOTAUTH, 0, [])
         assert response.tsig
         assert response.tsig[0].error == error
         assert bool(response.tsig[0].mac) == (error == Rcode.BADTIME)
         assert len(answer) <= len(wire) + 6, "forged queries are not amplified"
-        assert (found.counted(transport, "NOTAUTH"), found.counted(transport, "NOERROR")) == (1, 0)
+        assert (server.counted(transport, "NOTAUTH"), server.counted(transport, "NOERROR")) == (1, 0)

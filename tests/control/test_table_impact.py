@@ -43,44 +43,44 @@ def moved(after: Mapping[str, Sequence[str]], *documents: Document) -> TableImpa
 
 
 def test_clients_with_another_answer_are_counted() -> None:
-    found = moved({"10.0.0.0/9": ["unicom"], "2600::/17": ["default"]}, WWW)
-    (domain,) = found.access_domains
+    impact = moved({"10.0.0.0/9": ["unicom"], "2600::/17": ["default"]}, WWW)
+    (domain,) = impact.access_domains
     assert (domain.v4, domain.v6, domain.v4_share, domain.v6_share) == (1 << 23, 1 << 31, 0.25, 0.5)
     assert domain.because == (
         "25.0 % of www.example.com/A's clients by IPv4 addresses, 50.0 % by IPv6 networks, get other answers, "
         "most of them 192.0.2.2 instead of 192.0.2.1"
     )
-    assert [(one.line, one.v4_gained, one.v4_lost, one.v6_lost) for one in found.lines] == [
+    assert [(line.line, line.v4_gained, line.v4_lost, line.v6_lost) for line in impact.lines] == [
         ("telecom", 0, 1 << 23, 1 << 31), ("unicom", 1 << 23, 0, 0),
     ]  # fmt: skip
 
 
 def test_clients_with_the_same_answer_on_another_line_are_not_counted() -> None:
     same = by_line("same", t="telecom", d="default")
-    found = moved({"11.0.0.0/8": ["mobile"]}, same, by_line("edu", t="wasu", d="edu"))
-    assert (found.v4_share, found.access_domains) == (0.5, ())
+    impact = moved({"11.0.0.0/8": ["mobile"]}, same, by_line("edu", t="wasu", d="edu"))
+    assert (impact.v4_share, impact.access_domains) == (0.5, ())
 
 
 def test_only_clients_served_on_a_narrower_line_are_affected() -> None:
     guangdong = by_line("gd", t="telecom", u="cn_telecom_guangdong")
-    found = moved({"10.0.0.0/9": ["cn_telecom_guangdong"]}, guangdong, WWW)
-    assert [(one.access_domain, one.v4) for one in found.access_domains] == [("gd.example.com/A", 1 << 23)]
+    impact = moved({"10.0.0.0/9": ["cn_telecom_guangdong"]}, guangdong, WWW)
+    assert [(domain.access_domain, domain.v4) for domain in impact.access_domains] == [("gd.example.com/A", 1 << 23)]
 
 
 def test_disabled_and_empty_access_domains_are_not_affected() -> None:
     disabled = given.domain("off.example.com", [{"pool": "t", "lines": ["telecom"]}], enabled=False)
-    found = moved({"10.0.0.0/8": ["unicom"]}, disabled, given.pool("nothing"), by_line("empty", nothing="telecom"))
-    assert found.access_domains == ()
+    impact = moved({"10.0.0.0/8": ["unicom"]}, disabled, given.pool("nothing"), by_line("empty", nothing="telecom"))
+    assert impact.access_domains == ()
 
 
 def test_domains_are_sorted_by_impact_and_name() -> None:
     mobile = by_line("a", t="mobile", d="default")
     alike = [by_line(name, t="telecom", d="unicom") for name in "zy"]
-    found = moved({"10.0.0.0/8": ["unicom"], "2600::/28": ["mobile"]}, mobile, *alike)
-    assert [one.access_domain for one in found.access_domains] == [
+    impact = moved({"10.0.0.0/8": ["unicom"], "2600::/28": ["mobile"]}, mobile, *alike)
+    assert [domain.access_domain for domain in impact.access_domains] == [
         "y.example.com/A", "z.example.com/A", "a.example.com/A",
     ]  # fmt: skip
-    assert found.access_domains[2].because == (
+    assert impact.access_domains[2].because == (
         "0 % of a.example.com/A's clients by IPv4 addresses, less than 0.1 % by IPv6 networks, get other answers, "
         "192.0.2.1 instead of 192.0.2.3"
     )

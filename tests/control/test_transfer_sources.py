@@ -147,7 +147,7 @@ async def test_every_message_comes_from_an_address_that_the_server_accepts(tmp_p
         await following.refresh()
         await wait_until(lambda: ("NOTIFY", accepted) in server.queries)
         announcing.cancel()
-        assert [one.message for one in now.present if one.code == PROBLEM] == []
+        assert [problem.message for problem in now.present if problem.code == PROBLEM] == []
         tried = [NODE, OTHER, SYSTEM]
         expected = tried[: tried.index(accepted) + 1]
         for kind in ("NOTIFY", "SOA"):
@@ -176,6 +176,6 @@ async def test_a_refusal_names_the_address(tmp_path: Path) -> None:
         await harness.first_checks()
         await apply(harness.node, [Zone(name="example.net", primaries=(address,))], by=given.ANN, why="")
         await SecondaryZones(harness.node).refresh()
-        (problem,) = (one.message for one in harness.node.problems.present if one.code == PROBLEM)
+        (problem,) = (problem.message for problem in harness.node.problems.present if problem.code == PROBLEM)
         assert f"{address}, queried from {NODE}: response code REFUSED" in problem
         assert problem.count(address) == 1

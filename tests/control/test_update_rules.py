@@ -61,8 +61,10 @@ def execute(present: Zone, message: bytes, *others: Document) -> tuple[Rcode, Zo
     return Rcode.NOERROR, after
 
 
-def dynamic_records(found: Zone) -> dict[str, tuple[str, ...]]:
-    return {f"{one.name.removesuffix('.example.com.')} {one.type}": one.data for one in found.dynamic_records}
+def dynamic_records(zone: Zone) -> dict[str, tuple[str, ...]]:
+    return {
+        f"{record.name.removesuffix('.example.com.')} {record.type}": record.data for record in zone.dynamic_records
+    }
 
 
 def message(edit: Edit) -> bytes:
@@ -80,32 +82,32 @@ STEERED = (given.domain("gtm.example.com"), given.domain("name.example.com", typ
     "edit",
     [
         # Beside records of the document
-        lambda one: one.add("web", 60, "CNAME", "x"),
-        lambda one: one.add("alias", 60, "TXT", "x"),
-        lambda one: one.add("alias", 60, "DNAME", "x"),
-        lambda one: one.add("@", 60, "CNAME", "x"),
+        lambda update: update.add("web", 60, "CNAME", "x"),
+        lambda update: update.add("alias", 60, "TXT", "x"),
+        lambda update: update.add("alias", 60, "DNAME", "x"),
+        lambda update: update.add("@", 60, "CNAME", "x"),
         # Beside dynamic records
-        lambda one: one.add("host", 60, "CNAME", "x"),
-        lambda one: one.add("pointer", 60, "TXT", "x"),
-        lambda one: one.add("sub", 60, "DNAME", "x"),
-        lambda one: one.add("tree", 60, "NS", "x"),
+        lambda update: update.add("host", 60, "CNAME", "x"),
+        lambda update: update.add("pointer", 60, "TXT", "x"),
+        lambda update: update.add("sub", 60, "DNAME", "x"),
+        lambda update: update.add("tree", 60, "NS", "x"),
         # Beside access domains
-        lambda one: one.add("gtm", 60, "CNAME", "x"),
-        lambda one: one.add("name", 60, "TXT", "x"),
+        lambda update: update.add("gtm", 60, "CNAME", "x"),
+        lambda update: update.add("name", 60, "TXT", "x"),
         # What a zone needs
-        lambda one: one.delete("@", "NS"),
-        lambda one: one.delete("@", "NS", "ns1"),
-        lambda one: one.delete("@", "SOA"),
-        lambda one: one.delete("@", "SOA", "ns1 admin 7 1 1 1 1"),
-        lambda one: one.delete("@"),
-        lambda one: one.add("@", 60, "SOA", "ns1 admin 7 1 1 1 1"),
-        lambda one: one.add("@", 60, "SOA", "ns1 admin 6 1 1 1 1"),
-        lambda one: one.add("web", 60, "SOA", "ns1 admin 9 1 1 1 1"),
+        lambda update: update.delete("@", "NS"),
+        lambda update: update.delete("@", "NS", "ns1"),
+        lambda update: update.delete("@", "SOA"),
+        lambda update: update.delete("@", "SOA", "ns1 admin 7 1 1 1 1"),
+        lambda update: update.delete("@"),
+        lambda update: update.add("@", 60, "SOA", "ns1 admin 7 1 1 1 1"),
+        lambda update: update.add("@", 60, "SOA", "ns1 admin 6 1 1 1 1"),
+        lambda update: update.add("web", 60, "SOA", "ns1 admin 9 1 1 1 1"),
         # What is so already
-        lambda one: one.add("web", 60, "A", "192.0.2.1"),
-        lambda one: one.delete("none"),
-        lambda one: one.delete("web", "TXT"),
-        lambda one: one.delete("web", "A", "192.0.2.9"),
+        lambda update: update.add("web", 60, "A", "192.0.2.1"),
+        lambda update: update.delete("none"),
+        lambda update: update.delete("web", "TXT"),
+        lambda update: update.delete("web", "A", "192.0.2.9"),
     ],
 )
 @pytest.mark.parametrize("is_first", [True, False])
@@ -148,24 +150,24 @@ def test_of_a_cname_and_another_record_at_once_the_first_is_written(order: tuple
 @pytest.mark.parametrize(
     ("edit", "rcode"),
     [
-        (lambda one: one.add("alias", 60, "CNAME", "other"), Rcode.REFUSED),
-        (lambda one: one.delete("web", "A", "192.0.2.1"), Rcode.REFUSED),
-        (lambda one: one.add("@", 60, "NS", "ns2"), Rcode.REFUSED),
-        (lambda one: one.add("@", 60, "SOA", "ns1 admin 8 1 1 1 1"), Rcode.REFUSED),
-        (lambda one: one.add("www.example.net.", 60, "TXT", "x"), Rcode.NOTZONE),
-        (lambda one: one.present("www.example.net."), Rcode.NOTZONE),
-        (lambda one: one.present("@", "SOA", "ns1 admin 6 1 1 1 1"), Rcode.NXRRSET),
-        (lambda one: one.present("gtm", "TXT"), Rcode.NXRRSET),
-        (lambda one: one.absent("gtm"), Rcode.YXDOMAIN),
+        (lambda update: update.add("alias", 60, "CNAME", "other"), Rcode.REFUSED),
+        (lambda update: update.delete("web", "A", "192.0.2.1"), Rcode.REFUSED),
+        (lambda update: update.add("@", 60, "NS", "ns2"), Rcode.REFUSED),
+        (lambda update: update.add("@", 60, "SOA", "ns1 admin 8 1 1 1 1"), Rcode.REFUSED),
+        (lambda update: update.add("www.example.net.", 60, "TXT", "x"), Rcode.NOTZONE),
+        (lambda update: update.present("www.example.net."), Rcode.NOTZONE),
+        (lambda update: update.present("@", "SOA", "ns1 admin 6 1 1 1 1"), Rcode.NXRRSET),
+        (lambda update: update.present("gtm", "TXT"), Rcode.NXRRSET),
+        (lambda update: update.absent("gtm"), Rcode.YXDOMAIN),
     ],
 )
 def test_a_refused_record_stops_the_whole_message(edit: Edit, rcode: Rcode) -> None:
     present = zone(ALIAS, WEB)
-    assert execute(present, message(lambda one: (_add_other(one), edit(one))), *STEERED) == (rcode, present)
+    assert execute(present, message(lambda update: (_add_other(update), edit(update))), *STEERED) == (rcode, present)
 
 
 def test_the_serial_can_be_a_condition() -> None:
-    condition = message(lambda one: (one.present("@", "SOA", "ns1 admin 7 1 1 1 1"), _add_other(one)))
+    condition = message(lambda update: (update.present("@", "SOA", "ns1 admin 7 1 1 1 1"), _add_other(update)))
     assert execute(zone(), condition)[0] == Rcode.NOERROR
 
 
@@ -201,7 +203,7 @@ A = bytes([192, 0, 2, 1])
     ],
 )
 def test_a_malformed_record_refuses_the_whole_message(section: str, record: bytes) -> None:
-    whole = bytearray(message(lambda one: None) + record)
+    whole = bytearray(message(lambda update: None) + record)
     whole[7 if section == "prerequisite" else 9] = 1
     try:
         rcode, _ = execute(zone(), bytes(whole))
@@ -278,11 +280,11 @@ def _random_update(rng: random.Random) -> dns.update.UpdateMessage:
     return update
 
 
-def _all_records(found: Zone) -> dict[tuple[str, str], tuple[int, frozenset[str]]]:
+def _all_records(zone: Zone) -> dict[tuple[str, str], tuple[int, frozenset[str]]]:
     return {
-        (name.to_text(), type_.name): (one.ttl, frozenset(rdata.to_text() for rdata in one.rdatas))
-        for name, types in found.contents.sets.items()
-        for type_, one in types.items()
+        (name.to_text(), type_.name): (record_set.ttl, frozenset(rdata.to_text() for rdata in record_set.rdatas))
+        for name, types in zone.contents.sets.items()
+        for type_, record_set in types.items()
     }
 
 
@@ -290,10 +292,10 @@ def _records_of_bind(port: int) -> dict[tuple[str, str], tuple[int, frozenset[st
     messages = dns.query.xfr("127.0.0.1", "example.com", port=port, relativize=False, lifetime=TIMEOUT)
     found = dns.zone.from_xfr(messages, relativize=False)
     return {
-        (name.to_text(), one.rdtype.name): (one.ttl, frozenset(rdata.to_text() for rdata in one))
+        (name.to_text(), rdataset.rdtype.name): (rdataset.ttl, frozenset(rdata.to_text() for rdata in rdataset))
         for name, node in found.nodes.items()
-        for one in node
-        if one.rdtype != RdataType.SOA
+        for rdataset in node
+        if rdataset.rdtype != RdataType.SOA
     }
 
 
@@ -311,4 +313,4 @@ def test_an_update_removes_records_that_were_parsed_for_an_equal_zone(data: tupl
 
     rcode, after = execute(present, message(edit))
     assert rcode == Rcode.NOERROR
-    assert [one.data for one in after.dynamic_records] == ([data] if data else [])
+    assert [record.data for record in after.dynamic_records] == ([data] if data else [])

@@ -60,9 +60,9 @@ class Secondary:
         count = 0
         self.messages = [one async for one in self.respond(wire)]
         with dns.xfr.Inbound(self.zone, type_, serial) as inbound:
-            for one in self.messages:
+            for message in self.messages:
                 response = dns.message.from_wire(
-                    one, keyring=query.keyring, request_mac=query.mac, xfr=True, tsig_ctx=context,  # type: ignore[arg-type]
+                    message, keyring=query.keyring, request_mac=query.mac, xfr=True, tsig_ctx=context,  # type: ignore[arg-type]
                     multi=True, one_rr_per_rrset=True,
                 )  # fmt: skip
                 assert not is_complete
@@ -89,19 +89,19 @@ class Secondary:
         assert len(wire) <= max(payload, 512)
         response = dns.message.from_wire(wire, keyring=query.keyring, request_mac=query.mac, one_rr_per_rrset=True)
         assert (response.rcode(), response.had_tsig) == (Rcode.NOERROR, bool(self._key))
-        return [one.rdtype.name for one in response.answer]
+        return [rrset.rdtype.name for rrset in response.answer]
 
     def records(self) -> set[str]:
         return {
-            f"{name.to_text()} {one.ttl} {dns.rdatatype.to_text(one.rdtype)} {rdata.to_text()}"
-            for name, one in self.zone.iterate_rdatasets()
-            for rdata in one
+            f"{name.to_text()} {rdataset.ttl} {dns.rdatatype.to_text(rdataset.rdtype)} {rdata.to_text()}"
+            for name, rdataset in self.zone.iterate_rdatasets()
+            for rdata in rdataset
         }
 
     def types(self) -> set[str]:
         """Names and types of all records."""
         sets = self.zone.iterate_rdatasets()
-        return {f"{name.relativize(ORIGIN)} {dns.rdatatype.to_text(one.rdtype)}" for name, one in sets}
+        return {f"{name.relativize(ORIGIN)} {dns.rdatatype.to_text(record_set.rdtype)}" for name, record_set in sets}
 
     @property
     def serial(self) -> int:
@@ -123,7 +123,7 @@ async def write(harness: NodeHarness, *documents: Document) -> None:
 
 
 def zone(*addresses: str, **fields: object) -> Zone:
-    sets = [given.records(f"host{number}", "A", one) for number, one in enumerate(addresses)]
+    sets = [given.records(f"host{number}", "A", address) for number, address in enumerate(addresses)]
     return given.zone("example.com", *sets, **{"secondaries": [SECONDARY], **fields})
 
 
@@ -220,7 +220,7 @@ async def test_a_large_zone_is_sent_in_signed_messages_without_delaying_others(t
     async with node_with(tmp_path, copied) as harness:
         secondary = Secondary(harness, key=KEY)
         assert await secondary.transfer() == 20_003
-        assert all(len(one) < 33_000 for one in secondary.messages)
+        assert all(len(message) < 33_000 for message in secondary.messages)
         assert len(secondary.messages) < 30
 
 
@@ -254,7 +254,7 @@ async def test_a_limited_key_gets_what_it_may_change(
     tmp_path: Path, permissions: list[dict[str, object]], expected: set[str]
 ) -> None:
     """And the SOA record, as the first and last one."""
-    updates = [{"key": CERTBOT, **one} for one in permissions]
+    updates = [{"key": CERTBOT, **permission} for permission in permissions]
     copied = given.zone("example.com", *RECORDS, tsig=KEY, secondaries=[SECONDARY], updates=updates)
     async with node_with(tmp_path, copied, *STEERED, given.domain("gtm.example.com", ["Servers"])) as harness:
         limited = Secondary(harness, STRANGER, CERTBOT)

@@ -32,8 +32,8 @@ HOME = zone("example.com")
 
 
 def test_the_tutorial_has_no_problems() -> None:
-    found = tutorial_config()
-    assert problems(found.documents.values()) == []
+    config = tutorial_config()
+    assert problems(config.documents.values()) == []
 
 
 CASES: list[tuple[list[Document], str]] = [
@@ -69,8 +69,8 @@ CASES: list[tuple[list[Document], str]] = [
 
 @pytest.mark.parametrize(("documents", "message"), CASES, ids=[case[1][:60] for case in CASES])
 def test_problems_between_documents(documents: list[Document], message: str) -> None:
-    (found,) = problems(documents)
-    assert message in found
+    (problem,) = problems(documents)
+    assert message in problem
 
 
 ALLOWED: list[list[Document]] = [
@@ -91,10 +91,10 @@ def test_valid_documents_have_no_problems(documents: list[Document]) -> None:
 
 
 def test_an_access_domain_belongs_to_the_closest_zone() -> None:
-    found = config(HOME, zone("sub.example.com"), zone("com"))
+    configuration = config(HOME, zone("sub.example.com"), zone("com"))
     expected = {"a.sub.example.com": "sub.example.com", "xsub.example.com": "example.com", "example.com": "example.com"}
-    assert {name: one.name for name in expected if (one := found.zone_of(name))} == expected
-    assert found.zone_of("example.org") is None
+    assert {name: one.name for name in expected if (one := configuration.zone_of(name))} == expected
+    assert configuration.zone_of("example.org") is None
 
 
 def test_ten_thousand_missing_names_are_reported_quickly() -> None:
@@ -108,12 +108,19 @@ def test_ten_thousand_missing_names_are_reported_quickly() -> None:
 
 def test_thousands_of_duplicates_are_all_reported() -> None:
     crowd = [address(f"a{number}", f"10.0.{number // 250}.{number % 250 + 1}") for number in range(5_000)]
-    assert len(problems(crowd, pool("P", [one.name for one in crowd] * 2), limits(addresses_per_pool=10_000))) == 5_000
+    assert (
+        len(problems(crowd, pool("P", [document.name for document in crowd] * 2), limits(addresses_per_pool=10_000)))
+        == 5_000
+    )
 
 
 def test_the_default_serial_is_the_position_in_the_list() -> None:
-    one = AccessDomain.model_validate({"name": "a.b", "pools": ["P", {"pool": "Q", "serial": 9}, "R"]})
-    assert [(ref.pool, ref.serial, ref.weight) for ref in one.pools] == [("P", 1, 1), ("Q", 9, 1), ("R", 3, 1)]
+    access_domain = AccessDomain.model_validate({"name": "a.b", "pools": ["P", {"pool": "Q", "serial": 9}, "R"]})
+    assert [(ref.pool, ref.serial, ref.weight) for ref in access_domain.pools] == [
+        ("P", 1, 1),
+        ("Q", 9, 1),
+        ("R", 3, 1),
+    ]
 
 
 def test_documents_survive_serialization() -> None:
@@ -124,5 +131,5 @@ def test_documents_survive_serialization() -> None:
 
 
 def test_check_uses_only_the_given_lines() -> None:
-    found = config(pool("P", [{"address": "a", "lines": ["moon"]}]), AB)
-    assert check(found, {"moon"}) == []
+    configuration = config(pool("P", [{"address": "a", "lines": ["moon"]}]), AB)
+    assert check(configuration, {"moon"}) == []

@@ -14,7 +14,7 @@ DOCUMENTS = [
 ]
 
 
-@pytest.mark.parametrize("document", DOCUMENTS, ids=lambda one: one.kind)
+@pytest.mark.parametrize("document", DOCUMENTS, ids=lambda document: document.kind)
 def test_compact_document_is_equal(document):
     plain = type(document).model_validate(document.model_dump(exclude_unset=True))
     small = plain.model_copy(deep=True).compact()
@@ -24,7 +24,7 @@ def test_compact_document_is_equal(document):
 
 
 def test_a_copy_has_fields_of_its_own():
-    first, second = (one.model_copy(update={"remark": ""}) for one in given.addresses("a", "b"))
+    first, second = (address.model_copy(update={"remark": ""}) for address in given.addresses("a", "b"))
     changed = first.model_copy(update={"enabled": False})
     assert "enabled" in changed.model_fields_set
     assert "enabled" not in first.model_fields_set | second.model_fields_set

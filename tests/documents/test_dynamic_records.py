@@ -97,7 +97,7 @@ def test_combinations_are_checked(fields: dict[str, Any], expected: str) -> None
 def test_both_kinds_of_records_are_answered() -> None:
     present = zone(given.records("_acme-challenge.www", "TXT", "static", ttl=300), dynamic_records=[TOKEN])
     found = present.contents.sets[dns.name.from_text("_acme-challenge.www.example.com")][RdataType.TXT]
-    assert (found.ttl, [one.to_text() for one in found.rdatas]) == (60, ['"static"', '"token"'])
+    assert (found.ttl, [rdata.to_text() for rdata in found.rdatas]) == (60, ['"static"', '"token"'])
     assert given.problems(present) == []
 
 
@@ -132,7 +132,7 @@ def test_secrets_are_hidden_and_restored_by_the_name_of_the_key() -> None:
     stored = given.zone("example.com", updates=[{"key": KEY}, other])
     hidden = without_secrets(stored)
     assert isinstance(hidden, Zone)
-    assert [one.key.secret for one in hidden.updates] == [HIDDEN, HIDDEN]
+    assert [update.key.secret for update in hidden.updates] == [HIDDEN, HIDDEN]
     assert body_without_secrets("zone", stored.model_dump()) == hidden.model_dump()
     reversed_keys = hidden.model_copy(update={"updates": hidden.updates[::-1]})
     (restored,) = with_stored_secrets([reversed_keys], given.config(stored))

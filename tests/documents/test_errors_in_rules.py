@@ -47,7 +47,7 @@ def test_other_documents_are_read(monkeypatch: pytest.MonkeyPatch) -> None:
     source = "addresses:\n- {name: broken}\n- {name: wrong}\n"
     with pytest.raises(DocumentError) as refused:
         read.read_texts([("a.yaml", source), ("b.yaml", "pools: 5")])
-    messages = [str(one) for one in refused.value.problems]
+    messages = [str(problem) for problem in refused.value.problems]
     assert len(messages) == 3
-    assert any(one.startswith(f"a.yaml:2: {ERROR}") for one in messages)
-    assert any(one.startswith("a.yaml:3: endpoint") for one in messages)
+    assert any(message.startswith(f"a.yaml:2: {ERROR}") for message in messages)
+    assert any(message.startswith("a.yaml:3: endpoint") for message in messages)

@@ -62,7 +62,7 @@ CASES: dict[str, tuple[Document, Document, list[str]]] = {
 
 @pytest.mark.parametrize(("before", "after", "lines"), CASES.values(), ids=CASES)
 def test_field_changes_with_old_and_new_values(before: Document, after: Document, lines: list[str]) -> None:
-    assert [change_text(one.field, one.before, one.after) for one in field_changes(before, after)] == lines
+    assert [change_text(change.field, change.before, change.after) for change in field_changes(before, after)] == lines
 
 
 @pytest.mark.parametrize(
@@ -75,7 +75,7 @@ def test_field_changes_with_old_and_new_values(before: Document, after: Document
     ],
 )
 def test_changes_between_bodies_of_the_history(kind: str, before: Any, after: Any, found: list[str]) -> None:
-    assert [one.field for one in body_changes(kind, before, after)] == found
+    assert [change.field for change in body_changes(kind, before, after)] == found
 
 
 def test_urls_of_new_channels_are_hidden() -> None:

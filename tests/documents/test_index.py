@@ -15,8 +15,8 @@ CHANGES = st.lists(st.tuples(changes, st.booleans()), max_size=5)
 """Documents with whether each is deleted."""
 
 
-def configs_of(changed: list[tuple[Document, bool]], found: Config) -> list[Config]:
-    configs = [found]
+def configs_of(changed: list[tuple[Document, bool]], config: Config) -> list[Config]:
+    configs = [config]
     for document, deleted in changed:
         put: list[Document] = [] if deleted else [document]
         gone: list[Key] = [(document.kind, document.key)] if deleted else []
@@ -29,7 +29,7 @@ def test_updated_indexes_equal_new_ones(situation: Situation, changed: list[tupl
     last = configs_of(changed, situation.config)[-1]
     anew = Index.of(last.documents)
     for target, referrers in anew.referrers.items():
-        for key in [*last.documents, *((target, one) for one in referrers)]:
+        for key in [*last.documents, *((target, referrer) for referrer in referrers)]:
             assert sorted(last.referrers(*key)) == sorted(Config(1, last.documents).referrers(*key))
     assert last.zones == anew.kinds.get("zone", {})
     assert last.addresses == anew.kinds.get("address", {})

@@ -53,14 +53,14 @@ WITH: dict[str, Document] = {
 
 
 def warnings_of(document: Document) -> list[str]:
-    found = warn(config(MEMBERS, document), [(document.kind, document.key)])
-    return [f"{one.field}: {one.reason}" for one in found if one.reason.code != "no_default"]
+    warnings = warn(config(MEMBERS, document), [(document.kind, document.key)])
+    return [f"{one.field}: {one.reason}" for one in warnings if one.reason.code != "no_default"]
 
 
 @pytest.mark.parametrize(("document", "message"), WITHOUT.values(), ids=WITHOUT)
 def test_fields_without_effect_cause_a_warning(document: Document, message: str) -> None:
-    (found,) = warnings_of(document)
-    assert found.startswith(message)
+    (warning,) = warnings_of(document)
+    assert warning.startswith(message)
 
 
 @pytest.mark.parametrize("document", WITH.values(), ids=WITH)

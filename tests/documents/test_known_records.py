@@ -53,4 +53,6 @@ def test_large_zone_keeps_the_parsed_data_of_unchanged_records() -> None:
 
 
 def _data_by_name(zone: Zone) -> dict[str, object]:
-    return {name.to_text(): found.rdatas for name, types in zone.contents.sets.items() for found in types.values()}
+    return {
+        name.to_text(): record_set.rdatas for name, types in zone.contents.sets.items() for record_set in types.values()
+    }

@@ -34,8 +34,8 @@ ids = [case[0] for case in CASES]
 
 @pytest.mark.parametrize(("limit", "documents", "message", "changed"), CASES, ids=ids)
 def test_one_more_than_the_limit_is_refused(limit: str, documents: list[Document], message: str, changed: Key) -> None:
-    (found,) = problems(documents, limits(**{limit: 2}))
-    assert found == f"{message}, and the limit is 2 (remove some, or raise limits.{limit} under settings)"
+    (problem,) = problems(documents, limits(**{limit: 2}))
+    assert problem == f"{message}, and the limit is 2 (remove some, or raise limits.{limit} under settings)"
     assert problems(documents, limits(**{limit: 3})) == []
 
 
@@ -43,9 +43,9 @@ def test_one_more_than_the_limit_is_refused(limit: str, documents: list[Document
 def test_each_document_above_a_limit_is_reported(
     limit: str, documents: list[Document], message: str, changed: Key
 ) -> None:
-    found = config(documents, limits(**{limit: 2}))
-    assert len(check(found, KNOWN_LINES, [changed])) == 1
-    assert len(check(found, KNOWN_LINES, [("settings", "global")])) == 1
+    configuration = config(documents, limits(**{limit: 2}))
+    assert len(check(configuration, KNOWN_LINES, [changed])) == 1
+    assert len(check(configuration, KNOWN_LINES, [("settings", "global")])) == 1
 
 
 @pytest.mark.parametrize(("limit", "documents", "message", "changed"), CASES[:2], ids=ids[:2])
@@ -53,8 +53,8 @@ def test_settings_cannot_exceed_the_limit_of_the_engine(
     limit: str, documents: list[Document], message: str, changed: Key, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("trunkline.documents.check.MAX_LIST_LENGTH", 2)
-    (found,) = problems(documents, limits(**{limit: 3}))
-    assert found == f"{message}, and a list has at most 2 (remove some)"
+    (problem,) = problems(documents, limits(**{limit: 3}))
+    assert problem == f"{message}, and a list has at most 2 (remove some)"
 
 
 def test_many_access_domains_share_a_pool_by_default() -> None:

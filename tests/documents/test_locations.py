@@ -19,5 +19,5 @@ def test_declared_locations_are_accepted() -> None:
 
 
 def test_a_monitor_refers_to_its_locations() -> None:
-    found = config(BEIJING, monitor("web", places=["beijing"]), monitor("mail"))
-    assert found.referrers("place", "beijing") == (("monitor", "web"),)
+    configuration = config(BEIJING, monitor("web", places=["beijing"]), monitor("mail"))
+    assert configuration.referrers("place", "beijing") == (("monitor", "web"),)

@@ -159,8 +159,8 @@ MISFITS = [
 @pytest.mark.parametrize(("endpoint", "how", "port", "message"), MISFITS)
 def test_a_monitor_must_fit_its_address(endpoint: str, how: Monitor, port: int | None, message: str) -> None:
     checked = address("a", endpoint, monitors=[{"monitor": "m", "port": port}])
-    found = problems(how.model_copy(update={"name": "m"}), checked)
-    assert [one.startswith(f"address a: {message}") for one in found] == ([True] if message else [])
+    messages = problems(how.model_copy(update={"name": "m"}), checked)
+    assert [one.startswith(f"address a: {message}") for one in messages] == ([True] if message else [])
 
 
 def test_the_request_has_the_fields_of_the_monitor() -> None:

@@ -41,6 +41,6 @@ ACCEPTED = [
 ]
 
 
-@pytest.mark.parametrize("document", ACCEPTED, ids=lambda one: one.key)
+@pytest.mark.parametrize("document", ACCEPTED, ids=lambda document: document.key)
 def test_common_names_are_accepted(document: Document) -> None:
     assert refused_names([document], {}) == []

@@ -110,8 +110,8 @@ def test_a_zone_that_is_created_again_continues_its_serial(first: Zone, second: 
 
 def test_a_serial_that_cannot_be_used_as_typed_causes_a_warning() -> None:
     before = Config.of([with_serial(DAY)], START)
-    assert "serial_not_higher" not in {one.reason.code for one in warn(changed(before, [with_serial(DAY + 1)]))}
-    found = {one.reason.code: one for one in warn(changed(before, [with_serial(7)]))}["serial_not_higher"]
+    assert "serial_not_higher" not in {problem.reason.code for problem in warn(changed(before, [with_serial(DAY + 1)]))}
+    found = {problem.reason.code: problem for problem in warn(changed(before, [with_serial(7)]))}["serial_not_higher"]
     assert (found.place, found.field) == (f"zone {NAME}", "records.1")
 
 
@@ -159,17 +159,17 @@ def test_serials_are_skipped_once_after_writes_may_have_been_lost(
     before: tuple[int, list[Document]], after: tuple[int, list[Document]], skipped: int
 ) -> None:
     def config(revision: int, documents: list[Document]) -> Config:
-        return Config.of([_in_steps(one) for one in documents], revision)
+        return Config.of([_in_steps(document) for document in documents], revision)
 
     known = config(*before)
     newest = config(*after)
     assert _corrected(known, newest).serial_skip.skipped == skipped * SerialSkip().raised().skipped
 
 
-def _in_steps(one: Document) -> Document:
-    if isinstance(one, SerialSkip):
-        return one.model_copy(update={"skipped": one.skipped * SerialSkip().raised().skipped})
-    return one
+def _in_steps(document: Document) -> Document:
+    if isinstance(document, SerialSkip):
+        return document.model_copy(update={"skipped": document.skipped * SerialSkip().raised().skipped})
+    return document
 
 
 # Any sequence of changes
@@ -229,16 +229,16 @@ def test_a_secondary_server_gets_every_change(changes: list[tuple[Document | Key
     secondary = Secondary()
     secondary.see(configs[-1])
     times = count(1.0)
-    for one in changes:
+    for change in changes:
         before = configs[-1]
-        if isinstance(one, int):
-            configs = configs[: max(len(configs) - one, 1)]
+        if isinstance(change, int):
+            configs = configs[: max(len(configs) - change, 1)]
             term = configs[-1].serial_skip.term + 1
             promotion = Promotion(node="ns2", term=term, at=next(times))
             promoted = changed(configs[-1], [promotion, configs[-1].serial_skip.raised(term)], is_old=True)
             configs.append(_corrected(before, promoted))
         else:
-            document, release = one
+            document, release = change
             put, deleted = ([], [document]) if isinstance(document, tuple) else ([document], [])
             if deleted and document not in before.documents:
                 continue

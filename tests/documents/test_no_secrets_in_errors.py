@@ -61,7 +61,7 @@ def errors_of(text: str) -> str:
     try:
         read_texts([("gtm.yaml", text)])
     except DocumentError as error:
-        return "\n".join([str(error), *(f"{one.field} {one.reason.as_json()}" for one in error.problems)])
+        return "\n".join([str(error), *(f"{problem.field} {problem.reason.as_json()}" for problem in error.problems)])
     return ""
 
 
@@ -69,9 +69,9 @@ def errors_of(text: str) -> str:
 @pytest.mark.parametrize("place", PLACES)
 @given(value=WRONG)
 def test_no_secret_in_errors_about_values(place: str, value: Any) -> None:
-    found = errors_of(json.dumps(PLACES[place](value), ensure_ascii=False))
-    assert MARK not in found
-    assert str(NUMBER) not in found
+    errors = errors_of(json.dumps(PLACES[place](value), ensure_ascii=False))
+    assert MARK not in errors
+    assert str(NUMBER) not in errors
 
 
 PARTS_OF_URLS = {
@@ -84,9 +84,9 @@ PARTS_OF_URLS = {
 
 @pytest.mark.parametrize("place", PARTS_OF_URLS)
 def test_no_secret_in_errors_about_parts_of_urls(place: str) -> None:
-    found = errors_of(json.dumps({"monitors": [{**MONITOR, **PARTS_OF_URLS[place]}]}, ensure_ascii=False))
-    assert "(hidden)" in found
-    assert MARK[-4:] not in found
+    errors = errors_of(json.dumps({"monitors": [{**MONITOR, **PARTS_OF_URLS[place]}]}, ensure_ascii=False))
+    assert "(hidden)" in errors
+    assert MARK[-4:] not in errors
 
 
 BROKEN = (
@@ -111,5 +111,5 @@ BROKEN = (
 @pytest.mark.parametrize("flow", [True, False])
 def test_no_secret_in_syntax_errors(place: str, broken: str, flow: bool) -> None:
     text = yaml.safe_dump(PLACES[place]("VALUE"), default_flow_style=flow, width=40)
-    found = errors_of(text.replace("VALUE", broken.format(MARK)))
-    assert MARK[1:] not in found
+    errors = errors_of(text.replace("VALUE", broken.format(MARK)))
+    assert MARK[1:] not in errors

@@ -60,7 +60,7 @@ def test_texts_in_other_languages_are_usual(text: str) -> None:
 
 def warnings(zone: Zone) -> list[str]:
     """Field and message of the warnings about characters."""
-    found = (one for one in warn(Config.of([zone])) if one.reason.code == "odd_character")
+    found = (problem for problem in warn(Config.of([zone])) if problem.reason.code == "odd_character")
     return [f"{one.field}: {one.message.partition(', which')[0]}" for one in found]
 
 
@@ -85,7 +85,9 @@ def test_records_from_documents_and_zone_files_cause_warnings() -> None:
 )
 def test_texts_of_other_encodings_and_types_are_examined(record: str, character: str | None) -> None:
     file = read_zone_file(f"@ 60 NS ns.example.net.\n@ 60 {record}\n", "example.com", "db").zone
-    assert [one.partition("is ")[2].partition(" ")[0] for one in warnings(file)] == ([character] if character else [])
+    assert [warning.partition("is ")[2].partition(" ")[0] for warning in warnings(file)] == (
+        [character] if character else []
+    )
 
 
 def test_names_cause_warnings_too() -> None:

@@ -20,9 +20,9 @@ EARLIER = (
 
 
 def settings(fields: str) -> Settings:
-    (found,) = read_texts([("gtm.yaml", f"settings:\n - {{{fields}}}\n")])
-    assert isinstance(found.document, Settings)
-    return found.document
+    (text,) = read_texts([("gtm.yaml", f"settings:\n - {{{fields}}}\n")])
+    assert isinstance(text.document, Settings)
+    return text.document
 
 
 def test_both_names_mean_the_same() -> None:

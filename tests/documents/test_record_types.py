@@ -70,7 +70,7 @@ def test_normalized_endpoints_stay_unchanged(text: str) -> None:
 def test_pool_types_for_each_record_type(type: str, allowed: list[str]) -> None:
     for name in ("P4", "P6", "PN"):
         messages = problems(ALL, domain(pools=[name], type=type))
-        assert [f"type {type} answers with" in one for one in messages] == ([] if name in allowed else [True])
+        assert [f"type {type} answers with" in message for message in messages] == ([] if name in allowed else [True])
 
 
 @pytest.mark.parametrize("policy", all_policies())
@@ -79,7 +79,8 @@ def test_only_policies_with_one_answer_allow_mixed_types(policy: str, type: str,
     messages = problems(ALL, domain(pools=pools, type=type, policy=policy))
     assert bool(messages) == all_policies()[policy].several
     assert all(
-        "pools.1.pool" in one and "and a CNAME of PN at once (attach pools of one type" in one for one in messages
+        "pools.1.pool" in message and "and a CNAME of PN at once (attach pools of one type" in message
+        for message in messages
     )
 
 
@@ -87,9 +88,9 @@ def test_only_policies_with_one_answer_allow_mixed_types(policy: str, type: str,
 def test_mixed_types_are_refused_whatever_document_changed(new: str) -> None:
     mixed = domain(pools=["P4", "PN"])
     key = (mixed.kind, mixed.key)
-    found = config(ALL, mixed)
+    configuration = config(ALL, mixed)
     changed = ("pool", "PN") if new == "type of a pool" else key
-    assert [one.field for one in check(found, {"default"}, [changed])] == ["pools.1.pool"]
+    assert [problem.field for problem in check(configuration, {"default"}, [changed])] == ["pools.1.pool"]
 
 
 TYPE_PAIRS: list[tuple[str, str, bool]] = [("A", "CNAME", True), ("AAAA", "CNAME", True), ("A", "AAAA", False)]
@@ -104,8 +105,8 @@ def test_a_cname_access_domain_allows_no_other_type(one: str, other: str, refuse
     expected = [f"{type_} too, and a CNAME allows no other records" for type_ in (other, one)] if refused else []
     assert len(messages) == len(expected)
     assert all(part in text for part, text in zip(expected, messages, strict=True))
-    found = config(HOME, pair)
-    assert len(check(found, set(), [(pair[1].kind, pair[1].key)])) == len(messages)
+    configuration = config(HOME, pair)
+    assert len(check(configuration, set(), [(pair[1].kind, pair[1].key)])) == len(messages)
 
 
 APEX: list[tuple[dict[str, Any], str]] = [
@@ -119,8 +120,8 @@ APEX: list[tuple[dict[str, Any], str]] = [
 
 @pytest.mark.parametrize(("fields", "message"), APEX, ids=str)
 def test_no_cname_at_the_apex(fields: dict[str, Any], message: str) -> None:
-    found = problems(ALL, domain("example.com", **fields))
-    assert [message in one for one in found] == ([True] if message else [])
+    messages = problems(ALL, domain("example.com", **fields))
+    assert [message in one for one in messages] == ([True] if message else [])
 
 
 @pytest.mark.parametrize("name", ["*.example.com", "a.b.example.com"])
@@ -137,7 +138,7 @@ def test_a_cname_access_domain_replaces_a_cname_record() -> None:
 def test_a_ttl_below_min_ttl_is_refused(ttl: int, refused: bool) -> None:
     """Q26."""
     messages = problems(zone("example.com", min_ttl=30), domain(ttl=ttl))
-    assert [f"ttl: a TTL of {ttl} s is below the 30 s that zone" in one for one in messages] == (
+    assert [f"ttl: a TTL of {ttl} s is below the 30 s that zone" in message for message in messages] == (
         [True] if refused else []
     )
 
@@ -159,9 +160,9 @@ CIRCLES: list[tuple[str, list[Document], list[str]]] = [
 @pytest.mark.parametrize(("documents", "messages"), [case[1:] for case in CIRCLES], ids=[case[0] for case in CIRCLES])
 def test_cname_loops_are_refused(documents: list[Document], messages: list[str]) -> None:
     pools = [pool(name.upper(), [name], type="domain") for name in TO]
-    found = problems(documents, TO.values(), pools)
-    assert len(found) == len(messages)
-    assert all(part in one for part, one in zip(messages, found, strict=True))
+    errors = problems(documents, TO.values(), pools)
+    assert len(errors) == len(messages)
+    assert all(part in one for part, one in zip(messages, errors, strict=True))
 
 
 def test_spellings_of_a_name_are_one_endpoint() -> None:

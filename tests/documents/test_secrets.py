@@ -22,7 +22,7 @@ def web(headers: Mapping[str, str], **fields: Any) -> Document:
 
 def group(*channels: str) -> ContactGroup:
     """Channels as "title=url" or "url"."""
-    parts = [one.rpartition("=") for one in channels]
+    parts = [channel.rpartition("=") for channel in channels]
     return ContactGroup.model_validate(
         {"name": "ops", "channels": [{"title": title, "url": url} for title, _, url in parts]}
     )

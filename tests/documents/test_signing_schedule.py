@@ -24,8 +24,8 @@ def key(number: int = 1, made: float = 0.0, **fields: object) -> SigningKey:
     return SigningKey.model_validate({"private": PRIVATE, "public": f"{number:0128x}", "made": made, **fields})
 
 
-def keys(*found: SigningKey, **fields: object) -> ZoneKeys:
-    return ZoneKeys.model_validate({"name": "example.com", "keys": found or (key(),), "since": 0.0, **fields})
+def keys(*signing_key: SigningKey, **fields: object) -> ZoneKeys:
+    return ZoneKeys.model_validate({"name": "example.com", "keys": signing_key or (key(),), "since": 0.0, **fields})
 
 
 def written(document: Document, present: ZoneKeys, now: float) -> ZoneKeys | None:
@@ -33,17 +33,17 @@ def written(document: Document, present: ZoneKeys, now: float) -> ZoneKeys | Non
     due = schedule(config(document, present), now)
     if due.deleted:
         return None
-    return next((one for one in due.put if isinstance(one, ZoneKeys)), present)
+    return next((document for document in due.put if isinstance(document, ZoneKeys)), present)
 
 
 @pytest.mark.parametrize(("digest_type", "name"), [(1, "SHA1"), (2, "SHA256"), (4, "SHA384")])
 def test_tag_and_ds_record_are_those_of_another_implementation(digest_type: int, name: str) -> None:
     origin = dns.name.from_text("example.com")
-    found = key(0xFFFF_1234_0001 << 400)
-    dnskey = dns.rdata.from_text("IN", "DNSKEY", found.dnskey_text)
-    assert (dnskey.to_wire(), dns.dnssec.key_id(dnskey)) == (found.dnskey, found.tag)
+    signing_key = key(0xFFFF_1234_0001 << 400)
+    dnskey = dns.rdata.from_text("IN", "DNSKEY", signing_key.dnskey_text)
+    assert (dnskey.to_wire(), dns.dnssec.key_id(dnskey)) == (signing_key.dnskey, signing_key.tag)
     ds = dns.dnssec.make_ds(origin, dnskey, name, validating=True)
-    assert ds_text(found.ds(origin.to_wire() or b"", digest_type) or b"") == ds.to_text().upper()
+    assert ds_text(signing_key.ds(origin.to_wire() or b"", digest_type) or b"") == ds.to_text().upper()
 
 
 def test_private_keys_are_not_in_texts_about_the_document() -> None:
@@ -82,7 +82,7 @@ def test_a_retired_key_is_deleted_when_its_time_has_come() -> None:
     assert schedule(config(SIGNED, both), 8999.0).next == 9000.0
     after = written(SIGNED, both, 9000.0)
     assert after
-    assert [one.tag for one in after.keys] == [key(2).tag]
+    assert [key.tag for key in after.keys] == [key(2).tag]
 
 
 def test_keys_stay_for_some_time_after_signing_ended_and_are_used_again() -> None:
@@ -97,10 +97,10 @@ def test_keys_stay_for_some_time_after_signing_ended_and_are_used_again() -> Non
 
 
 def test_an_internal_error_in_one_zone_delays_no_other(monkeypatch: pytest.MonkeyPatch) -> None:
-    def updated(found: ZoneKeys, usable: float, now: float) -> ZoneKeys:
-        if found.name == "example.com":
+    def updated(keys: ZoneKeys, usable: float, now: float) -> ZoneKeys:
+        if keys.name == "example.com":
             raise KeyError("a bug")
-        return original(found, usable, now)
+        return original(keys, usable, now)
 
     original = signing_schedule._updated
     monkeypatch.setattr(signing_schedule, "_updated", updated)
@@ -108,5 +108,5 @@ def test_an_internal_error_in_one_zone_delays_no_other(monkeypatch: pytest.Monke
         zone(name, records("ns1", "A", "192.0.2.53"), ttl=60, dnssec=True) for name in ("example.com", "example.net")
     ]
     due = schedule(config(*zones, keys(), keys().model_copy(update={"name": "example.net"})), 1e6)
-    assert [one.key for one in due.put] == ["example.net"]
+    assert [document.key for document in due.put] == ["example.net"]
     assert "KeyError at" in str(due.failures["example.com"])

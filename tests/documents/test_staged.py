@@ -48,7 +48,7 @@ def test_only_urgent_changes_are_made(
     before: list[Document], put: list[Document], gone: list[Document], urgent: list[Document]
 ) -> None:
     answered = config(BEFORE, before)
-    newest = answered.changed(put, [(one.kind, one.key) for one in gone], 2)
+    newest = answered.changed(put, [(document.kind, document.key) for document in gone], 2)
     found = with_urgent_changes(answered, newest)
     assert found.documents == config(BEFORE, urgent).documents
     assert found.revision == 1

@@ -40,7 +40,7 @@ def parts(annotation: Any) -> Iterator[type[BaseModel]]:
         yield from parts(argument)
 
 
-MODELS = sorted({one for kind in KINDS.values() for one in models(kind)}, key=lambda model: model.__name__)
+MODELS = sorted({model for kind in KINDS.values() for model in models(kind)}, key=lambda model: model.__name__)
 
 
 @pytest.mark.parametrize("model", MODELS)

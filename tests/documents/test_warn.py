@@ -152,9 +152,9 @@ CASES: list[tuple[str, list[Document], str]] = [
 
 @pytest.mark.parametrize(("documents", "message"), [case[1:] for case in CASES], ids=[case[0] for case in CASES])
 def test_warnings_with_field_and_remedy(documents: list[Document], message: str) -> None:
-    (found,) = warnings(MEMBERS, documents)
-    assert message in found
-    assert found.endswith(")")
+    (warning,) = warnings(MEMBERS, documents)
+    assert message in warning
+    assert warning.endswith(")")
 
 
 CORRECT: list[tuple[str, list[Document]]] = [
@@ -218,19 +218,19 @@ def test_the_tutorial_causes_no_warning() -> None:
 
 
 def test_the_higher_of_two_dnames_answers() -> None:
-    found = warnings([zone("example.com", *(records(name, "DNAME", "new") for name in ("b.old", "old", "a.b.old")))])
-    assert [one.partition("the DNAME at ")[2].partition(",")[0] for one in found] == ["old.example.com"] * 2
+    messages = warnings([zone("example.com", *(records(name, "DNAME", "new") for name in ("b.old", "old", "a.b.old")))])
+    assert [one.partition("the DNAME at ")[2].partition(",")[0] for one in messages] == ["old.example.com"] * 2
 
 
 def test_only_changed_and_dependent_documents_are_checked() -> None:
-    found = config(
+    configuration = config(
         HOME, zone("example.org"), addresses("a", enabled=False), pool("P", ["a"]), pool("Q"),
         domain("x.example.com", ["P"]), domain("y.example.org", ["Q"]),
     )  # fmt: skip
     x = "access_domain x.example.com/A"
     y = "access_domain y.example.org/A"
     warned = {
-        key: [one.place for one in warn(found, [key])]
+        key: [problem.place for problem in warn(configuration, [key])]
         for key in (("address", "a"), ("pool", "Q"), ("zone", "example.com"), ("zone", "example.org"), ("line", "no"))
     }
     assert list(warned.values()) == [[x], [y], [x], [y], []]

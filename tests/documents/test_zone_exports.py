@@ -166,13 +166,13 @@ EXPORTS = {
 @pytest.mark.parametrize("program", EXPORTS)
 def test_exports_of_other_servers_are_read_unmodified(program: str) -> None:
     text, records, warnings = EXPORTS[program]
-    found = read_zone_file(text, "example.com", "db")
-    names = [one.name.removesuffix("example.com.").removesuffix(".") or "@" for one in found.zone.records]
-    sets = [f"{name} {one.type} {one.ttl}" for name, one in zip(names, found.zone.records, strict=True)]
+    zone_file = read_zone_file(text, "example.com", "db")
+    names = [record.name.removesuffix("example.com.").removesuffix(".") or "@" for record in zone_file.zone.records]
+    sets = [f"{name} {one.type} {one.ttl}" for name, one in zip(names, zone_file.zone.records, strict=True)]
     assert sets == records
-    assert [one.message[: len(start)] for one, start in zip(found.warnings, warnings, strict=True)] == warnings
-    assert found.zone.contents.problems == ()
-    assert warn(Config.of([found.zone])) == []
+    assert [one.message[: len(start)] for one, start in zip(zone_file.warnings, warnings, strict=True)] == warnings
+    assert zone_file.zone.contents.problems == ()
+    assert warn(Config.of([zone_file.zone])) == []
 
 
 NOTATIONS = {
@@ -210,10 +210,10 @@ NOTATIONS = {
 @pytest.mark.parametrize("case", NOTATIONS)
 def test_notations_of_one_server_are_read_as_it_means_them(case: str) -> None:
     text, records, warnings = NOTATIONS[case]
-    found = read_zone_file(f"@ 60 NS ns.example.net.\n{text}", "example.com", "db")
-    sets = {f"{one.name} {one.type}": " ".join(one.data) for one in found.zone.records[1:]}
+    zone_file = read_zone_file(f"@ 60 NS ns.example.net.\n{text}", "example.com", "db")
+    sets = {f"{record.name} {record.type}": " ".join(record.data) for record in zone_file.zone.records[1:]}
     assert sets == {f"{name.replace(' ', '.example.com. ', 1).lstrip('.')}": data for name, data in records.items()}
-    assert [one.message[: len(start)] for one, start in zip(found.warnings, warnings, strict=True)] == warnings
+    assert [one.message[: len(start)] for one, start in zip(zone_file.warnings, warnings, strict=True)] == warnings
 
 
 @pytest.mark.parametrize(
@@ -223,9 +223,9 @@ def test_notations_of_one_server_are_read_as_it_means_them(case: str) -> None:
 )  # fmt: skip
 def test_entries_that_only_the_exporting_server_understands_stop_no_others(type_: str) -> None:
     text = f"@ 60 NS ns.example.net.\nold 60 IN {type_} http://www.example.net/\nwww 60 A 192.0.2.1"
-    found = read_zone_file(text, "example.com", "db")
-    assert [one.type for one in found.zone.records] == ["NS", "A"]
-    (warning,) = found.warnings
+    zone_file = read_zone_file(text, "example.com", "db")
+    assert [record.type for record in zone_file.zone.records] == ["NS", "A"]
+    (warning,) = zone_file.warnings
     assert (warning.place, "is skipped" in warning.message, bool(warning.remedy)) == ("db:2", True, True)
 
 
@@ -255,8 +255,8 @@ def test_name_servers_of_the_zones_name_without_a_final_dot_are_refused_with_the
 
 def test_the_origin_of_an_included_file_may_lack_its_final_dot() -> None:
     text = "@ 60 NS ns.example.net.\n$INCLUDE hosts lab.example.com\n"
-    found = read_zone_file(text, "example.com", "db", lambda name: (name, "a 60 A 192.0.2.1"))
-    assert (found.zone.records[1].name, found.warnings[0].place) == ("a.lab.example.com.", "db:2")
+    zone_file = read_zone_file(text, "example.com", "db", lambda name: (name, "a 60 A 192.0.2.1"))
+    assert (zone_file.zone.records[1].name, zone_file.warnings[0].place) == ("a.lab.example.com.", "db:2")
 
 
 def test_yaml_has_the_zones_name_for_an_at_sign_in_a_longer_name_too() -> None:

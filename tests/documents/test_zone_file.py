@@ -37,7 +37,7 @@ def read(text: str) -> ZoneFile:
 
 def found_sets(text: str) -> dict[str, object]:
     """Below the top of the zone: name and type → TTL and data."""
-    found = {f"{one.name} {one.type}": (one.ttl, *one.data) for one in read(text).zone.records}
+    found = {f"{record.name} {record.type}": (record.ttl, *record.data) for record in read(text).zone.records}
     return {key: value for key, value in found.items() if not key.startswith(("example.com.", "ns1."))}
 
 
@@ -53,7 +53,7 @@ def test_zone_files_are_parsed() -> None:
         "www.sub.example.com. TXT": (3600, '"a;b" "c\\"d"'),
         **{f"host{n}.sub.example.com. A": (30, f"192.0.2.{n}") for n in (1, 2, 3)},
     }
-    assert [(one.name, one.type, one.ttl) for one in read(SAMPLE).zone.records[:3]] == [
+    assert [(record.name, record.type, record.ttl) for record in read(SAMPLE).zone.records[:3]] == [
         ("example.com.", "SOA", 3600),
         ("example.com.", "NS", 3600),
         ("ns1.example.com.", "A", 60),
@@ -123,9 +123,9 @@ def test_skipped_entries_cause_a_warning_with_its_line(line: str, message: str) 
 
 
 def test_many_warnings_are_summarized() -> None:
-    found = read(f"$TTL 60\n{TOP}$GENERATE 1-1100 a$.example.org. A 192.0.2.1\n").warnings
-    assert len(found) == zone_reader.MAX_WARNINGS + 1
-    assert found[-1].message == "1,000 more warnings"
+    warnings = read(f"$TTL 60\n{TOP}$GENERATE 1-1100 a$.example.org. A 192.0.2.1\n").warnings
+    assert len(warnings) == zone_reader.MAX_WARNINGS + 1
+    assert warnings[-1].message == "1,000 more warnings"
 
 
 @pytest.mark.parametrize(
@@ -205,7 +205,7 @@ def test_name_servers_whose_address_is_elsewhere_are_accepted(lines: str) -> Non
 def test_misplaced_soa_records_of_exports_are_accepted() -> None:
     for owner in ("example.com", "."):
         text = f"{owner} 60 IN SOA a.example.net. b.example.net. 1 2 3 4 5\nexample.com. 60 IN NS a.example.net.\n"
-        assert [one.type for one in read(text).zone.records if one.name == "example.com."] == ["SOA", "NS"]
+        assert [record.type for record in read(text).zone.records if record.name == "example.com."] == ["SOA", "NS"]
 
 
 @pytest.mark.parametrize("apex", ["shop.example.", "shop.example"])
@@ -217,8 +217,10 @@ def test_the_file_of_another_zone_is_named(apex: str) -> None:
 def test_included_files_do_not_change_origin_and_owner() -> None:
     files = {"more.db": "x A 192.0.2.7\n$TTL 77\n$ORIGIN deep\ny A 192.0.2.8\n", "loop.db": "$INCLUDE loop.db\n"}
     text = f"$TTL 60\n{TOP}a A 192.0.2.1\n$INCLUDE more.db sub\n TXT owner\n"
-    found = read_zone_file(text, "example.com", "db", lambda name: (f"zones/{name}", files[name]))
-    locations = dict(zip([f"{one.name} {one.ttl}" for one in found.zone.records], found.locations, strict=True))
+    zone_file = read_zone_file(text, "example.com", "db", lambda name: (f"zones/{name}", files[name]))
+    locations = dict(
+        zip([f"{record.name} {record.ttl}" for record in zone_file.zone.records], zone_file.locations, strict=True)
+    )
     assert {name: location for name, location in locations.items() if "zones/" in location} == {
         "x.sub.example.com. 60": "zones/more.db:1",
         "y.deep.sub.example.com. 77": "zones/more.db:4",
@@ -292,6 +294,6 @@ def test_zones_survive_export_and_import(written: list[dict[str, object]], ttl: 
         name: set(one) for name, one in before.contents.sets.items()
     }
     for name, types in before.contents.sets.items():
-        for type_, one in types.items():
+        for type_, record_set in types.items():
             again = after.contents.sets[name][type_]
-            assert (again.ttl, set(again.rdatas)) == (one.ttl, set(one.rdatas))
+            assert (again.ttl, set(again.rdatas)) == (record_set.ttl, set(record_set.rdatas))

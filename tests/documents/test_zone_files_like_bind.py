@@ -82,7 +82,9 @@ def _by_trunkline(file: Path) -> Sets | str:
 def _sets(zone: Zone) -> Sets:
     sets = zone.contents.sets
     return {
-        (name, type_): (one.ttl, frozenset(one.rdatas)) for name, types in sets.items() for type_, one in types.items()
+        (name, type_): (record_set.ttl, frozenset(record_set.rdatas))
+        for name, types in sets.items()
+        for type_, record_set in types.items()
     }
 
 

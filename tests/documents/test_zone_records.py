@@ -14,11 +14,11 @@ A = dns.name.from_text("a.example.com")
 
 @pytest.mark.parametrize("type", ZOO)
 def test_records_of_all_types_are_accepted(type: str) -> None:
-    found = zone("example.com", records("a", type, ZOO[type])).contents
-    assert found.problems == ()
-    (rdata,) = found.sets[A][from_text(type)].rdatas
+    contents = zone("example.com", records("a", type, ZOO[type])).contents
+    assert contents.problems == ()
+    (rdata,) = contents.sets[A][from_text(type)].rdatas
     again = zone("example.com", records("a", type, rdata.to_text())).contents
-    assert again.sets == found.sets
+    assert again.sets == contents.sets
 
 
 STRINGS = {
@@ -40,8 +40,8 @@ STRINGS = {
 
 @pytest.mark.parametrize("text", STRINGS)
 def test_strings_of_txt_records(text: str) -> None:
-    found = zone("example.com", records("a", "TXT", text)).contents
-    assert [one.to_text() for one in found.sets[A][from_text("TXT")].rdatas] == [STRINGS[text]]
+    contents = zone("example.com", records("a", "TXT", text)).contents
+    assert [rdata.to_text() for rdata in contents.sets[A][from_text("TXT")].rdatas] == [STRINGS[text]]
 
 
 HOSTS = [f"10.0.{number // 256}.{number % 256}" for number in range(4096)]
@@ -124,14 +124,19 @@ def test_a_zone_without_ns_records_is_refused() -> None:
 
 def test_relative_and_absolute_names() -> None:
     names = ["@", "www", "WWW.Sub", "a.example.com.", "*", "_tcp"]
-    found = zone("example.com", *(records(name, "A", "192.0.2.1") for name in names)).contents
+    contents = zone("example.com", *(records(name, "A", "192.0.2.1") for name in names)).contents
     expected = {"", "www.", "www.sub.", "a.", "*.", "_tcp."}
-    assert {name.to_text() for name in found.sets} == {f"{prefix}example.com." for prefix in expected}
+    assert {name.to_text() for name in contents.sets} == {f"{prefix}example.com." for prefix in expected}
 
 
 def test_internationalized_names_become_a_labels() -> None:
-    found = zone("例子.example", records("移动", "CNAME", "电信.例子.example.")).contents
-    ((target,),) = (one.rdatas for sets in found.sets.values() for type_, one in sets.items() if type_.name == "CNAME")
+    contents = zone("例子.example", records("移动", "CNAME", "电信.例子.example.")).contents
+    ((target,),) = (
+        record_set.rdatas
+        for sets in contents.sets.values()
+        for type_, record_set in sets.items()
+        if type_.name == "CNAME"
+    )
     assert target.to_text() == "电信.例子.example.".encode("idna").decode()
 
 

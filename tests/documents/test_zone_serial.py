@@ -103,8 +103,8 @@ WRITES = st.one_of(
 def test_the_serial_after_each_change_is_that_of_a_new_start(writes: list[Document | Key]) -> None:
     config = BEFORE
     revisions = copied_revisions(BEFORE)
-    for one in writes:
-        put, deleted = ([], [one]) if isinstance(one, tuple) else ([one], [])
+    for write in writes:
+        put, deleted = ([], [write]) if isinstance(write, tuple) else ([write], [])
         without = config.changed(put, deleted, config.revision)
         after = config.changed([*put, *noted_deletions(without, deleted)], deleted, config.revision + 1)
         revisions = copied_revisions(after, affected_domains(config, after), revisions)

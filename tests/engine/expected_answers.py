@@ -56,7 +56,7 @@ class Steering:
         up = [pool for pool in self.pools if available(pool, down)]
         if not up:
             default_pools = [pool for pool in self.pools if "default" in pool.lines and self.policy == "source_nearest"]
-            return make_answer(ROTATED, [(one.name, 1) for one in (default_pools or self.pools)[0].members])
+            return make_answer(ROTATED, [(member.name, 1) for member in (default_pools or self.pools)[0].members])
         match self.policy:
             case "round_robin" | "weight":
                 chosen = up
@@ -70,7 +70,7 @@ class Steering:
         return make_answer(how, [(self._one_of(pool, lines, down), pool.weight) for pool in chosen])
 
     def _one_of(self, pool: Member, lines: Sequence[str], down: frozenset[str]) -> str:
-        up = [one for one in pool.members if one.name not in down]
+        up = [member for member in pool.members if member.name not in down]
         if pool.policy == "sequence":
             return up[0].name
         return nearest(pool.members, up, lines, self.parent_lines).name
@@ -78,7 +78,7 @@ class Steering:
 
 def available(pool: Member, down: frozenset[str]) -> bool:
     """Any address is enough (`any_ok`)."""
-    return any(one.name not in down for one in pool.members)
+    return any(member.name not in down for member in pool.members)
 
 
 def nearest(members: Sequence[Member], up: Sequence[Member], lines: Sequence[str], parent_lines: bool) -> Member:
@@ -89,7 +89,7 @@ def nearest(members: Sequence[Member], up: Sequence[Member], lines: Sequence[str
 
 
 def tried_lines(members: Sequence[Member], lines: Sequence[str], parent_lines: bool) -> list[str]:
-    matched = next((line for line in lines if any(line in one.lines for one in members)), None)
+    matched = next((line for line in lines if any(line in member.lines for member in members)), None)
     wider = WIDER.get(matched or "", ()) if parent_lines else ()
     return [matched, *wider, "default"] if matched else []
 
@@ -97,7 +97,7 @@ def tried_lines(members: Sequence[Member], lines: Sequence[str], parent_lines: b
 def steps(members: Sequence[Member], lines: Sequence[str], parent_lines: bool) -> object:
     """The members that each tried line adds."""
     tried = tried_lines(members, lines, parent_lines)
-    first_line = {one.name: next((line for line in tried if line in one.lines), None) for one in members}
+    first_line = {member.name: next((line for line in tried if line in member.lines), None) for member in members}
     added = (frozenset(name for name in first_line if first_line[name] == line) for line in dict.fromkeys(tried))
     return tuple(filter(None, added))
 

@@ -113,7 +113,9 @@ class ClientNetworks:
         if any(network.holds(bits, address) for network in self.special):
             return Facts()
         matches = [row for row in (_narrowest(rows, bits, address) for rows in reversed(self.sources)) if row]
-        return Facts(**{field: next(filter(None, (getattr(one, field) for one in matches)), "") for field in FIELDS})
+        return Facts(
+            **{field: next(filter(None, (getattr(match, field) for match in matches)), "") for field in FIELDS}
+        )
 
 
 def _narrowest(rows: Rows, bits: int, address: int) -> Facts | None:

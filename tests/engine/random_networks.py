@@ -57,7 +57,7 @@ class World:
         special = ((one.bits, one.first, one.last, Facts(evidence="nobody's")) for one in self.client_networks.special)
         layers.append(build_layer(SPECIAL, special))
         return separate_private(compose(layers, "by chance")).with_custom_lines(
-            {code: [cidr(one) for one in networks] for code, networks in self.client_networks.own.items()}
+            {code: [cidr(network) for network in networks] for code, networks in self.client_networks.own.items()}
         )
 
     def documents(self) -> list[Document]:
@@ -68,9 +68,11 @@ class World:
         ]
         for steering in self.steered:
             for each in steering.pools:
-                made += [address(one.name, one.name, monitors=["web"]) for one in each.members]
-                made.append(pool(each.name, [_reference("address", one) for one in each.members], policy=each.policy))
-            references = [_reference("pool", each) for each in steering.pools]
+                made += [address(member.name, member.name, monitors=["web"]) for member in each.members]
+                made.append(
+                    pool(each.name, [_reference("address", member) for member in each.members], policy=each.policy)
+                )
+            references = [_reference("pool", pool) for pool in steering.pools]
             made.append(domain(steering.name, references, policy=steering.policy, parent_lines=steering.parent_lines))
         return made
 
@@ -78,7 +80,7 @@ class World:
 def world(chance: Random) -> World:
     """Any world; a fifth of its addresses is down."""
     steered = tuple(_steering(number, chance) for number in range(len(NAMES)))
-    endpoints = [one.name for steering in steered for each in steering.pools for one in each.members]
+    endpoints = [member.name for steering in steered for pool in steering.pools for member in pool.members]
     down = frozenset(name for name in endpoints if chance.random() < 1 / 5)
     return World(client_networks(chance), steered, down)
 
@@ -110,8 +112,10 @@ def _network(chance: Random, before: Sequence[Network]) -> Network:
     bits = chance.choice((32, 128))
     existing = [one for one in before if one.bits == bits]
     if existing and chance.random() < 0.4:
-        one = chance.choice(existing)
-        around = chance.choice((one.first, one.last, max(one.first - 1, 0), min(one.last + 1, (1 << bits) - 1)))
+        choice = chance.choice(existing)
+        around = chance.choice(
+            (choice.first, choice.last, max(choice.first - 1, 0), min(choice.last + 1, (1 << bits) - 1))
+        )
     else:
         around = _address(bits, chance)
     length = chance.choice((0, bits, chance.randint(1, bits), chance.randint(1, bits), chance.choice((8, 16, 24, 31))))
@@ -166,5 +170,5 @@ def _lines(chance: Random) -> tuple[str, ...]:
     return tuple(dict.fromkeys(chance.choices(LINES, k=chance.randint(0, 5))))
 
 
-def _reference(of: str, one: Member) -> dict[str, object]:
-    return {of: one.name, "lines": one.lines, "weight": one.weight}
+def _reference(of: str, member: Member) -> dict[str, object]:
+    return {of: member.name, "lines": member.lines, "weight": member.weight}

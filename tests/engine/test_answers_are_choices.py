@@ -54,13 +54,13 @@ def query(engine: Engine, name: str, client: str) -> Response:
 
 def allowed_responses(name: str, client: str, config: Config, availability: Availability) -> set[Response]:
     """All responses that the choice allows; for a disabled access domain the wildcard applies."""
-    here = config.access_domains[f"{name}/A"]
-    domain = here if here.enabled else config.access_domains[f"{ALIAS}/CNAME"]
+    access_domain = config.access_domains[f"{name}/A"]
+    domain = access_domain if access_domain.enabled else config.access_domains[f"{ALIAS}/CNAME"]
     if not domain.enabled:
         return {("NXDOMAIN", frozenset())}
     lines = [line for line in TABLE.find(client).lines if line in configured_lines(domain, config)]
-    made = choose(domain, lines, config, availability)
-    return {("NOERROR", frozenset())} if made is None else set(allowed(made))
+    choice = choose(domain, lines, config, availability)
+    return {("NOERROR", frozenset())} if choice is None else set(allowed(choice))
 
 
 def allowed(made: Choice) -> Iterator[Response]:
@@ -72,12 +72,12 @@ def allowed(made: Choice) -> Iterator[Response]:
         for taken in product(*map(selections, pools)):
             data = frozenset().union(*taken)
             names = {one for one in data if one.endswith(".net")}
-            yield from (("CNAME", frozenset([one])) for one in names) if names else [("A", data)]
+            yield from (("CNAME", frozenset([name])) for name in names) if names else [("A", data)]
 
 
 def selections(pool: ChosenPool) -> list[frozenset[str]]:
     endpoints = [address.endpoint for address in pool.addresses]
-    return [frozenset([one]) for one in endpoints] if pool.draw is Draw.WEIGHT else [frozenset(endpoints)]
+    return [frozenset([endpoint]) for endpoint in endpoints] if pool.draw is Draw.WEIGHT else [frozenset(endpoints)]
 
 
 @pytest.mark.slow
@@ -92,8 +92,8 @@ def test_the_engine_answers_what_was_chosen_before_and_after_a_change(
     answers_by(engine, situation)
     after = Situation(situation.config.changed([change], [], situation.config.revision + 1), down)
     keys = after.config.access_domains
-    made = compiler.recompile(before, after.config, after.availability, keys)
-    engine.publish(difference(before.snapshot, made.snapshot))
+    compiled = compiler.recompile(before, after.config, after.availability, keys)
+    engine.publish(difference(before.snapshot, compiled.snapshot))
     answers_by(engine, after)
 
 

@@ -41,7 +41,7 @@ def test_above_the_limit_of_a_network_its_own_connections_are_closed(engine: Eng
     flood = [host.connect("127.0.1.1") for _ in range(3)]
     flood += [host.connect("127.0.1.2") for _ in range(3)]
     eventually(engine.counters, lambda now: now.connections_taken == 7)
-    assert [is_answered(one) for one in flood] == [False] * 3 + [True] * 3
+    assert [is_answered(connection) for connection in flood] == [False] * 3 + [True] * 3
     assert is_answered(other)
     counters = engine.counters()
     assert (counters.connections_open, counters.connections_displaced) == (4, 3)
@@ -57,7 +57,7 @@ def test_connections_without_a_query_are_closed_first(engine: Engine) -> None:
     silent = [host.connect(f"127.0.{n}.1") for n in (2, 3, 4)]
     eventually(engine.counters, lambda now: now.connections_displaced == 1)
     assert is_answered(first)
-    assert [is_answered(one) for one in silent] == [False, True, True]
+    assert [is_answered(connection) for connection in silent] == [False, True, True]
     for one in [first, *silent]:
         one.close()
 
@@ -65,29 +65,29 @@ def test_connections_without_a_query_are_closed_first(engine: Engine) -> None:
 def test_an_exempt_network_has_no_limit_of_its_own(engine: Engine) -> None:
     host = serve(engine, Limits(connections=10, connections_per_network=1, exempt=((bytes([127, 0, 1, 0]), 24),)))
     mine = [host.connect("127.0.1.1") for _ in range(5)]
-    assert all(is_answered(one) for one in mine)
-    for one in mine:
-        one.close()
+    assert all(is_answered(client) for client in mine)
+    for connection in mine:
+        connection.close()
 
 
 def test_a_lower_limit_closes_connections_at_once(engine: Engine) -> None:
     host = serve(engine, Limits())
     mine = [host.connect() for _ in range(5)]
-    assert all(is_answered(one) for one in mine)
+    assert all(is_answered(client) for client in mine)
     engine.publish(Change(limits=Limits(connections=2)))
-    ended = [one for one in mine[:3] if one.recv(1) == b""]
+    ended = [client for client in mine[:3] if client.recv(1) == b""]
     assert len(ended) == 3
-    assert all(is_answered(one) for one in mine[3:])
-    for one in mine:
-        one.close()
+    assert all(is_answered(client) for client in mine[3:])
+    for connection in mine:
+        connection.close()
 
 
 def test_an_oversized_query_ends_the_connection_after_pending_answers(engine: Engine) -> None:
-    with serve(engine, Limits()).connect() as one:
-        one.sendall(FRAMED + b"\xff\xff" + b"x" * 100)
-        response, _ = dns.query.receive_tcp(one)
+    with serve(engine, Limits()).connect() as connection:
+        connection.sendall(FRAMED + b"\xff\xff" + b"x" * 100)
+        response, _ = dns.query.receive_tcp(connection)
         assert response.answer
-        assert one.recv(1) == b""
+        assert connection.recv(1) == b""
 
 
 def test_a_thousand_successive_connections_leave_none_open(engine: Engine) -> None:

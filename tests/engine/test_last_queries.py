@@ -35,9 +35,9 @@ def ready(engine: Engine) -> Engine:
 
 @pytest.fixture
 def client() -> Iterator[socket.socket]:
-    with socket.socket(type=socket.SOCK_DGRAM) as one:
-        one.settimeout(TIMEOUT)
-        yield one
+    with socket.socket(type=socket.SOCK_DGRAM) as endpoint:
+        endpoint.settimeout(TIMEOUT)
+        yield endpoint
 
 
 def received(client: socket.socket, count: int) -> set[int]:
@@ -78,14 +78,14 @@ def test_queued_connections_are_answered_and_closed_before_the_stop(engine: Engi
 def test_an_incomplete_query_does_not_delay_the_stop(engine: Engine) -> None:
     (address,) = ready(engine).bind([("127.0.0.1", 0)])
     engine.start()
-    with socket.create_connection(address, TIMEOUT) as one:
-        one.sendall(framed(query(1))[:9])
+    with socket.create_connection(address, TIMEOUT) as connection:
+        connection.sendall(framed(query(1))[:9])
         engine.stop()
-        assert one.recv(1) == b""
+        assert connection.recv(1) == b""
 
 
 def handed_over(first: Engine, second: Engine) -> None:
-    second.adopt([Sockets(*one) for one in first.sockets()])
+    second.adopt([Sockets(*socket) for socket in first.sockets()])
 
 
 def test_queued_queries_are_answered_by_the_engine_that_adopts_the_sockets(
@@ -95,8 +95,8 @@ def test_queued_queries_are_answered_by_the_engine_that_adopts_the_sockets(
     (address,) = first.bind([("127.0.0.1", 0)], threads=2)
     for number in range(QUERIES):
         client.sendto(query(number), address)
-    with socket.create_connection(address, TIMEOUT) as one, one.makefile("rb") as stream:
-        one.sendall(framed(query(7)))
+    with socket.create_connection(address, TIMEOUT) as connection, connection.makefile("rb") as stream:
+        connection.sendall(framed(query(7)))
         handed_over(first, ready(engine))
         first.stop()
         engine.start()

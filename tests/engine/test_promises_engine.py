@@ -190,9 +190,9 @@ def test_a_carrier_line_precedes_a_region_line_and_a_narrower_line_a_wider_one(
 
 
 def test_custom_lines_precede_all_others() -> None:
-    own = embedded().with_custom_lines({"office": ["123.123.123.0/24"]})
+    table = embedded().with_custom_lines({"office": ["123.123.123.0/24"]})
     documents = world("source_nearest", members=by_line("office", "cn_unicom_beijing", "default"))
-    published = Published.of(documents, table=own)
+    published = Published.of(documents, table=table)
     assert [published.query(client) for client in ("123.123.123.123", "123.123.122.1", "8.8.8.8")] == [ONE, TWO, THREE]
 
 

@@ -67,7 +67,7 @@ def test_counters_continue_when_answers_change_and_keep_their_line_when_lines_ch
 
 def test_counts_of_a_deleted_access_domain_remain_in_those_of_its_line(published: Published, host: Host) -> None:
     send_queries(host, MOBILE)
-    published.change(gone=[next(one for one in published.config.documents if one[0] == "access_domain")])
+    published.change(gone=[next(document for document in published.config.documents if document[0] == "access_domain")])
     assert published.engine.queries_by_line() == {"mobile": 1, "default": 0}
     assert published.engine.top_names(10) == ([], 0)
 

@@ -47,8 +47,8 @@ def host(published: Published) -> Host:
 
 def sampled(host: Host) -> Sample:
     """The only one; whoever has a response finds its query there."""
-    (one,) = host.engine.take_samples()
-    return one
+    (sample,) = host.engine.take_samples()
+    return sample
 
 
 @pytest.mark.parametrize("tcp", [False, True])
@@ -84,18 +84,18 @@ def test_line_and_answers_are_those_of_the_response(
 ) -> None:
     options = [dns.edns.ECSOption.from_text(subnet)] if subnet else None
     response = host.exchange(dns.message.make_query(name, type, options=options).to_wire())
-    one = sampled(host)
+    sample = sampled(host)
     assert response is not None
-    assert (one.code, one.steered, one.line, one.answers) == expected
-    assert (one.subnet, one.size) == (subnet or None, len(response))
-    assert one.answers == sum(map(len, dns.message.from_wire(response).answer))
+    assert (sample.code, sample.steered, sample.line, sample.answers) == expected
+    assert (sample.subnet, sample.size) == (subnet or None, len(response))
+    assert sample.answers == sum(map(len, dns.message.from_wire(response).answer))
 
 
 def test_invalid_queries_have_no_name_and_dropped_ones_no_sample(host: Host) -> None:
     query = dns.message.make_query("gtm.example.com", "A").to_wire()
     assert host.exchange(query[:14]) is not None
-    one = sampled(host)
-    assert (one.question, one.code, one.size) == (None, dns.rcode.FORMERR, 12)
+    sample = sampled(host)
+    assert (sample.question, sample.code, sample.size) == (None, dns.rcode.FORMERR, 12)
     assert host.exchange(query[:2] + b"\x80" + query[3:], wait=0.1) is None
     assert host.engine.take_samples() == []
 

@@ -41,15 +41,15 @@ def waiting(engine: Engine, limits: Limits) -> tuple[str, int]:
 
 def flooded(engine: Engine, address: tuple[str, int], names: Iterable[str], client: str = "127.0.0.1") -> list[str]:
     """The responses to these queries until the last one is answered: response codes, or TC."""
-    with socket.socket(type=socket.SOCK_DGRAM) as one:
-        one.bind((client, 0))
-        one.settimeout(TIMEOUT)
+    with socket.socket(type=socket.SOCK_DGRAM) as endpoint:
+        endpoint.bind((client, 0))
+        endpoint.settimeout(TIMEOUT)
         for name in [*names, LAST]:
-            one.sendto(dns.message.make_query(name, "A").to_wire(), address)
+            endpoint.sendto(dns.message.make_query(name, "A").to_wire(), address)
         engine.start()
         received = []
         while True:
-            response = dns.message.from_wire(one.recv(4096))
+            response = dns.message.from_wire(endpoint.recv(4096))
             if str(response.question[0].name) == f"{LAST}.":
                 return received
             assert not response.flags & dns.flags.TC or not response.sections[1]

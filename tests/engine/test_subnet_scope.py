@@ -119,18 +119,18 @@ def test_answer_line_and_scope_are_correct_and_no_shorter_scope_is(engine: Engin
     for number in range(WORLDS):
         chance = Random(f"{SEED} {number}")
         made = world(chance)
-        found = config(*made.documents())
-        status = availability(found, made.down)
+        configuration = config(*made.documents())
+        status = availability(configuration, made.down)
         compiler = Compiler(made.table())
-        compiled = compiler.compile(found, status)
+        compiled = compiler.compile(configuration, status)
         engine.publish(whole(compiled.snapshot), whole=True)
         count += check_queries(engine, port, made, chance)
         # The same names by another table, which replaces the one before.
         made = World(client_networks(chance), made.steered, made.down)
-        own = [one for one in made.documents() if one.kind == "line"]
-        found = found.changed(own, [], 2)
+        own = [document for document in made.documents() if document.kind == "line"]
+        configuration = configuration.changed(own, [], 2)
         compiler = compiler.with_table(made.table())
-        again = compiler.recompile(compiled, found, status, found.access_domains)
+        again = compiler.recompile(compiled, configuration, status, configuration.access_domains)
         engine.publish(difference(compiled.snapshot, again.snapshot))
         count += check_queries(engine, port, made, chance)
     assert count == 2 * QUERIES * WORLDS
@@ -138,10 +138,10 @@ def test_answer_line_and_scope_are_correct_and_no_shorter_scope_is(engine: Engin
 
 def check_queries(engine: Engine, port: int, made: World, chance: Random) -> int:
     """Sends queries and compares each reply with the expected one; returns their number."""
-    known = {(one.name, each.bits): each for one in made.steered for each in Known.of(one, made)}
+    known = {(name.name, each.bits): each for name in made.steered for each in Known.of(name, made)}
     questions = [question(made, known, chance) for _ in range(QUERIES)]
-    over_udp = [one for one in questions if one.source]
-    counts = {one.name: queries_by_first_line(engine, one.name) for one in made.steered}
+    over_udp = [question for question in questions if question.source]
+    counts = {name.name: queries_by_first_line(engine, name.name) for name in made.steered}
     for one, reply in zip(over_udp, query_over_udp(port, over_udp), strict=True):
         judge(one, reply, known[one.name, one.bits], made)
         counts[one.name][known[one.name, one.bits].by(one).line] += 1
@@ -187,7 +187,7 @@ def question(made: World, known: dict[tuple[str, int], Known], chance: Random) -
     # The prefix length at which the addresses on both sides of the border differ.
     apart = bits + 1 - (border ^ max(border - 1, 0)).bit_length()
     lengths = (bits, bits, bits * 3 // 4, chance.randint(1, bits), *(max(apart + more, 1) for more in (-1, 0, 1)))
-    source = chance.choice((None, 0, *(min(one, bits) for one in lengths)))
+    source = chance.choice((None, 0, *(min(length, bits) for length in lengths)))
     if source:
         size = 1 << (bits - source)
         address = address // size * size

@@ -35,8 +35,8 @@ MODULES = (
 
 
 def load() -> None:
-    entries = [one for group in (*COMMANDS.values(), *LOCAL_COMMANDS.values()) for one in group.values()]
-    for module in (*(one.source.partition(":")[0] for one in entries), *MODULES):
+    entries = [command for group in (*COMMANDS.values(), *LOCAL_COMMANDS.values()) for command in group.values()]
+    for module in (*(entry.source.partition(":")[0] for entry in entries), *MODULES):
         import_module(module)
     embedded()
     with_provinces()

@@ -45,7 +45,7 @@ def write_line_files(folder: Path) -> None:
 
 
 def _ranges(name: str, bits: int) -> Iterator[tuple[int, int, Facts]]:
-    layer = next(one for one in embedded_layers() if one.name == name)
+    layer = next(layer for layer in embedded_layers() if layer.name == name)
     half = layer.v4 if bits == 32 else layer.v6
     for position, number in enumerate(half.classes):
         if (facts := layer.facts[number]).carrier or facts.country == "CN":

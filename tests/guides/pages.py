@@ -59,7 +59,7 @@ class Page:
 
     @property
     def commands(self) -> list[Command]:
-        return [one for language, text in self.blocks if language in SHELL for one in _commands(language, text)]
+        return [command for language, text in self.blocks if language in SHELL for command in _commands(language, text)]
 
     def files(self, language: str = "yaml") -> list[str]:
         return [text for one, text in self.blocks if one == language]

@@ -40,7 +40,7 @@ class Reader:
         self.folder = home / "trunkline"
         self._machine = machine
         self._home = home
-        self._left = [one for one in page.commands if bare(one.text) not in LISTED]
+        self._left = [command for command in page.commands if bare(command.text) not in LISTED]
         self._servers: list[Process] = []
         self.environment = {
             "PATH": f"{machine.programs}:{machine.programs}/system:{os.environ['PATH']}",

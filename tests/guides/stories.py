@@ -213,10 +213,10 @@ def move_a_zone(reader: Reader) -> None:
         ("shop", "REDIRECT_URL", "https://shop.example.net/", "default", "ENABLE"),
         ("old", "A", "192.0.2.99", "default", "DISABLE"),
     ]
-    fields = [dict(zip(("RR", "Type", "Value", "Line", "Status"), one, strict=True)) for one in records]
+    fields = [dict(zip(("RR", "Type", "Value", "Line", "Status"), record, strict=True)) for record in records]
     export = [
-        {"RecordId": str(id), "DomainName": "example.com", "TTL": 600, "Priority": 5, **one}
-        for id, one in enumerate(fields)
+        {"RecordId": str(id), "DomainName": "example.com", "TTL": 600, "Priority": 5, **field}
+        for id, field in enumerate(fields)
     ]
     reader.write("records.json", json.dumps({"TotalCount": len(export), "DomainRecords": {"Record": export}}))
     start_node(reader, options="--dns 192.0.2.1:53 --dns 198.51.100.1:53")

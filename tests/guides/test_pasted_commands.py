@@ -42,7 +42,7 @@ def test_every_block_is_marked_as_commands_or_as_a_file() -> None:
 
 def test_every_story_and_listed_command_is_on_a_page() -> None:
     assert set(STORIES) <= {name.lower() for name in WITH_COMMANDS}
-    assert LISTED - {bare(one.text) for page in PAGES.values() for one in page.commands} == set()
+    assert LISTED - {bare(command.text) for page in PAGES.values() for command in page.commands} == set()
 
 
 def test_what_is_checked_instead_exists() -> None:

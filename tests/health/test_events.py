@@ -44,12 +44,12 @@ ADDRESS_EVENTS = {
 """The changes of health that cause an alert for an address; no others do."""
 
 
-def groups_for(event: Event, kind: Subject, key: str, found: Config) -> tuple[str, ...]:
-    return recipients(event, users_of(pools_of((kind, key), found), found), found)
+def groups_for(event: Event, kind: Subject, key: str, config: Config) -> tuple[str, ...]:
+    return recipients(event, users_of(pools_of((kind, key), config), config), config)
 
 
-def message_for(change: StatusChange, found: Config) -> AlertReasons:
-    return alert_message(change, found, users_of(pools_of(change.subject, found), found), Impact())
+def message_for(change: StatusChange, config: Config) -> AlertReasons:
+    return alert_message(change, config, users_of(pools_of(change.subject, config), config), Impact())
 
 
 def status(
@@ -145,20 +145,20 @@ MUTE: dict[str, object] = {"alert_mode": "instance_config"}
 def test_settings_and_access_domains_decide_who_gets_an_alert(
     domains: list[dict[str, object]], groups: tuple[str, ...], kind: Subject, key: str
 ) -> None:
-    found = config_with_domains(OPS, *domains)
-    assert groups_for(Event.ADDR_ALERT, kind, key, found) == groups
+    config = config_with_domains(OPS, *domains)
+    assert groups_for(Event.ADDR_ALERT, kind, key, config) == groups
 
 
 @pytest.mark.parametrize("event", tuple(Event))
 def test_groups_of_the_settings_get_only_the_selected_events(event: Event) -> None:
-    found = config_with_domains(Settings(alert_groups=("ops",), alert_events=(Event.ADDR_ALERT,)), {})
-    assert groups_for(event, "address", "a", found) == (("ops",) if event is Event.ADDR_ALERT else ())
+    config = config_with_domains(Settings(alert_groups=("ops",), alert_events=(Event.ADDR_ALERT,)), {})
+    assert groups_for(event, "address", "a", config) == (("ops",) if event is Event.ADDR_ALERT else ())
 
 
 def test_groups_of_access_domains_get_only_alerts_of_their_own_addresses() -> None:
     other = domain("other.example.com", ["Q"], **OWN)
-    found = config(address("a"), address("b", "192.0.2.2"), pool("P", ["a"]), pool("Q", ["b"]), other, OPS)
-    assert groups_for(Event.ADDR_ALERT, "address", "a", found) == ("ops", "boss")
+    configuration = config(address("a"), address("b", "192.0.2.2"), pool("P", ["a"]), pool("Q", ["b"]), other, OPS)
+    assert groups_for(Event.ADDR_ALERT, "address", "a", configuration) == ("ops", "boss")
 
 
 def test_by_default_nobody_gets_alerts() -> None:
@@ -166,10 +166,10 @@ def test_by_default_nobody_gets_alerts() -> None:
 
 
 def test_a_message_has_the_event_its_reason_and_the_affected_documents() -> None:
-    found = config(addresses("a"), pool("P", ["a"]), pool("Q", ["a"]), domain(pools=["P"]))
+    configuration = config(addresses("a"), pool("P", ["a"]), pool("Q", ["a"]), domain(pools=["P"]))
     message = message_for(
         StatusChange(Event.ADDR_ALERT, ("address", "a"), status(BAD, available=False, because="web: refused")),
-        found,
+        configuration,
     )
     assert str(message.title) == "a is down"
     assert str(message.body).splitlines() == [
@@ -189,24 +189,26 @@ def test_a_message_mentions_that_an_address_is_set_available_by_hand() -> None:
 
 
 def test_a_message_about_a_pool_names_its_addresses_but_no_disabled_access_domain() -> None:
-    found = config(addresses("a", "b"), pool("P", ["a", "b"]), domain(pools=["P"], enabled=False))
-    message = message_for(StatusChange(Event.ADDR_POOL_AVAILABLE, ("pool", "P"), status(because="1 of 2")), found)
+    configuration = config(addresses("a", "b"), pool("P", ["a", "b"]), domain(pools=["P"], enabled=False))
+    message = message_for(
+        StatusChange(Event.ADDR_POOL_AVAILABLE, ("pool", "P"), status(because="1 of 2")), configuration
+    )
     assert str(message.title) == "pool P is available again"
     assert str(message.body).splitlines()[1:] == ["Its addresses: a, b", "Access domains that use it: none"]
 
 
 def test_a_message_names_ten_documents_and_counts_the_others() -> None:
-    found = config(addresses("a"), pool("P", ["a"]), [domain(f"d{n:02}.example.com", ["P"]) for n in range(12)])
-    message = message_for(StatusChange(Event.ADDR_RESUME, ("address", "a"), status()), found)
+    configuration = config(addresses("a"), pool("P", ["a"]), [domain(f"d{n:02}.example.com", ["P"]) for n in range(12)])
+    message = message_for(StatusChange(Event.ADDR_RESUME, ("address", "a"), status()), configuration)
     assert str(message.title).endswith("is up again")
     assert str(message.body).splitlines()[-1].endswith("d09.example.com/A and 2 more")
 
 
 def test_only_groups_of_the_settings_get_problems_of_a_node() -> None:
-    found = config(
+    configuration = config(
         Settings(alert_groups=("ops",)), domain(pools=[], alert_mode="instance_config", alert_groups=("boss",))
     )
-    assert node_recipients(Event.NODE_PROBLEM, found) == ("ops",)
+    assert node_recipients(Event.NODE_PROBLEM, configuration) == ("ops",)
     unwanted = config(Settings(alert_groups=("ops",), alert_events=(Event.NODE_RECOVERED,)))
     assert node_recipients(Event.NODE_PROBLEM, unwanted) == ()
 

@@ -86,11 +86,11 @@ def test_the_verdict_is_kept_when_a_monitor_changes_its_port() -> None:
     health_state.add_reports([report(LEFT, TaskState.ALERT), report(RIGHT, TaskState.OK)], 2.0)
     assert health_state.predict({moved: HERE, RIGHT: HERE}, 0)[moved].state is TaskState.ALERT
     assert health_state.expect({moved: HERE, RIGHT: HERE}, 3.0) == ({LEFT}, set())
-    assert {task: one.state for task, one in health_state.verdicts.items()} == {
+    assert {task: verdict.state for task, verdict in health_state.verdicts.items()} == {
         moved: TaskState.ALERT,
         RIGHT: TaskState.OK,
     }
-    assert [one.task for one in health_state.reports[moved].values()] == [moved]
+    assert [report.task for report in health_state.reports[moved].values()] == [moved]
     assert health_state.pending == {moved}
 
 
@@ -194,7 +194,7 @@ def test_verdicts_follow_the_endpoint_and_the_check_when_names_change() -> None:
     after = {renamed: asks("dead"), copy: asks("dead"), RIGHT: asks("well"), Task("new", "web", 80): asks("other")}
     assert health_state.predict(after, 0)[renamed].state is TaskState.ALERT
     health_state.expect(after, 3.0)
-    assert {task.address for task, one in health_state.verdicts.items() if one.state is TaskState.ALERT} == {
+    assert {task.address for task, verdict in health_state.verdicts.items() if verdict.state is TaskState.ALERT} == {
         "dc1-beijing",
         "dc1-again",
     }

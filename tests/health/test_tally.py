@@ -24,7 +24,7 @@ def tallies(seen: str, rules: Rules) -> list[Tally]:
 
 
 def states(seen: str, rules: Rules) -> list[TaskState]:
-    return [one.state for one in tallies(seen, rules)]
+    return [tally.state for tally in tallies(seen, rules)]
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_recovery_needs_both_the_count_and_the_delay() -> None:
 
 
 def test_the_detail_has_the_missing_checks_or_seconds() -> None:
-    found = [str(one.reason) for one in tallies("x+++++", Rules(1, recovery_count=3, fail_back_delay=3.5))]
+    found = [str(tally.reason) for tally in tallies("x+++++", Rules(1, recovery_count=3, fail_back_delay=3.5))]
     assert found == [
         "check 1",
         "answers again: 1 of 3 good checks",
@@ -82,7 +82,7 @@ def test_the_detail_has_the_missing_checks_or_seconds() -> None:
 
 
 def test_a_state_has_its_start_and_the_latest_detail() -> None:
-    found = [(one.since, str(one.reason)) for one in tallies("+xxx++", Rules(2))]
+    found = [(tally.since, str(tally.reason)) for tally in tallies("+xxx++", Rules(2))]
     assert found == [(1, "check 1"), (1, "check 2"), (3, "check 3"), (3, "check 4"), (5, "check 5"), (5, "check 6")]
 
 

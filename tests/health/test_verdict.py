@@ -46,8 +46,8 @@ def reports(fresh: str, expired: str = "") -> list[Report]:
     ],
 )
 def test_a_task_is_abnormal_when_the_failure_rate_is_reached(rate: int, fresh: str, state: str) -> None:
-    found = judge(reports(fresh), rate, NOW, EVERYWHERE)
-    assert (found.state, found.stale) == (STATES[state], False)
+    verdict = judge(reports(fresh), rate, NOW, EVERYWHERE)
+    assert (verdict.state, verdict.stale) == (STATES[state], False)
 
 
 LEAST = {0: (1, 1, 1, 1, 1), 20: (1, 1, 1, 1, 1), 50: (1, 1, 2, 2, 3), 80: (1, 2, 3, 4, 4), 100: (1, 2, 3, 4, 5)}
@@ -59,8 +59,8 @@ LEAST = {0: (1, 1, 1, 1, 1), 20: (1, 1, 1, 1, 1), 50: (1, 1, 2, 2, 3), 80: (1, 2
     [(rate, count, failing) for rate in LEAST for count in range(1, 6) for failing in range(count + 1)],
 )
 def test_the_failure_rate_applies_to_one_to_five_locations(rate: int, locations: int, failing: int) -> None:
-    found = judge(reports("a" * failing + "o" * (locations - failing)), rate, NOW, EVERYWHERE)
-    assert (found.state is TaskState.ALERT) == (failing >= LEAST[rate][locations - 1])
+    verdict = judge(reports("a" * failing + "o" * (locations - failing)), rate, NOW, EVERYWHERE)
+    assert (verdict.state is TaskState.ALERT) == (failing >= LEAST[rate][locations - 1])
 
 
 @pytest.mark.parametrize(
@@ -92,8 +92,8 @@ def test_expired_reports_do_not_count_beside_current_ones() -> None:
 
 
 def test_when_all_reports_expired_the_last_ones_count_as_stale() -> None:
-    found = judge(reports("", "aao"), 50, NOW, EVERYWHERE)
-    assert (found.state, found.detail, found.stale) == (TaskState.ALERT, "a0 (fails at 2 of 3 locations)", True)
+    verdict = judge(reports("", "aao"), 50, NOW, EVERYWHERE)
+    assert (verdict.state, verdict.detail, verdict.stale) == (TaskState.ALERT, "a0 (fails at 2 of 3 locations)", True)
 
 
 @given(st.text("oa-", max_size=6), st.text("oa-", max_size=6), st.integers(1, 100), st.randoms())
@@ -118,7 +118,7 @@ def test_a_location_that_cannot_check_gives_its_reason_but_no_verdict() -> None:
 
 @pytest.mark.parametrize("last", [TaskState.OK, TaskState.ALERT, TaskState.NO_DATA])
 def test_a_tie_keeps_the_former_state_if_configured(last: TaskState) -> None:
-    found = judge(reports("ao"), 50, NOW, EVERYWHERE, last)
-    assert found.state is (TaskState.ALERT if last is TaskState.ALERT else TaskState.OK)
+    verdict = judge(reports("ao"), 50, NOW, EVERYWHERE, last)
+    assert verdict.state is (TaskState.ALERT if last is TaskState.ALERT else TaskState.OK)
     assert judge(reports("aao"), 50, NOW, EVERYWHERE, last).state is TaskState.ALERT
     assert judge(reports("aoo"), 50, NOW, EVERYWHERE, last).state is TaskState.OK

@@ -58,7 +58,7 @@ def with_first(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None
 def test_each_file_is_detected_as_one_format(name: str, tmp_path: Path) -> None:
     path = MADE[name](tmp_path / "given")
     head, tail = text.sample(path)
-    assert [one.name for one in formats().values() if one.looks_like(head, tail)] == [name]
+    assert [format.name for format in formats().values() if format.looks_like(head, tail)] == [name]
     assert sniff(path).name == name
 
 

@@ -88,7 +88,9 @@ NETWORKS = st.dictionaries(
 )
 
 
-@pytest.mark.parametrize(("record", "expected"), [one[1:] for one in RECORDS], ids=[one[0] for one in RECORDS])
+@pytest.mark.parametrize(
+    ("record", "expected"), [record[1:] for record in RECORDS], ids=[record[0] for record in RECORDS]
+)
 def test_fields_of_records(record: dict[str, Any], expected: Facts) -> None:
     assert facts_of_record(record) == expected
 
@@ -130,9 +132,9 @@ def test_rows_equal_lookups_of_the_library(records: dict[str, dict[str, str]]) -
     with TemporaryDirectory() as folder:
         path = write_mmdb(Path(folder) / "x", records)
         try:
-            found = rows(path, "mmdb")
+            imported = rows(path, "mmdb")
         except LayerRefused:
-            found = []
+            imported = []
         with maxminddb.open_database(path, maxminddb.MODE_MEMORY) as library:
             for network in map(ip_network, records):
                 for address in (
@@ -143,7 +145,7 @@ def test_rows_equal_lookups_of_the_library(records: dict[str, dict[str, str]]) -
                     record = library.get(address)
                     expected = facts_of_record(record) if isinstance(record, dict) else NO_FACTS
                     bits = 32 if isinstance(network, IPv4Network) else 128
-                    here = [row for row in found if row[0] == bits and row[1] <= int(address) <= row[2]]
+                    here = [row for row in imported if row[0] == bits and row[1] <= int(address) <= row[2]]
                     assert [row[3] for row in here] == [expected] * (expected != NO_FACTS), to_address(
                         bits, int(address)
                     )

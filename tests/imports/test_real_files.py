@@ -91,9 +91,9 @@ def test_known_resolvers_are_right_with_ip2region(with_ip2region: LineTable) -> 
 
 def test_real_trees_equal_the_library(countries: Path) -> None:
     """At the ends of two thousand ranges, and in the gaps after them."""
-    found = rows(countries, "mmdb")
+    imported = rows(countries, "mmdb")
     with maxminddb.open_database(countries) as library:
-        for (bits, first, last, facts), after in Random(0).sample([*pairwise(found)], 2_000):
+        for (bits, first, last, facts), after in Random(0).sample([*pairwise(imported)], 2_000):
             assert [facts_of(library, bits, address) for address in (first, last)] == [facts, facts]
             if after[:2] != (bits, last + 1) and last + 1 < 1 << bits:
                 assert facts_of(library, bits, last + 1) == NO_FACTS

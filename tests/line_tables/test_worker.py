@@ -73,7 +73,7 @@ def test_an_import_creates_a_table_with_its_lines(folder: Folder) -> None:
     assert table.find("8.8.9.8").lines[0] == "os_namerica_us"
     assert table.version == result.version
     assert (read_info(folder.of(1)).why, read_info(folder.of(1)).layers) == ("a trial", ("mine",))
-    assert [(one.name, one.source.file) for one in read_layers(folder.of(1))] == [("mine", "list.txt")]
+    assert [(layer.name, layer.source.file) for layer in read_layers(folder.of(1))] == [("mine", "list.txt")]
 
 
 def test_the_diff_lists_lines_before_and_after(folder: Folder) -> None:

@@ -67,10 +67,10 @@ def test_lines_can_share_as_numbers() -> None:
 
 
 def test_as_numbers_without_networks_are_reported() -> None:
-    own = CustomLine(name="partner", asns=(64500, 64502, 64999))
-    assert unknown_asns((OLD, NUMBERS), own) == [64502, 64999]
-    assert unknown_asns((COUNTRIES,), own) == [64500, 64502, 64999]
-    assert networks_of((COUNTRIES,), own.asns) == {}
+    line = CustomLine(name="partner", asns=(64500, 64502, 64999))
+    assert unknown_asns((OLD, NUMBERS), line) == [64502, 64999]
+    assert unknown_asns((COUNTRIES,), line) == [64500, 64502, 64999]
+    assert networks_of((COUNTRIES,), line.asns) == {}
 
 
 def test_without_custom_lines_the_table_is_unchanged() -> None:

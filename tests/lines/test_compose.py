@@ -82,8 +82,8 @@ def test_the_table_equals_its_combined_layers(layers: list[Layer]) -> None:
     table = compose(layers, "by hand")
     for client in CLIENTS:
         known = NO_FACTS
-        for one in layers:
-            known = combine_facts(one.name, one.find(ip_address(client)).facts, known)
+        for layer in layers:
+            known = combine_facts(layer.name, layer.find(ip_address(client)).facts, known)
         assert table.find(client).lines == matching_lines(known)
         assert explain_layers(layers, ip_address(client))[1] == known
 
@@ -102,7 +102,7 @@ def test_one_layer_decides_each_field(layers: list[Layer]) -> None:
     for client in CLIENTS:
         matches, known = explain_layers(layers, ip_address(client))
         for field in LINE_FIELDS:
-            holders = [one for one in matches if field in one.fields]
+            holders = [match for match in matches if field in match.fields]
             assert len(holders) == bool(getattr(known, field))
             # Where a carrier's own block is, the country follows from the carrier.
             values = [getattr(one.found.facts, field) for one in holders if one.layer != SUPERNETS]
@@ -167,7 +167,7 @@ def test_layers_are_explained_from_the_top() -> None:
         layer("mine", {"11.0.0.0/8": Facts("unicom", "GD", evidence="here")}),
     )
     matches, known = explain_layers(layers, ip_address("11.0.0.1"))
-    assert [(one.layer, one.fields) for one in matches] == [
+    assert [(match.layer, match.fields) for match in matches] == [
         ("mine", ("carrier", "province")), (ASN, ()), (COUNTRY, ("country",)),
     ]  # fmt: skip
     assert str(matches[0].found.last) == "11.255.255.255"
@@ -177,7 +177,7 @@ def test_layers_are_explained_from_the_top() -> None:
 def test_a_supernet_with_the_same_facts_decides_nothing() -> None:
     layers = everywhere(COUNTRY, Facts(country="CN")), everywhere(ASN, Facts("unicom")), supernets()
     matches, _ = explain_layers(layers, ip_address("2408:8000::1"))
-    assert [(one.layer, one.fields) for one in matches] == [
+    assert [(match.layer, match.fields) for match in matches] == [
         (SUPERNETS, ()),
         (ASN, ("carrier",)),
         (COUNTRY, ("country",)),

@@ -22,13 +22,15 @@ ADDRESSES = st.integers(0, 40) | st.integers((1 << 32) - 40, (1 << 32) - 1)
 def test_number_of_prefixes_of_a_range(one: int, other: int) -> None:
     first, last = sorted((one, other))
     cidrs = list(map(str, summarize_address_range(IPv4Address(first), IPv4Address(last))))
-    found = coverage(table({cidr: ["telecom"] for cidr in cidrs}))
-    assert found.of("telecom") == AddressCount(v4=last + 1 - first, v4_prefixes=len(cidrs))
+    covered = coverage(table({cidr: ["telecom"] for cidr in cidrs}))
+    assert covered.of("telecom") == AddressCount(v4=last + 1 - first, v4_prefixes=len(cidrs))
 
 
 def test_a_line_includes_its_narrower_lines() -> None:
-    found = coverage(table({"1.0.0.0/8": ["telecom"], "2.0.0.0/7": ["cn_telecom_guangdong"], "2600::/32": ["telecom"]}))
-    assert found.lines == {
+    covered = coverage(
+        table({"1.0.0.0/8": ["telecom"], "2.0.0.0/7": ["cn_telecom_guangdong"], "2600::/32": ["telecom"]})
+    )
+    assert covered.lines == {
         "telecom": AddressCount((1 << 24) + (1 << 25), 1 << 16, 2, 1),
         "cn_telecom_huanan": AddressCount(v4=1 << 25, v4_prefixes=1),
         "cn_telecom_guangdong": AddressCount(v4=1 << 25, v4_prefixes=1),
@@ -40,28 +42,28 @@ def test_a_line_without_addresses_has_no_coverage() -> None:
 
 
 def test_unknown_addresses_are_public_and_match_only_default() -> None:
-    found = coverage(table({"0.0.0.0/1": ["telecom"], "2000::/4": ["unicom"], "4000::/3": ["unicom"]}))
+    covered = coverage(table({"0.0.0.0/1": ["telecom"], "2000::/4": ["unicom"], "4000::/3": ["unicom"]}))
     special = [ip_network(network) for network in SPECIAL_V4]
     upper = sum(one.num_addresses for one in special if int(one.network_address) >> 31)
-    assert found.v4 == (1 << 32) - sum(one.num_addresses for one in special)
-    assert found.unknown_v4 == (1 << 31) - upper
-    assert found.v6 < 1 << 45
+    assert covered.v4 == (1 << 32) - sum(one.num_addresses for one in special)
+    assert covered.unknown_v4 == (1 << 31) - upper
+    assert covered.v6 < 1 << 45
     # Of the upper half of 2000::/3 only 3fff::/20 is special-purpose.
-    assert found.unknown_v6 == (1 << 44) - (1 << 28)
+    assert covered.unknown_v6 == (1 << 44) - (1 << 28)
 
 
 def test_custom_lines_can_contain_private_networks() -> None:
     with_lab = table({}).with_custom_lines({"lab": ["10.0.0.0/8", "fd00::/8"]})
     assert coverage(with_lab).of("lab") == AddressCount(1 << 24, 1 << 40, 1, 1)
-    found = coverage(with_lab)
-    assert (found.unknown_v4, found.unknown_v6) == (found.v4, found.v6)
+    covered = coverage(with_lab)
+    assert (covered.unknown_v4, covered.unknown_v6) == (covered.v4, covered.v6)
 
 
 def test_coverage_of_the_embedded_table() -> None:
-    found = coverage(embedded())
+    covered = coverage(embedded())
     counts = manifest()["counts"]
     for line, addresses in counts["v4_addresses"].items():
-        assert found.of(line).v4 == addresses
+        assert covered.of(line).v4 == addresses
     for line, networks in counts["v6_networks_of_48_bits"].items():
-        assert found.of(line).v6 == networks
-    assert found.unknown_v4 / found.v4 < 0.01
+        assert covered.of(line).v6 == networks
+    assert covered.unknown_v4 / covered.v4 < 0.01

@@ -59,23 +59,23 @@ def test_counts_for_each_pair_of_values(field: str, ours: str, theirs: str, expe
 
 def test_only_addresses_in_the_file_are_counted() -> None:
     ours = layer({"0.0.0.0/0": Facts("telecom"), "2600::/16": Facts("telecom")})
-    found = compare_layer([ours], layer({"8.0.0.0/8": Facts("telecom"), "2600::/32": Facts("unicom")}))
-    assert FieldAgreement("carrier", 4, 1 << 24, 0, 0) in found.fields
-    assert FieldAgreement("carrier", 6, 0, 1 << 16, 0) in found.fields
+    comparison = compare_layer([ours], layer({"8.0.0.0/8": Facts("telecom"), "2600::/32": Facts("unicom")}))
+    assert FieldAgreement("carrier", 4, 1 << 24, 0, 0) in comparison.fields
+    assert FieldAgreement("carrier", 6, 0, 1 << 16, 0) in comparison.fields
 
 
 def test_special_purpose_addresses_are_not_counted() -> None:
-    found = compare_layer(
+    comparison = compare_layer(
         [special()], layer({"10.0.0.0/8": Facts("telecom", country="CN"), "fc00::/7": Facts("unicom")})
     )
-    assert {(one.alike, one.otherwise, one.silent) for one in found.fields} == {(0, 0, 0)}
+    assert {(field.alike, field.otherwise, field.silent) for field in comparison.fields} == {(0, 0, 0)}
 
 
 def test_the_file_is_compared_with_all_layers_combined() -> None:
     below = layer({"8.0.0.0/8": Facts("unicom")})
     above = layer({"8.0.0.0/9": Facts("telecom")})
-    found = compare_layer([below, above], layer({"8.0.0.0/8": Facts("telecom")}))
-    assert FieldAgreement("carrier", 4, 1 << 23, 1 << 23, 0) in found.fields
+    comparison = compare_layer([below, above], layer({"8.0.0.0/8": Facts("telecom")}))
+    assert FieldAgreement("carrier", 4, 1 << 23, 1 << 23, 0) in comparison.fields
 
 
 def test_differences_are_sorted_by_size() -> None:
@@ -91,7 +91,7 @@ def test_differences_are_sorted_by_size() -> None:
 
 
 def test_a_comparison_is_json() -> None:
-    found = compare_layer([], layer({"8.0.0.0/8": Facts("telecom")}))
-    written = to_jsonable_python(found)
+    comparison = compare_layer([], layer({"8.0.0.0/8": Facts("telecom")}))
+    written = to_jsonable_python(comparison)
     assert written["fields"][0] == {"field": "carrier", "family": 4, "alike": 0, "otherwise": 0, "silent": 1 << 24}
     assert written["differences"] == []

@@ -15,7 +15,7 @@ TABLE = table({"192.0.2.0/24": ["cn_telecom_guangdong"], "198.51.100.0/24": ["al
 
 def test_the_embedded_table_has_every_known_resolver_right() -> None:
     results = check_resolvers(embedded(), known_resolvers())
-    assert [f"{one.resolver.address} {one.reason}" for one in results if not one.right] == []
+    assert [f"{result.resolver.address} {result.reason}" for result in results if not result.right] == []
 
 
 def test_known_resolvers_have_a_carrier_or_none_and_a_name() -> None:

@@ -50,13 +50,15 @@ def brute_force(before: LineTable, after: LineTable) -> dict[str, Counter[tuple[
 @unhurried
 @given(TABLES, TABLES)
 def test_every_address_with_other_lines_is_in_one_change(before: LineTable, after: LineTable) -> None:
-    found = diff_tables(before, after)
+    diff = diff_tables(before, after)
     expected = brute_force(before, after)
     for family in ("v4", "v6"):
-        moved = {(one.before, one.after): getattr(one, family) for one in found.changes if getattr(one, family)}
+        moved = {
+            (change.before, change.after): getattr(change, family) for change in diff.changes if getattr(change, family)
+        }
         assert moved == {lines: size for lines, size in expected[family].items() if lines[0] != lines[1]}
         known = (size for lines, size in expected[family].items() if lines != (("default",), ("default",)))
-        assert getattr(found, family) == sum(known)
+        assert getattr(diff, family) == sum(known)
 
 
 @unhurried
@@ -78,27 +80,27 @@ def test_differing_ranges_are_complete(before: LineTable, after: LineTable, stre
 @unhurried
 @given(TABLES, TABLES)
 def test_a_diff_survives_json(before: LineTable, after: LineTable) -> None:
-    found = diff_tables(before, after)
-    assert JSON.validate_json(JSON.dump_json(found)) == found
+    diff = diff_tables(before, after)
+    assert JSON.validate_json(JSON.dump_json(diff)) == diff
 
 
 def test_equal_tables_have_no_differences() -> None:
-    one = table({"10.0.0.0/8": ["telecom"], "2001:db8::/32": ["telecom"]})
-    found = diff_tables(one, one)
-    assert (found.changes, found.v4, found.v6, found.share()) == ((), 1 << 24, 1 << 16, (0.0, 0.0))
+    line_table = table({"10.0.0.0/8": ["telecom"], "2001:db8::/32": ["telecom"]})
+    diff = diff_tables(line_table, line_table)
+    assert (diff.changes, diff.v4, diff.v6, diff.share()) == ((), 1 << 24, 1 << 16, (0.0, 0.0))
 
 
 def test_totals_of_a_line_count_only_real_changes() -> None:
     before = table({"10.0.0.0/8": ["telecom"], "11.0.0.0/8": ["unicom"]})
     after = table({"10.0.0.0/8": ["cn_telecom_guangdong"], "11.0.0.0/9": ["unicom"], "2001:db8::/32": ["unicom"]})
-    found = diff_tables(before, after)
-    assert found.changes[0] == LineChange(chain("telecom"), chain("cn_telecom_guangdong"), 1 << 24, 0)
-    assert found.by_line() == {
+    diff = diff_tables(before, after)
+    assert diff.changes[0] == LineChange(chain("telecom"), chain("cn_telecom_guangdong"), 1 << 24, 0)
+    assert diff.by_line() == {
         "cn_telecom_guangdong": LineTotals(gained_v4=1 << 24),
         "cn_telecom_huanan": LineTotals(gained_v4=1 << 24),
         "unicom": LineTotals(lost_v4=1 << 23, gained_v6=1 << 16),
     }
-    assert found.share() == (0.75, 1.0)
+    assert diff.share() == (0.75, 1.0)
 
 
 def test_numbers_of_classes_do_not_matter() -> None:
@@ -109,15 +111,15 @@ def test_numbers_of_classes_do_not_matter() -> None:
 
 def test_changes_are_sorted_by_size() -> None:
     after = table({"10.0.0.0/30": ["telecom"], "11.0.0.0/8": ["unicom"], "::/0": ["mobile"]})
-    assert [(one.after[0], one.v4, one.v6) for one in diff_tables(table({}), after).changes] == [
+    assert [(change.after[0], change.v4, change.v6) for change in diff_tables(table({}), after).changes] == [
         ("unicom", 1 << 24, 0), ("telecom", 4, 0), ("mobile", 0, WHOLE_V6),
     ]  # fmt: skip
 
 
 def test_limiting_a_diff_to_some_lines_keeps_their_totals() -> None:
     before = table({"10.0.0.0/9": ["cn_telecom_guangdong"], "10.128.0.0/9": ["cn_telecom_hunan"]})
-    found = diff_tables(before, table({"10.0.0.0/8": ["unicom"]}))
-    seen = limited_to(found, {"telecom", "unicom"})
+    diff = diff_tables(before, table({"10.0.0.0/8": ["unicom"]}))
+    seen = limited_to(diff, {"telecom", "unicom"})
     assert seen.changes == (LineChange(("telecom",), ("unicom",), 1 << 24, 0),)
-    assert (seen.by_line(), seen.share()) == (found.by_line(), found.share())
+    assert (seen.by_line(), seen.share()) == (diff.by_line(), diff.share())
     assert JSON.validate_json(JSON.dump_json(seen)) == seen

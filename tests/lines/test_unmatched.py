@@ -31,12 +31,12 @@ def test_using_an_unmatched_line_causes_a_warning() -> None:
     steered = domain(pools=[{"pool": "P", "lines": ["baidu", "cn_region_shannxi", "mine", "default"]}])
     served = pool("P", [{"address": "a", "lines": ["telecom"]}, {"address": "b", "lines": ["cn_mobile_yunnan"]}])
     config = Config.of([steered, served])
-    found = warn_of_unmatched(config, manifest()["unmatched_lines"])
-    assert [(one.place, one.field) for one in found] == [
+    warnings = warn_of_unmatched(config, manifest()["unmatched_lines"])
+    assert [(one.place, one.field) for one in warnings] == [
         ("access_domain gtm.example.com/A", "pools.0.lines"),
         ("pool P", "addresses.1.lines"),
     ]
-    assert found[0].message == "the line table has no addresses for baidu, so no client matches"
-    assert found[0].remedy == "import networks: `trunkline lines import FILE --line baidu`"
-    assert found[1].remedy.startswith("add the wider line cn_mobile_xinan, or import")
-    assert warn_of_unmatched(config, manifest()["unmatched_lines"], [("pool", "P"), ("pool", "gone")]) == found[1:]
+    assert warnings[0].message == "the line table has no addresses for baidu, so no client matches"
+    assert warnings[0].remedy == "import networks: `trunkline lines import FILE --line baidu`"
+    assert warnings[1].remedy.startswith("add the wider line cn_mobile_xinan, or import")
+    assert warn_of_unmatched(config, manifest()["unmatched_lines"], [("pool", "P"), ("pool", "gone")]) == warnings[1:]

@@ -20,7 +20,7 @@ def report(harness, address, places, state=TaskState.OK, latency=None, lasts=600
     now = time.time() + later
     task = Task(address, "web", 80)
     harness.node.take_reports(
-        Report(task, one, state, text("seen"), now, now + lasts, False, now, latency) for one in places
+        Report(task, location, state, text("seen"), now, now + lasts, False, now, latency) for location in places
     )
 
 
@@ -28,7 +28,7 @@ async def started(folder, *documents, by_line=True):
     harness = NodeHarness(folder)
     locations = (Location(name=name, lines=(line,)) for name, line in PLACES.items())
     given_first = (*two_names(places=[*PLACES], timeout=0.1), *locations, Settings(by_line=by_line), *documents)
-    await harness.put(*{(one.kind, one.key): one for one in given_first}.values())
+    await harness.put(*{(document.kind, document.key): document for document in given_first}.values())
     return harness
 
 
@@ -50,5 +50,5 @@ async def alerts(harness, count, kind="address"):
     found = []
     while len(found) < count:
         await harness.node.wait_for_change(harness.node.changes, 0.05)
-        found = [one.body["title"] for one in await harness.store.read_log(ALERT, limit=100) if one.kind == kind]
+        found = [entry.body["title"] for entry in await harness.store.read_log(ALERT, limit=100) if entry.kind == kind]
     return found[::-1]

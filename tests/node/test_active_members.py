@@ -30,7 +30,7 @@ async def wait_for_answer(harness: NodeHarness, endpoint: str) -> None:
 
 
 async def wait_for_active_pool(harness: NodeHarness, pool: str) -> None:
-    await wait_until(lambda: [one.member for one in harness.node.config.active_members.values()] == [pool])
+    await wait_until(lambda: [member.member for member in harness.node.config.active_members.values()] == [pool])
 
 
 async def stored_active_members(harness: NodeHarness) -> list[str]:
@@ -55,7 +55,7 @@ async def test_active_member_stays_when_earlier_members_recover(tmp_path: Path) 
         await wait_for_active_pool(harness, "P3")
         await wait_until_all_up(harness)
         await wait_until(
-            lambda: all(one.available for one in harness.node.publisher.published.availability.pools.values())
+            lambda: all(pool.available for pool in harness.node.publisher.published.availability.pools.values())
         )
         assert harness.query("one.example.com") == {P3}
         harness.prober.set_result(P3, DOWN)
@@ -88,7 +88,7 @@ async def test_active_member_chosen_during_a_store_failure_is_stored_afterwards(
         await wait_for_active_pool(harness, "P2")
         await wait_until_all_up(harness)
         await wait_until(
-            lambda: all(one.available for one in harness.node.publisher.published.availability.pools.values())
+            lambda: all(pool.available for pool in harness.node.publisher.published.availability.pools.values())
         )
         assert harness.query("one.example.com") == {P2}
         vars(harness.store).update(dict.fromkeys(failure))

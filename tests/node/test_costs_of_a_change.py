@@ -50,26 +50,26 @@ PASSED: dict[str, tuple[Any, str]] = {
 
 @pytest.fixture
 def counts(monkeypatch: pytest.MonkeyPatch) -> Counter[str]:
-    found: Counter[str] = Counter()
+    calls: Counter[str] = Counter()
     for what, (module, name) in COUNTED.items():
-        monkeypatch.setattr(module, name, _counting_calls(getattr(module, name), found, what))
+        monkeypatch.setattr(module, name, _counting_calls(getattr(module, name), calls, what))
     for what, (module, name) in PASSED.items():
-        monkeypatch.setattr(module, name, _counting_items(getattr(module, name), found, what))
-    return found
+        monkeypatch.setattr(module, name, _counting_items(getattr(module, name), calls, what))
+    return calls
 
 
-def _counting_calls(work: Callable[..., Any], found: Counter[str], what: str) -> Callable[..., Any]:
+def _counting_calls(work: Callable[..., Any], calls: Counter[str], what: str) -> Callable[..., Any]:
     def counted(*given: Any, **named: Any) -> Any:
-        found[what] += 1
+        calls[what] += 1
         return work(*given, **named)
 
     return counted
 
 
-def _counting_items(work: Callable[..., Any], found: Counter[str], what: str) -> Callable[..., Any]:
+def _counting_items(work: Callable[..., Any], calls: Counter[str], what: str) -> Callable[..., Any]:
     def counted(*given: Any, **named: Any) -> Any:
         all_of_it = [*work(*given, **named)]
-        found[what] += len(all_of_it)
+        calls[what] += len(all_of_it)
         return all_of_it
 
     return counted
@@ -129,9 +129,9 @@ async def test_cost_of_deleting_a_document_depends_on_its_referrers(tmp_path: Pa
 
 
 async def test_pool_members_are_listed_once_for_all_lines(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    found: Counter[str] = Counter()
-    monkeypatch.setattr(choose, "address_members", _counting_calls(choose.address_members, found, "lists"))
-    monkeypatch.setattr(choose, "_choose_addresses", _counting_calls(choose._choose_addresses, found, "choices"))
+    calls: Counter[str] = Counter()
+    monkeypatch.setattr(choose, "address_members", _counting_calls(choose.address_members, calls, "lists"))
+    monkeypatch.setattr(choose, "_choose_addresses", _counting_calls(choose._choose_addresses, calls, "choices"))
     lines = [{"address": "a1", "lines": ["mobile"]}, {"address": "a2", "lines": ["telecom", "default"]}]
     harness = NodeHarness(tmp_path)
     await harness.put(
@@ -142,4 +142,4 @@ async def test_pool_members_are_listed_once_for_all_lines(tmp_path: Path, monkey
     )
     async with harness.running():
         await harness.first_checks()
-        assert found == {"lists": 1, "choices": 3}
+        assert calls == {"lists": 1, "choices": 3}

@@ -56,7 +56,7 @@ async def test_invalid_document_can_only_be_restored_unchanged(tmp_path: Path) -
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.put(IMPOSSIBLE)
         done = await apply(harness.node, [IMPOSSIBLE, given.zone("example.net")], by=given.ANN, why="")
-        assert [one.key for one in done.documents] == ["example.net"]
+        assert [document.key for document in done.documents] == ["example.net"]
         for changed in (
             IMPOSSIBLE.model_copy(update={"remark": "new"}),
             given.monitor("b", protocol="http", host="a..b"),

@@ -38,7 +38,7 @@ class HangingOutbox:
         self.took: list[tuple[int, str, list[str]]] = []
 
     def take(self, alert: Alert, groups: Sequence[ContactGroup]) -> None:
-        self.took += [(alert.number, group.name, [one.title for one in group.channels]) for group in groups]
+        self.took += [(alert.number, group.name, [channel.title for channel in group.channels]) for group in groups]
 
 
 LAST_ENTRY = "the last entry"

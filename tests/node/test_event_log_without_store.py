@@ -164,8 +164,8 @@ async def test_new_store_receives_all_current_statuses() -> None:
         await entries_of(first, ALERT, 1)
     async with running(setup, second := MemoryStore()):
         await entries_of(second, STATUS, 2)
-    assert [one.body for one in await second.last_per_subject(STATUS)] == [
-        one.body for one in await first.last_per_subject(STATUS)
+    assert [entry.body for entry in await second.last_per_subject(STATUS)] == [
+        entry.body for entry in await first.last_per_subject(STATUS)
     ]
     assert setup.events == ["addr_alert"]
 

@@ -55,7 +55,9 @@ async def test_simulation_shows_that_the_brake_would_freeze_the_change(tmp_path:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await freeze_left(harness)
         result = await simulate(harness.node, Failing(addresses=["left"]))
-        assert [(one.access_domain, one.after) for one in result.answers] == [("one.example.com/A", ("192.0.2.2",))]
+        assert [(answer.access_domain, answer.after) for answer in result.answers] == [
+            ("one.example.com/A", ("192.0.2.2",))
+        ]
         assert "the brake allows 20 %" in result.brake
 
 

@@ -107,9 +107,13 @@ async def test_simulated_cuts(tmp_path):
     async with harness.running():
         await all_up(harness)
         for cut in ("left:mobile", "192.0.2.1：中国移动", " left : China Mobile"):
-            found = await simulate(harness.node, Failing(cuts=[cut]))
-            assert [(one.line, {*one.after}) for one in found.answers] == [("mobile", RIGHT)]
-            assert (found.down_for, found.addresses_out, found.pools_out) == ({"left": ("mobile",)}, (), ())
+            simulation = await simulate(harness.node, Failing(cuts=[cut]))
+            assert [(answer.line, {*answer.after}) for answer in simulation.answers] == [("mobile", RIGHT)]
+            assert (simulation.down_for, simulation.addresses_out, simulation.pools_out) == (
+                {"left": ("mobile",)},
+                (),
+                (),
+            )
         everywhere = await simulate(harness.node, Failing(cuts=[f"left:{line}" for line in PLACES.values()]))
         assert (everywhere.addresses_out, everywhere.down_for) == (("left",), {})
         report(harness, "a:b", PLACES)
@@ -132,7 +136,7 @@ async def test_a_location_is_on_the_lines_of_its_address_unless_its_document_has
     node = harness.node
 
     def lines():
-        return {name: one.lines for name, one in agents.location_statuses(node).items()}
+        return {name: status.lines for name, status in agents.location_statuses(node).items()}
 
     async with harness.running():
         await all_up(harness)
@@ -185,9 +189,9 @@ async def test_fastest_is_stored_and_kept_after_a_restart(tmp_path):
         await wait_until(lambda: harness.node.published.availability.addresses["right"].because == "seen")
         await harness.node.loops.step(harness.node.rankings, Now(time.time(), 0))
         await wait_until(lambda: harness.node.compiled_config.rankings)
-        found = explain(harness.node, ONE, MOBILE)
-        assert found.because.startswith("fastest from mobile: Right (50 ms from mobile)")
-        assert found.pools[0].because == "200 ms from mobile; available, but not clearly faster than Right"
+        explanation = explain(harness.node, ONE, MOBILE)
+        assert explanation.because.startswith("fastest from mobile: Right (50 ms from mobile)")
+        assert explanation.pools[0].because == "200 ms from mobile; available, but not clearly faster than Right"
     harness = harness.restarted()
     async with harness.running():
         await harness.first_checks()
@@ -216,9 +220,9 @@ async def test_fastest_leaves_at_once_a_server_that_a_line_does_not_reach_also_i
         report(harness, "left", "m", TaskState.ALERT)
         await ranked(harness, time.monotonic())
         assert (harness.query(ONE, MOBILE), harness.query(ONE, TELECOM)) == (RIGHT, LEFT)
-        found = explain(harness.node, ONE, MOBILE)
-        assert found.because.startswith("fastest from mobile: Right (50 ms from mobile)")
-        assert found.pools[0].because == "not reached from mobile"
+        explanation = explain(harness.node, ONE, MOBILE)
+        assert explanation.because.startswith("fastest from mobile: Right (50 ms from mobile)")
+        assert explanation.pools[0].because == "not reached from mobile"
         report(harness, "left", "m", TaskState.ALERT, lasts=0)
         report(harness, "right", "m", lasts=0)
         for later in (0, 2 * LASTING):
@@ -250,10 +254,12 @@ async def test_explain_says_for_how_long_another_server_has_been_faster(tmp_path
         for later in range(1, 4):
             report(harness, "left", "m", latency=0.9, later=later)
         await ranked(harness, time.monotonic() - 40)
-        found = explain(harness.node, ONE, MOBILE)
+        explanation = explain(harness.node, ONE, MOBILE)
     gain = r"50 ms from mobile, faster for \d+ of 300 s"
-    assert re.match(rf"Left \(900 ms from mobile\) stays until the gain of Right has lasted: {gain}", found.because)
-    assert re.fullmatch(gain, found.pools[1].because)
+    assert re.match(
+        rf"Left \(900 ms from mobile\) stays until the gain of Right has lasted: {gain}", explanation.because
+    )
+    assert re.fullmatch(gain, explanation.pools[1].because)
 
 
 async def test_a_line_without_reports_loses_its_own_order(tmp_path):
@@ -280,7 +286,7 @@ async def test_fastest_does_not_leave_a_server_that_the_brake_holds(tmp_path):
         await wait_until(lambda: node.publisher.held)
         for now in (0, LASTING):
             await node.loops.step(node.rankings, Now(time.time(), now))
-        assert {order.active for one in node.config.rankings.values() for order in one.orders} == {"Left"}
+        assert {order.active for ranking in node.config.rankings.values() for order in ranking.orders} == {"Left"}
 
 
 @pytest.mark.parametrize(

@@ -27,10 +27,15 @@ async def test_a_failure_is_an_incident_since_its_check_failed(tmp_path: Path, m
         assert (await reader.read(harness.node, 10)).count == 0
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: not harness.node.published.availability.addresses["left"].available)
-        (found,) = (await reader.read(harness.node, 10)).incidents
-        assert (found.name, found.state, found.because, found.access_domains) == ("left", "down", "refused", 1)
-        assert found.since is not None
-        assert before <= found.since <= time.time()
+        (incident,) = (await reader.read(harness.node, 10)).incidents
+        assert (incident.name, incident.state, incident.because, incident.access_domains) == (
+            "left",
+            "down",
+            "refused",
+            1,
+        )
+        assert incident.since is not None
+        assert before <= incident.since <= time.time()
         assert len(searches) == 2
         limited = await reader.read(harness.node, 0)
         assert (limited.count, limited.incidents, len(searches)) == (1, (), 2)
@@ -44,5 +49,5 @@ async def test_a_failure_that_the_brake_holds_is_an_incident(tmp_path: Path) -> 
         await harness.put(Settings.model_validate({"brake": {"per_cent": 20}}))
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(lambda: harness.node.publisher.held)
-        (found,) = (await IncidentReader().read(harness.node, 10)).incidents
-        assert (found.state, found.because) == ("held", "held by the brake, checks fail now (refused)")
+        (incident,) = (await IncidentReader().read(harness.node, 10)).incidents
+        assert (incident.state, incident.because) == ("held", "held by the brake, checks fail now (refused)")

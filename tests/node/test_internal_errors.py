@@ -153,7 +153,7 @@ def failing_for(work: Any, broken: set[str], name_of: Callable[..., str]) -> Any
 
 
 def unanswered(harness: NodeHarness) -> list[str]:
-    return [one.message for one in harness.node.problems.present if one.code == NOT_COMPILED]
+    return [problem.message for problem in harness.node.problems.present if problem.code == NOT_COMPILED]
 
 
 async def test_a_zone_with_an_internal_error_keeps_its_answers_and_stops_no_other(

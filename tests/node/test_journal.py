@@ -88,7 +88,7 @@ def test_the_state_of_version_0_1_0_is_read(tmp_path: Path, is_answered: bool) -
         *([{"answered": 6}] if is_answered else []),
     ]
     (tmp_path / "health.json").write_text(json.dumps(whole))
-    (tmp_path / "health_changes.jsonl").write_text("".join(f"{json.dumps(one)}\n" for one in changes))
+    (tmp_path / "health_changes.jsonl").write_text("".join(f"{json.dumps(change)}\n" for change in changes))
     (tmp_path / "token_uses.json").write_text('{"ann": [3.0, "192.0.2.9"]}')
     rows, answered = read_released(tmp_path)
     assert (state_of(rows), answered) == (STATE, is_answered)

@@ -81,7 +81,7 @@ async def test_unknown_as_number_gives_a_warning(tmp_path: Path) -> None:
         partner = CustomLine(name="partner", asns=(4134, 64500))
         applied = await apply(harness.node, [partner], by=given.ANN, why="")
         message = "the line table knows no network of AS64500, so no client matches by it"
-        assert [one.message for one in applied.warnings] == [message]
+        assert [warning.message for warning in applied.warnings] == [message]
         shown = find_client_lines(harness.node, "202.96.128.86").layers[0]
         assert (shown.layer, shown.words, shown.says) == ("own lines", "AS4134", {"line": "partner"})
         assert (await plan(harness.node, [CustomLine(name="partner", asns=(4134,))])).warnings == ()

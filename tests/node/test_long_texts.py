@@ -24,7 +24,7 @@ async def test_existing_long_text_does_not_block_writes(tmp_path: Path) -> None:
         await harness.put(OLD)
         before = harness.node.config.revision
         done = await put(harness.node, OLD.model_copy(update={"endpoint": "192.0.2.8"}), by=given.ANN, why="")
-        assert [one.fields for one in done.documents] == [("endpoint",)]
+        assert [document.fields for document in done.documents] == [("endpoint",)]
         await put(harness.node, OLD.model_copy(update={"remark": ""}), by=given.ANN, why="")
         with pytest.raises(DocumentError, match="address old: remark: has 10,001 characters, and the limit is"):
             await apply(harness.node, [OLD], by=given.ANN, why="")

@@ -40,7 +40,7 @@ async def test_undo_of_its_start_ends_maintenance(tmp_path: Path) -> None:
         await wait_until(lambda: node.config.overrides)
         started = node.config.revisions["override", "left"]
         done = await undo(node, started)
-        assert [(one.kind, one.what) for one in done.documents] == [("override", "deleted")]
+        assert [(document.kind, document.what) for document in done.documents] == [("override", "deleted")]
 
 
 @pytest.mark.parametrize(

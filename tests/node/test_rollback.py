@@ -40,7 +40,7 @@ async def test_rollback_restores_the_answers(tmp_path: Path) -> None:
         assert harness.query("one.example.com") == {"192.0.2.1"}
         newest = (await history(harness.node, reader=given.ANN.role, limit=1))[0]
     changed = DocumentChange("access_domain", "one.example.com/A", ChangeKind.CHANGED, ("pools",))
-    assert [replace(one, differences=()) for one in done.documents] == [changed]
+    assert [replace(document, differences=()) for document in done.documents] == [changed]
     assert (done.revision, done.published) == (before + 2, True)
     assert (newest.revision, newest.by, newest.why) == (before + 2, "ann", "it was better before")
 
@@ -65,7 +65,7 @@ async def test_rollback_deletes_created_and_restores_deleted_documents(tmp_path:
         await harness.delete(given.domain("two.example.com"))
         done = await rollback(harness.node, before, **ACCOUNT)
         assert harness.query("two.example.com") == {"192.0.2.2"}
-    assert [(one.key, one.what) for one in done.documents] == [
+    assert [(document.key, document.what) for document in done.documents] == [
         ("two.example.com/A", ChangeKind.CREATED),
         ("spare", ChangeKind.DELETED),
         ("example.net", ChangeKind.DELETED),

@@ -28,8 +28,8 @@ SWAPPED_TABLE = table({"10.1.0.0/16": ["telecom"]}, version="swapped")
 async def test_any_file_name_is_accepted(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         for file in ("request.json", "stderr", "result.json", "..", "", "列" * 200):
-            found = await wait_for_end(harness, await import_table(harness, file))
-            assert (found.state, found.error) == ("done", ""), file
+            job = await wait_for_end(harness, await import_table(harness, file))
+            assert (job.state, job.error) == ("done", ""), file
             assert harness.node.table.find("8.8.8.8").lines[0] == "unicom"
 
 
@@ -61,7 +61,7 @@ async def test_two_simultaneous_rollbacks_make_one(tmp_path: Path) -> None:
         await wait_for_end(harness, await import_table(harness))
         both = (roll_back_table(harness.node, by="a test", why="") for _ in range(2))
         results = await asyncio.gather(*both, return_exceptions=True)
-        assert [type(one) for one in results if isinstance(one, BaseException)] == [Conflict]
+        assert [type(result) for result in results if isinstance(result, BaseException)] == [Conflict]
         assert harness.line_tables.previous == 1
         assert (tmp_path / "lines" / "1" / "table").exists()
 
@@ -110,9 +110,9 @@ async def test_table_that_cannot_be_recorded_is_not_used_and_leaves_no_files(
     async with healthy(NodeHarness(tmp_path)) as harness:
         await wait_for_end(harness, await import_table(harness))
         monkeypatch.setattr(harness.line_tables._folder, "use", full)
-        found = await wait_for_end(harness, await import_table(harness, name="next"))
-        assert (found.state, found.result) == ("failed", None)
-        assert "cannot record which one is in use" in found.error
+        job = await wait_for_end(harness, await import_table(harness, name="next"))
+        assert (job.state, job.result) == ("failed", None)
+        assert "cannot record which one is in use" in job.error
         with pytest.raises(LayerRefused, match="cannot record which one is in use"):
             await roll_back_table(harness.node, by="a test", why="")
         assert harness.node.table.find("8.8.8.8").lines[0] == "unicom"

@@ -139,7 +139,7 @@ async def test_checks_that_cannot_run_change_no_count() -> None:
     ok = (TaskState.OK, False)
     down = (TaskState.ALERT, False)
     unable = [(TaskState.OK, True)] * 2
-    assert [(one.state, one.unable) for one in reports] == [ok, ok, *unable, down, (TaskState.ALERT, True), ok]
+    assert [(report.state, report.unable) for report in reports] == [ok, ok, *unable, down, (TaskState.ALERT, True), ok]
     assert reports[2].detail == "cannot check: no port"
 
 

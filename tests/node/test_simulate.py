@@ -31,11 +31,11 @@ def test_simulation_equals_the_real_result(situation: Situation, failing: frozen
     real = Availability.of(config, given.verdicts(config, seen | failing))
     then = compiler.compile(config, real)
     sides = (compiler, answered.compiled), (compiler, then)
-    assert {(one.access_domain, one.line, one.before, one.after) for one in result.answers} == {
-        (one.access_domain, one.line, one.before, one.after)
-        for one in answer_changes(*sides, config.access_domains.keys())
+    assert {(answer.access_domain, answer.line, answer.before, answer.after) for answer in result.answers} == {
+        (change.access_domain, change.line, change.before, change.after)
+        for change in answer_changes(*sides, config.access_domains.keys())
     }
-    assert set(result.addresses_out) <= {name for name, one in real.addresses.items() if not one.available}
+    assert set(result.addresses_out) <= {name for name, address in real.addresses.items() if not address.available}
 
 
 @pytest.mark.anyio
@@ -66,7 +66,7 @@ async def tutorial(folder: Path) -> NodeHarness:
     documents: list[Document] = list(config.documents.values())
     domain = config.access_domains["gtm.example.com/A"]
     documents.append(domain.model_copy(update={"enabled": True}))
-    await harness.put(*{(one.kind, one.key): one for one in documents}.values())
+    await harness.put(*{(document.kind, document.key): document for document in documents}.values())
     for address in config.addresses.values():
         harness.prober.set_result(address.endpoint, UP)
     return harness

@@ -70,9 +70,9 @@ async def test_first_start_waits_for_a_slow_store(tmp_path: Path, monkeypatch: p
     harness = NodeHarness(tmp_path, SlowStore())
 
     def failure() -> str:
-        with pytest.raises(StoreUnreadable) as found:
+        with pytest.raises(StoreUnreadable) as raised:
             _ = harness.node.store
-        return str(found.value)
+        return str(raised.value)
 
     async with harness.running():
         await wait_until(lambda: "has not opened yet" in failure())

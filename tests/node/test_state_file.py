@@ -76,11 +76,11 @@ async def test_few_health_changes_wait_for_a_hanging_disk(tmp_path: Path, monkey
     monkeypatch.setattr(saved, "RECORD_TIMEOUT", 0.001)
     monkeypatch.setattr(Journal, "append", hang)
     snapshot = Snapshot(given.carriers().client_classes)
-    one = StateFile(tmp_path / "snapshot.bin", lambda: (snapshot, SavedState(1, {})))
+    state_file = StateFile(tmp_path / "snapshot.bin", lambda: (snapshot, SavedState(1, {})))
     for _ in range(3 * saved.MAX_WAITING):
-        await one.record(HealthChange((), snapshot, snapshot), {}, ())
+        await state_file.record(HealthChange((), snapshot, snapshot), {}, ())
     goes_on.set()
     assert await asyncio.to_thread(lambda: all(recorded.acquire(timeout=30) for _ in range(saved.MAX_WAITING)))
     monkeypatch.setattr(saved, "RECORD_TIMEOUT", 30)
-    await one.record(HealthChange((), snapshot, snapshot), {}, ())  # the last one, after all that waited
+    await state_file.record(HealthChange((), snapshot, snapshot), {}, ())  # the last one, after all that waited
     assert len(written) == saved.MAX_WAITING + 1

@@ -90,8 +90,8 @@ async def test_probe_task_is_a_health_task_at_a_location(tmp_path: Path) -> None
     await harness.put(web(), near, Location(name="afar"), given.address("a", monitors=["web", "near"]))
     async with harness.running():
         await wait_until(lambda: harness.node.config.addresses)
-        found = status.summary(harness.node)
-    assert (found.health_tasks, found.probe_tasks, found.documents["addresses"]) == (2, 3, 1)
+        summary = status.summary(harness.node)
+    assert (summary.health_tasks, summary.probe_tasks, summary.documents["addresses"]) == (2, 3, 1)
 
 
 def test_referrers_are_listed_nearest_first_with_their_path() -> None:
@@ -109,7 +109,7 @@ def test_referrers_are_listed_nearest_first_with_their_path() -> None:
         Referrer("pool", "P", "address a"),
         Referrer("access_domain", "gtm.example.com/A", "pool P"),
     )
-    assert [one.key for one in references(world, "zone", "example.com").referrers] == ["gtm.example.com/A"]
+    assert [referrer.key for referrer in references(world, "zone", "example.com").referrers] == ["gtm.example.com/A"]
 
 
 def test_lines_locations_and_contact_groups_have_referrers() -> None:

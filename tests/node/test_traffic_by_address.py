@@ -34,7 +34,7 @@ pytestmark = pytest.mark.anyio
 UNICOM = "10.3.0.1"
 ABROAD = "198.51.100.1"
 ADDRESSES = given.addresses(*"abcd", monitors=["web"])
-NAMES = {one.endpoint: one.name for one in ADDRESSES}
+NAMES = {address.endpoint: address.name for address in ADDRESSES}
 GTM = "gtm.example.com"
 
 BY_CARRIER = [
@@ -91,7 +91,11 @@ async def serving(folder: Path, *documents: Document) -> AsyncIterator[Clients]:
     (server,) = harness.engine.bind([("127.0.0.1", 0)])
     for endpoint in NAMES:
         harness.prober.set_result(endpoint, UP)
-    await harness.put(*{(one.kind, one.key): one for one in (web(), given.zone(), *ADDRESSES, *documents)}.values())
+    await harness.put(
+        *{
+            (document.kind, document.key): document for document in (web(), given.zone(), *ADDRESSES, *documents)
+        }.values()
+    )
     try:
         async with harness.running():
             await harness.first_checks()
@@ -101,7 +105,7 @@ async def serving(folder: Path, *documents: Document) -> AsyncIterator[Clients]:
 
 
 def rates(loads: tuple[Load, ...]) -> dict[str, float]:
-    return {one.name: one.rate for one in loads}
+    return {load.name: load.rate for load in loads}
 
 
 def weighted(kind: str, **weights: int) -> list[dict[str, Any]]:
@@ -146,17 +150,17 @@ async def test_the_figures_are_those_of_the_real_answers(setup: str, tmp_path: P
         first = clients.minute(
             {MOBILE: 30, TELECOM: 20, ABROAD: 10} if is_random else {MOBILE: 3, TELECOM: 2, ABROAD: 1}
         )
-        found = clients.loads()
-    assert rates(found.addresses) == pytest.approx(first, abs=3 if is_random else 0.001)
-    assert sum(rates(found.pools).values()) == pytest.approx(sum(first.values()), abs=0.01)
-    assert (found.seconds, found.estimated, found.left_out) == (60, 0, 0)
+        printed = clients.loads()
+    assert rates(printed.addresses) == pytest.approx(first, abs=3 if is_random else 0.001)
+    assert sum(rates(printed.pools).values()) == pytest.approx(sum(first.values()), abs=0.01)
+    assert (printed.seconds, printed.estimated, printed.left_out) == (60, 0, 0)
 
 
 async def test_a_simulation_has_the_figures_of_the_real_failure_and_warns_of_the_capacity(tmp_path: Path) -> None:
     small = given.address("c", "192.0.2.3", monitors=["web"], capacity=2)
     async with serving(tmp_path, *BY_CARRIER, small) as clients:
         before = clients.minute({MOBILE: 3, TELECOM: 4, ABROAD: 1})
-        found = (await simulate(clients.node, Failing(["b"]))).traffic
+        traffic = (await simulate(clients.node, Failing(["b"]))).traffic
         assert clients.loads("c").addresses == (Load("c", 0.5, None, 2),)
         clients.harness.prober.set_result("192.0.2.2", DOWN)
         await wait_until(lambda: "192.0.2.2" not in clients.harness.query(GTM, TELECOM))
@@ -164,11 +168,11 @@ async def test_a_simulation_has_the_figures_of_the_real_failure_and_warns_of_the
         assert (
             str(clients.loads("", "Global").addresses[0].warning) == "c gets 2.5 queries/s, 125 % of its capacity of 2"
         )
-    assert [(one.name, one.now, one.then) for one in found.addresses] == [
+    assert [(address.name, address.now, address.then) for address in traffic.addresses] == [
         (name, before[name], after.get(name, 0)) for name in "cdb"
     ]
-    assert found.pools == (Load("Global", 1, 5), Load("Telecom", 4, 0))
-    warnings = [str(one.warning) for one in found.addresses if one.warning]
+    assert traffic.pools == (Load("Global", 1, 5), Load("Telecom", 4, 0))
+    warnings = [str(address.warning) for address in traffic.addresses if address.warning]
     assert warnings == ["c would get 2.5 queries/s, 125 % of its capacity of 2"]
 
 
@@ -199,10 +203,10 @@ async def test_a_plan_has_the_figures_of_the_real_change(tmp_path: Path) -> None
         small = await plan(clients.node, [given.address("a", monitors=["web"], capacity=3)])
         assert (small.traffic.addresses, small.traffic.pools) == ((Load("a", 3, 3, 3),), ())
         assert (await plan_rename(clients.node, ("address", "a"), "z")).traffic.addresses == ()
-        found = (await plan(clients.node, [drain])).traffic
+        traffic = (await plan(clients.node, [drain])).traffic
         await clients.harness.put(drain)
         after = clients.minute(queries)
-    assert (found.addresses, found.pools) == ((Load("d", before["d"], after["d"]), Load("c", before["c"], 0)), ())
+    assert (traffic.addresses, traffic.pools) == ((Load("d", before["d"], after["d"]), Load("c", before["c"], 0)), ())
 
 
 async def test_queries_counted_with_other_lines_are_divided_by_the_present_answers(tmp_path: Path) -> None:
@@ -214,9 +218,9 @@ async def test_queries_counted_with_other_lines_are_divided_by_the_present_answe
         assert clients.minute({MOBILE: 4, TELECOM: 1}) == rates(clients.loads().addresses)
 
         await clients.harness.put(BY_CARRIER[-1])
-        found = clients.loads()
-        assert (found.estimated, sum(rates(found.addresses).values())) == (1, pytest.approx(5, abs=0.01))
-        assert "1 queries/s are divided by the size of networks" in str(found.notes[1])
+        printed = clients.loads()
+        assert (printed.estimated, sum(rates(printed.addresses).values())) == (1, pytest.approx(5, abs=0.01))
+        assert "1 queries/s are divided by the size of networks" in str(printed.notes[1])
 
 
 async def test_the_figures_follow_a_server_that_is_down_for_one_line(tmp_path: Path) -> None:

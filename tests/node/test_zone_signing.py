@@ -93,7 +93,7 @@ async def test_the_end_of_signing_is_warned_about(tmp_path: Path) -> None:
     async with healthy(NodeHarness(tmp_path)) as harness:
         await sign(harness)
         result = await apply(harness.node, [signed(dnssec=False)], by=given.ANN, why="a test")
-        assert [one.reason.code for one in result.warnings] == ["signing_ended"]
+        assert [warning.reason.code for warning in result.warnings] == ["signing_ended"]
 
 
 async def test_the_old_key_is_retired_when_the_parent_has_the_ds_record_of_the_new_one(tmp_path: Path) -> None:

@@ -51,7 +51,9 @@ def with_last(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]
 
 
 def test_the_policies_exist_with_their_properties() -> None:
-    assert {name: (one.by_line, one.several, one.keeps_active) for name, one in all_policies().items()} == TRAITS
+    assert {
+        name: (policy.by_line, policy.several, policy.keeps_active) for name, policy in all_policies().items()
+    } == TRAITS
 
 
 def test_unknown_policy_is_reported_with_the_existing_ones() -> None:
@@ -67,16 +69,16 @@ def test_document_schema_lists_the_policies() -> None:
 
 @pytest.mark.usefixtures("with_last")
 def test_policy_is_added_by_adding_a_file() -> None:
-    found = config(
+    configuration = config(
         addresses("a", "b", "c"),
         pool("P", ["a"]),
         pool("Q", ["b", "c"], policy="last"),
         domain(pools=["P", "Q"], policy="last"),
     )
-    made = choice(found)
-    assert made is not None
-    assert (made.rule, made.endpoints) == ("last", ("192.0.2.3",))
-    assert str(made.reason) == "last available: Q → last available: c"
+    chosen = choice(configuration)
+    assert chosen is not None
+    assert (chosen.rule, chosen.endpoints) == ("last", ("192.0.2.3",))
+    assert str(chosen.reason) == "last available: Q → last available: c"
     assert "last" in AccessDomain.model_json_schema()["properties"]["policy"]["enum"]
 
 

@@ -27,7 +27,7 @@ def near(down: str, *lines: str) -> list[Member]:
 
 
 def names(picked: Picked) -> str:
-    return " ".join(one.name for one in picked.members)
+    return " ".join(member.name for member in picked.members)
 
 
 STORY = [

@@ -131,7 +131,7 @@ METHODS = [  # first method, status, next method
 async def test_method_after_a_redirect_depends_on_the_status(method: str, status: int, then: str) -> None:
     server = Recorder(old=responding(f"{status} Moved", b"", "Location: /new"))
     await check(server, path="/old", method=method, follow_redirects=True, headers=SECRET)
-    assert [one.split()[0] for one in server.requests] == [method, then]
+    assert [request.split()[0] for request in server.requests] == [method, then]
     assert server.header("authorization", 1) == "Bearer x"
 
 
@@ -145,8 +145,8 @@ async def test_location_header_of_other_statuses_is_ignored(status: int) -> None
 async def test_configured_headers_are_not_sent_to_another_host_after_a_redirect() -> None:
     there = Recorder()
     async with serve(there) as elsewhere:
-        here = Recorder(old=responding("307 Moved", b"", f"Location: http://localhost:{elsewhere}/new"))
-        await check(here, path="/old", method="POST", request_body="x", follow_redirects=True, headers=SECRET)
+        recorder = Recorder(old=responding("307 Moved", b"", f"Location: http://localhost:{elsewhere}/new"))
+        await check(recorder, path="/old", method="POST", request_body="x", follow_redirects=True, headers=SECRET)
     assert (there.header("authorization"), there.header("content-length")) == (None, "0")
     assert there.header("host") == f"localhost:{elsewhere}"
 

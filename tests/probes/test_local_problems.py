@@ -113,7 +113,7 @@ def unresponsive_port() -> Iterator[int]:
 
 
 async def check(port: int, *references: int) -> Observation:
-    prober = NetworkProber(("127.0.0.1", one) for one in references)
+    prober = NetworkProber(("127.0.0.1", reference) for reference in references)
     return await prober.check(monitor(), "127.0.0.1", port)
 
 

@@ -35,12 +35,12 @@ async def test_simultaneous_failures_share_one_reference_check_made_after_them(
         return answers
 
     monkeypatch.setattr(prober, "_test", query)
-    found = References([ROUTER])
-    await asyncio.gather(*(found.require_answer() for _ in range(100)))
+    references = References([ROUTER])
+    await asyncio.gather(*(references.require_answer() for _ in range(100)))
     assert len(queries) == 1
     answers = False
     with pytest.raises(CannotProbe, match=r"the reference address 192\.0\.2\.1 is silent too"):
-        await found.require_answer()
+        await references.require_answer()
     assert queries[1] - queries[0] > 0.19
 
 

@@ -173,12 +173,12 @@ async def test_names_from_the_hosts_file_do_not_prove_a_working_resolver(
 
 async def unanswered(names: FakeResolver, down: str) -> frozenset[str]:
     """The resolver's state after lookups of a valid name and of a failing one, when it is time to check it again."""
-    one = Resolver(names.find)
+    lookups = Resolver(names.find)
     for name in ("well.example.org", down):
         with suppress(socket.gaierror):
-            await one.resolve(name, V4)
+            await lookups.resolve(name, V4)
     await asyncio.sleep(3 * resolver.SLOW)
-    return one.unanswered.names
+    return lookups.unanswered.names
 
 
 async def test_name_with_broken_dns_does_not_mark_the_resolver_as_failed(names: FakeResolver) -> None:
@@ -187,15 +187,15 @@ async def test_name_with_broken_dns_does_not_mark_the_resolver_as_failed(names: 
 
 
 async def test_resolver_that_resolves_no_name_is_marked_as_failed(names: FakeResolver) -> None:
-    one = Resolver(names.find)
-    assert await one.resolve("well.example.org", V4) == ("127.0.0.1",)
+    lookups = Resolver(names.find)
+    assert await lookups.resolve("well.example.org", V4) == ("127.0.0.1",)
     names.down = True
-    assert await one.resolve("well.example.org", V4) == ("127.0.0.1",)
+    assert await lookups.resolve("well.example.org", V4) == ("127.0.0.1",)
     await asyncio.sleep(2 * resolver.SLOW)
-    assert one.unanswered.names == {"well.example.org"}
+    assert lookups.unanswered.names == {"well.example.org"}
     names.down = False
-    assert await one.resolve("well-too.example.org", V4) == ("127.0.0.1",)
-    assert one.unanswered.names == frozenset()
+    assert await lookups.resolve("well-too.example.org", V4) == ("127.0.0.1",)
+    assert lookups.unanswered.names == frozenset()
 
 
 async def test_checks_of_one_name_share_a_lookup(names: FakeResolver, port: int) -> None:

@@ -58,7 +58,11 @@ def unknown_parts(arguments: list[str], command: Any) -> list[str]:
             else [f"there is no command {arguments[0]}"]
         )
     known = {option for parameter in command.params for option in current_names(parameter.opts)} | {"--help", "-h"}
-    return [f"there is no option {one}" for one in arguments if re.match(r"--?[a-z]", one) and one not in known]
+    return [
+        f"there is no option {argument}"
+        for argument in arguments
+        if re.match(r"--?[a-z]", argument) and argument not in known
+    ]
 
 
 def test_every_command_in_the_docs_exists() -> None:
@@ -83,7 +87,7 @@ def test_every_make_target_in_the_docs_exists() -> None:
 
 @pytest.mark.parametrize("example", EXAMPLES, ids=lambda path: path.stem)
 def test_every_example_is_valid(example: Path) -> None:
-    config = Config.of(one.document for one in read_paths([example]))
+    config = Config.of(path.document for path in read_paths([example]))
     assert config.access_domains
     assert check(config, published_codes()) == []
 

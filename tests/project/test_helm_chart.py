@@ -92,7 +92,7 @@ def test_names_stay_text_whatever_they_look_like(name: str, has_token_secret: bo
 def pod(name: str) -> dict[str, Any]:
     """The specification of the chart's pods."""
     documents = yaml.safe_load_all(rendered(ALL_VALUES[name]))
-    found = next(one for one in documents if one["kind"] == "StatefulSet")["spec"]["template"]["spec"]
+    found = next(document for document in documents if document["kind"] == "StatefulSet")["spec"]["template"]["spec"]
     return dict(found)
 
 
@@ -208,8 +208,8 @@ def running_pod(state: Path) -> Iterator[tuple[dict[str, Any], int]]:
 
 def inside(child: int, *words: str) -> str:
     """What a program writes in the pod's network."""
-    found = subprocess.run(["nsenter", f"--net=/proc/{child}/ns/net", *words], capture_output=True, text=True)
-    return found.stdout
+    result = subprocess.run(["nsenter", f"--net=/proc/{child}/ns/net", *words], capture_output=True, text=True)
+    return result.stdout
 
 
 @pytest.mark.needs_root

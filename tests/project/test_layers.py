@@ -37,7 +37,11 @@ def test_one_module_imports_the_compiled_code() -> None:
 
 
 def test_the_type_stub_of_the_engine_matches_its_methods() -> None:
-    stubs = [one for one in ast.parse((SOURCES / "_engine.pyi").read_text()).body if isinstance(one, ast.ClassDef)]
+    stubs = [
+        document
+        for document in ast.parse((SOURCES / "_engine.pyi").read_text()).body
+        if isinstance(document, ast.ClassDef)
+    ]
     declared = {
         (stub.name, method.name): [argument.arg for argument in method.args.args if argument.arg != "self"]
         for stub in stubs
@@ -45,7 +49,7 @@ def test_the_type_stub_of_the_engine_matches_its_methods() -> None:
         if isinstance(method, ast.FunctionDef) and method.name != "__init__"
     }
     present = {
-        (stub.name, name): [one for one in inspect.signature(method).parameters if one != "self"]
+        (stub.name, name): [parameter for parameter in inspect.signature(method).parameters if parameter != "self"]
         if callable(method)
         else []
         for stub in stubs

@@ -17,13 +17,13 @@ def listed(name: str) -> dict[str, str]:
     """The version of each package in a list; fails if one has no hash."""
     entries = re.split(r"^(?=\w)", (ROOT / "packaging" / name).read_text(), flags=re.MULTILINE)[1:]
     assert entries
-    assert [one for one in entries if "--hash=sha256:" not in one] == []
-    return {canonical(one.partition("==")[0]): one.partition("==")[2].split()[0] for one in entries}
+    assert [entry for entry in entries if "--hash=sha256:" not in entry] == []
+    return {canonical(entry.partition("==")[0]): entry.partition("==")[2].split()[0] for entry in entries}
 
 
 def needed(requirements: list[str]) -> list[Requirement]:
     """Those that apply here, without extras."""
-    read = [Requirement(one) for one in requirements]
+    read = [Requirement(requirement) for requirement in requirements]
     return [one for one in read if not one.marker or one.marker.evaluate({"extra": ""})]
 
 
@@ -34,8 +34,12 @@ def test_the_hashed_lists_match_pyproject(name: str, without: set[str]) -> None:
     versions = listed(name)
     assert without & versions.keys() == set()
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
-    direct = [one for one in needed(project["dependencies"]) if one.name not in without]
-    wrong = [str(one) for one in direct if versions.get(canonical(one.name), "0") not in one.specifier]
+    direct = [requirement for requirement in needed(project["dependencies"]) if requirement.name not in without]
+    wrong = [
+        str(requirement)
+        for requirement in direct
+        if versions.get(canonical(requirement.name), "0") not in requirement.specifier
+    ]
     assert wrong == [], "run `make requirements`"
 
 
@@ -43,7 +47,11 @@ def test_the_hashed_lists_match_pyproject(name: str, without: set[str]) -> None:
 def test_the_hashed_lists_have_what_their_packages_need(name: str) -> None:
     versions = listed(name)
     elsewhere = {"colorama", "tzdata"}  # only on Windows
-    wanted = {canonical(one.name) for package in versions.keys() - elsewhere for one in needed(requires(package) or [])}
+    wanted = {
+        canonical(requirement.name)
+        for package in versions.keys() - elsewhere
+        for requirement in needed(requires(package) or [])
+    }
     assert wanted - versions.keys() == set()
 
 

@@ -21,10 +21,10 @@ UNIT = Path(__file__).parents[2] / "packaging" / "trunkline.service"
 
 def service() -> dict[str, str]:
     """Its settings; the first value of a repeated one."""
-    found = configparser.RawConfigParser(strict=False)
-    found.optionxform = str  # type: ignore[assignment, method-assign]  # the letters' case counts
-    found.read(UNIT)
-    return dict(found["Service"])
+    parser = configparser.RawConfigParser(strict=False)
+    parser.optionxform = str  # type: ignore[assignment, method-assign]  # the letters' case counts
+    parser.read(UNIT)
+    return dict(parser["Service"])
 
 
 def test_its_command_line_is_valid() -> None:

@@ -38,7 +38,7 @@ ALLOWED = re.compile("|".join(PUBLIC))
 
 
 def former_terms(line: str) -> list[str]:
-    return [found[0] for found in TERM.finditer(ALLOWED.sub("", line))]
+    return [match[0] for match in TERM.finditer(ALLOWED.sub("", line))]
 
 
 def lines() -> Iterator[tuple[str, str]]:
@@ -99,9 +99,9 @@ def avoided_words(text: str, avoided: dict[str, str] = NOT_IN_GUIDES) -> dict[st
     """The avoided words of a text, with what to write instead."""
     prose = QUOTED.sub("…", text)
     return {
-        found[0]: better
+        match[0]: better
         for pattern, better in avoided.items()
-        for found in re.finditer(rf"\b({pattern})\b" if pattern.isascii() else pattern, prose, re.IGNORECASE)
+        for match in re.finditer(rf"\b({pattern})\b" if pattern.isascii() else pattern, prose, re.IGNORECASE)
     }
 
 

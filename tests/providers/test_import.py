@@ -21,7 +21,7 @@ CASES = {
 
 
 def run(*arguments):
-    given = [str(EXPORTS / one) if (EXPORTS / one).is_file() else one for one in arguments]
+    given = [str(EXPORTS / argument) if (EXPORTS / argument).is_file() else argument for argument in arguments]
     return CliRunner().invoke(command_line(), ["import", *given])
 
 

@@ -97,7 +97,7 @@ def made_in_the_source() -> Iterator[tuple[str, set[str]]]:
             if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "Reason":
                 code = node.args[0]
                 codes = [code.body, code.orelse] if isinstance(code, ast.IfExp) else [code]
-                names = {one.arg for one in node.keywords if one.arg}
+                names = {keyword.arg for keyword in node.keywords if keyword.arg}
                 yield from ((one.value, names) for one in codes if isinstance(one, ast.Constant))
 
 
@@ -117,8 +117,8 @@ EVENTS: dict[Subject, list[Event]] = {
 def reasons(situation: Situation) -> Iterator[Reason]:
     """The status of everything, and its alerts; the answer of each line, and why not with the other pools."""
     config = situation.config
-    found = situation.availability
-    for kind, statuses in (("address", found.addresses), ("pool", found.pools)):
+    availability = situation.availability
+    for kind, statuses in (("address", availability.addresses), ("pool", availability.pools)):
         for name, one in statuses.items():
             yield one.reason
             for event in EVENTS[kind]:
@@ -127,14 +127,16 @@ def reasons(situation: Situation) -> Iterator[Reason]:
                 alert = alert_message(StatusChange(event, (kind, name), status), config, users, Impact(len(name) % 2))
                 yield from (alert.title, alert.body)
     for key, domain in config.access_domains.items():
-        yield domain_status(domain, config, found.pools).reason
+        yield domain_status(domain, config, availability.pools).reason
         yield why_unsteered(config, [domain.name], domain.type)
         for line in (None, *configured_lines(domain, config)):
-            if choice := choose(domain, [line] if line else [], config, found):
+            if choice := choose(domain, [line] if line else [], config, availability):
                 yield choice.reason
                 chosen = tuple(pool.name for pool in choice.pools)
                 for ref in domain.pools:
-                    yield why_not(ref, found.pools[ref.pool], domain.policy, choice.served, chosen, first=key > "x")
+                    yield why_not(
+                        ref, availability.pools[ref.pool], domain.policy, choice.served, chosen, first=key > "x"
+                    )
 
 
 NAMES = re.compile(

@@ -76,7 +76,7 @@ class Cluster:
         return Member(self.folder / name, self.store, name)
 
     async def write(self, *documents: Document, gone: Sequence[Document] = ()) -> int:
-        deleted = [Edit(one.kind, one.key, None) for one in gone]
+        deleted = [Edit(document.kind, document.key, None) for document in gone]
         return await self.store.write([*map(edit_of, documents), *deleted], by="a test", why="", at=time.time())
 
     async def until(self, condition: Callable[[], object]) -> None:
@@ -90,20 +90,20 @@ class Cluster:
         async with AsyncExitStack() as stack:
             talking = asyncio.create_task(self._talk())
             stack.callback(talking.cancel)
-            for one in self.nodes:
-                await stack.enter_async_context(one.taking_part())
+            for node in self.nodes:
+                await stack.enter_async_context(node.taking_part())
             await wait_until(lambda: all(one.node.answers_by(revision) for one in self.nodes))
             yield self.nodes
 
     async def _talk(self) -> None:
         while True:
-            for one in self.nodes:
-                message = one.members.this()
-                for other in self.nodes if not one.is_silent else ():
+            for node in self.nodes:
+                message = node.members.this()
+                for other in self.nodes if not node.is_silent else ():
                     other.members.note(message)
-                    one.members.note_sent(message.revision)
+                    node.members.note_sent(message.revision)
                     if message.table_since > other.line_tables.chosen_since:
-                        await take_shared_table(other.node, *await read_shared_table(one.node), message.name)
+                        await take_shared_table(other.node, *await read_shared_table(node.node), message.name)
             await asyncio.sleep(0.01)
 
 

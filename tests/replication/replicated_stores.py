@@ -98,7 +98,7 @@ async def write(store: Store, *numbers: int) -> None:
 
 
 async def pools(store: Store) -> list[int]:
-    return sorted(int(one.key) for one in (await store.read("pool")).documents)
+    return sorted(int(document.key) for document in (await store.read("pool")).documents)
 
 
 def promotion(node: str, term: int = 1, url: str | None = None) -> Promotion:

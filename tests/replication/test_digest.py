@@ -36,11 +36,11 @@ def test_previously_computed_answers_do_not_matter() -> None:
 
 
 def test_names_of_the_same_snapshot_are_read_once() -> None:
-    found = snapshot(b"\1a\0")
+    compiled = snapshot(b"\1a\0")
     digest = AnswersDigest()
-    before = digest.of(found)
-    found.steered.clear()
-    assert digest.of(found) == before
+    before = digest.of(compiled)
+    compiled.steered.clear()
+    assert digest.of(compiled) == before
 
 
 def test_recent_digests_include_those_of_a_server_that_fails_again_and_again() -> None:

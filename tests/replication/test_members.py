@@ -37,7 +37,7 @@ def member(name: str, last_contact: float) -> Member:
 def test_node_whose_clock_is_wrong_does_not_change_who_is_reachable(members: Members, ahead: float) -> None:
     there = time.time() + ahead
     members.note(member("ns2", there), [member("ns3", there - SILENT_AFTER - 1)])
-    assert {one.name: one.reachable for one in members.others()} == {"ns2": True, "ns3": False}
+    assert {member.name: member.reachable for member in members.others()} == {"ns2": True, "ns3": False}
 
 
 def test_clocks_that_differ_are_known_as_soon_as_nodes_exchange_their_status(members: Members) -> None:
@@ -63,7 +63,7 @@ def test_older_information_does_not_replace_newer(members: Members) -> None:
     now = time.time()
     members.note(member("ns3", now))
     members.note(member("ns2", now), [replace(member("ns3", now - 3), revision=7)])
-    assert {one.name: one.revision for one in members.others()}["ns3"] == 1
+    assert {member.name: member.revision for member in members.others()}["ns3"] == 1
 
 
 def test_nobody_counts_as_silent_because_this_process_was_paused(
@@ -91,10 +91,10 @@ def test_nobody_counts_as_silent_because_this_process_was_paused(
 )
 def test_replica_is_only_blamed_for_a_revision_that_it_can_get(primary_silent_for, replica_silent_for, rollout, behind):
     now = time.time()
-    this = Member("ns3", NodeRole.REPLICA, "", 9, 9, now, reachable=True)
-    primary = replace(this, name="ns1", role=NodeRole.PRIMARY, heard=now - primary_silent_for)
-    replica = replace(this, name="ns2", revision=5, published=5, heard=now - replica_silent_for, rollout=rollout)
-    assert nodes_behind(this, [primary, replica]) == behind
+    member = Member("ns3", NodeRole.REPLICA, "", 9, 9, now, reachable=True)
+    primary = replace(member, name="ns1", role=NodeRole.PRIMARY, heard=now - primary_silent_for)
+    replica = replace(member, name="ns2", revision=5, published=5, heard=now - replica_silent_for, rollout=rollout)
+    assert nodes_behind(member, [primary, replica]) == behind
 
 
 COPIED = zone(secondaries=["192.0.2.53"])

@@ -26,7 +26,7 @@ async def test_aws_2025_delayed_worker_replaces_nothing_newer_and_clean_up_empti
     await harness.put(web(), given.zone(), *given.addresses("a1", "a2", "a3", monitors=["web"]), *pools, domain)
 
     def active() -> list[str]:
-        return [one.member for one in harness.node.config.active_members.values()]
+        return [member.member for member in harness.node.config.active_members.values()]
 
     async with harness.running():
         await wait_until(lambda: active() == ["P1"])
@@ -41,7 +41,7 @@ async def test_aws_2025_delayed_worker_replaces_nothing_newer_and_clean_up_empti
 
         for server in SERVERS:
             harness.prober.set_result(server, DOWN)
-        await wait_until(lambda: not any(one.available for one in harness.node.published.availability.pools.values()))
+        await wait_until(lambda: not any(pool.available for pool in harness.node.published.availability.pools.values()))
         assert harness.query("www.example.com")
         await harness.delete(given.active_member(domain, "P3"))
         assert harness.query("www.example.com")
@@ -56,9 +56,9 @@ async def test_cloudflare_2025_snapshot_that_one_node_cannot_load_never_reaches_
         moved = domain("two.example.com", "Left")
         revision = await cluster.write(large, moved)
         await wait_until(lambda: "exceeds a limit" in ns1.members.this().because)
-        for one in nodes:
-            assert not one.node.answers_by(revision)
-            assert one.query("two.example.com") == {"192.0.2.2"}
+        for node in nodes:
+            assert not node.node.answers_by(revision)
+            assert node.query("two.example.com") == {"192.0.2.2"}
         assert not ns1.query("large.example.com")
 
         corrected = await cluster.write(gone=[large])

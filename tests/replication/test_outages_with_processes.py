@@ -74,8 +74,8 @@ def test_a_digest_that_differs_makes_a_node_copy_everything_again(pair: Pair) ->
         changed = copy.execute("UPDATE documents SET body = replace(body, ?, ?)", (MOBILE, TELECOM)).rowcount
     assert changed
     pair.start_replica()
-    eventually(pair.replica.answers, lambda found: found["mobile"] == {TELECOM})
-    eventually(pair.replica.answers, lambda found: found == pair.primary.answers())
+    eventually(pair.replica.answers, lambda answers: answers["mobile"] == {TELECOM})
+    eventually(pair.replica.answers, lambda answers: answers == pair.primary.answers())
     assert pair.replica.log_lines("copying the configuration again")
 
 
@@ -86,7 +86,9 @@ def test_a_zone_created_again_with_a_lower_serial_reaches_the_replica(pair: Pair
     with primary.client() as client:
         for serial, server in ((2_000_000_000, "127.9.9.1"), (1, "127.9.9.2")):
             client.put_zone_file("other.example", zone_file(serial, server))
-            eventually(lambda: addresses(replica, "www.other.example"), lambda found, server=server: found == {server})
+            eventually(
+                lambda: addresses(replica, "www.other.example"), lambda addresses, server=server: addresses == {server}
+            )
             client.delete("zone", "other.example")
 
 

@@ -126,8 +126,8 @@ async def test_only_a_promotion_without_the_old_primary_skips_serials(join: Call
 
 
 async def skipped(store: Store) -> dict[str, Any]:
-    (found,) = (await store.read(SerialSkip.kind)).documents
-    return {**found.body}
+    (document,) = (await store.read(SerialSkip.kind)).documents
+    return {**document.body}
 
 
 async def test_old_primary_refuses_writes_if_nobody_knows_where_the_new_one_is(join: Callable[..., Any]) -> None:

@@ -25,7 +25,7 @@ def test_earlier_reports_that_a_restarted_node_counts_anew_do_not_spread() -> No
     fresh = Report(Task("a", "web", 80), "there", TaskState.OK, text(""), now, now + 4, checked=now)
     queue = ReportQueue()
     queue.put([fresh, replace(fresh, place="gone", checked=now - 10)])
-    assert [one.place for one in queue.take(CONFIG)] == ["there"]
+    assert [report.place for report in queue.take(CONFIG)] == ["there"]
 
 
 @pytest.mark.parametrize("by_line", [Settings(by_line=True), Ranking(name="pool/P", orders=())])

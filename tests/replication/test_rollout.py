@@ -85,17 +85,17 @@ async def test_failover_overrides_and_restarts_change_nothing_else_while_a_revis
         assert not await ns1.node.wait_for_revision(held)
 
         override = await cluster.write(given.override("left", "down"))
-        for one in (ns1, ns2):
-            assert await one.node.wait_for_revision(override)
-            assert one.query("one.example.com") == {"192.0.2.2"}
+        for node in (ns1, ns2):
+            assert await node.node.wait_for_revision(override)
+            assert node.query("one.example.com") == {"192.0.2.2"}
         ended = await cluster.write(gone=[given.override("left", "down")])
         assert await ns1.members.wait_for_revision(ended, within=60)
 
-        for one in (ns1, ns2, ns3):
-            one.prober.set_result("192.0.2.1", DOWN)
-            await wait_until(lambda one=one: one.query("one.example.com") == {"192.0.2.2"})
+        for node in (ns1, ns2, ns3):
+            node.prober.set_result("192.0.2.1", DOWN)
+            await wait_until(lambda one=node: one.query("one.example.com") == {"192.0.2.2"})
 
-        assert not any(one.node.answers_by(held) for one in (ns1, ns2, ns3))
+        assert not any(member.node.answers_by(held) for member in (ns1, ns2, ns3))
 
     restarted = cluster.new("ns1")
     newest = await cluster.store.revision()
@@ -137,7 +137,7 @@ async def test_first_node_that_fails_with_the_change_holds_it_back(
         monkeypatch.setattr(members, "SILENT_AFTER", 0.5)
         held = await cluster.write(domain("two.example.com", "Left"))
         await wait_until(lambda: "ns3 cannot be reached" in ns1.members.this().because)
-        assert not any(one.node.answers_by(held) for one in (ns1, ns2))
+        assert not any(node.node.answers_by(held) for node in (ns1, ns2))
         corrected = await cluster.write(domain("two.example.com", "Left", "Right"))
         await wait_until(lambda: ns1.node.answers_by(corrected) and ns2.node.answers_by(corrected))
 
@@ -167,12 +167,12 @@ async def test_line_table_waits_for_the_first_node_and_can_be_discarded(
     cluster = Cluster(tmp_path)
 
     def lines() -> list[str]:
-        return [one.node.table.find("8.8.8.8").lines[0] for one in cluster.nodes]
+        return [node.node.table.find("8.8.8.8").lines[0] for node in cluster.nodes]
 
     def are_idle() -> bool:
         with ExitStack() as stack, suppress(Conflict):  # they are locked until the table in use is saved
-            for one in cluster.nodes:
-                stack.enter_context(one.line_tables.locked())
+            for node in cluster.nodes:
+                stack.enter_context(node.line_tables.locked())
             return True
         return False
 
@@ -194,5 +194,5 @@ async def test_line_table_waits_for_the_first_node_and_can_be_discarded(
         ns3.is_silent = True
         for _ in range(2):  # to the table before, and then not to it
             await roll_back_table(ns1.node, by="a test", why="")
-        await wait_until(lambda: not any(one.line_tables.waiting for one in cluster.nodes))
+        await wait_until(lambda: not any(node.line_tables.waiting for node in cluster.nodes))
         await wait_until(lambda: lines() == ["unicom"] * 3)

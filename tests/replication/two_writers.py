@@ -45,8 +45,8 @@ class Writers:
     async def agree(self) -> None:
         """Returns when both have the same documents."""
         revision = max(self.near.config.revision, self.far.config.revision)
-        for one in (self.near, self.far):
-            assert await one.wait_for_revision(revision, published=False)
+        for node in (self.near, self.far):
+            assert await node.wait_for_revision(revision, published=False)
         assert self.near.config.documents == self.far.config.documents
 
 
@@ -124,7 +124,7 @@ async def _running(writers: Writers, near: NodeHarness, far: NodeHarness) -> Asy
     writers.near = near.node
     writers.far = far.node
     async with AsyncExitStack() as stack:
-        for one in (near, far):
-            await stack.enter_async_context(one.running())
-            await one.first_checks()
+        for node in (near, far):
+            await stack.enter_async_context(node.running())
+            await node.first_checks()
         yield

@@ -30,10 +30,10 @@ def test_end_of_a_certificate_is_reported_in_time(
     monkeypatch.setattr(tls, "CHECK_INTERVAL", 0.0)
     now = datetime.now(UTC)
     path = tmp_path / "cert.pem"
-    made = trustme.CA().issue_cert(
+    certificate = trustme.CA().issue_cert(
         "ns1.example.com", not_before=now - timedelta(days=age), not_after=now + timedelta(days=left)
     )
-    made.private_key_and_cert_chain_pem.write_to_path(path)
+    certificate.private_key_and_cert_chain_pem.write_to_path(path)
 
     async def first_report() -> Reason | None:
         reports: asyncio.Queue[Reason | None] = asyncio.Queue()
@@ -59,7 +59,7 @@ def test_clients_of_a_former_authority_are_refused_when_its_file_has_changed(
     former.cert_pem.write_to_path(trusted)
     certificate = Certificate(TlsFiles(path, path, trusted))
     clients = [_client(server, authority) for authority in (former, present)]
-    assert [_accepts(certificate, one) for one in clients] == [True, False]
+    assert [_accepts(certificate, client) for client in clients] == [True, False]
     present.cert_pem.write_to_path(trusted)
     os.utime(trusted, ns=(0, 0))  # the clock may be coarser than this test is fast
 
@@ -70,7 +70,7 @@ def test_clients_of_a_former_authority_are_refused_when_its_file_has_changed(
         following.cancel()
 
     asyncio.run(follow())
-    assert [_accepts(certificate, one) for one in clients] == [False, True]
+    assert [_accepts(certificate, client) for client in clients] == [False, True]
 
 
 def _client(server: trustme.CA, authority: trustme.CA) -> ssl.SSLContext:

@@ -21,41 +21,41 @@ def set_up(code: str, **parameters: Any) -> Config:
     return Config.of(read_scenario(code, parameters).documents())
 
 
-def pools_of(found: Config) -> list[tuple[str, str, list[str], tuple[str, ...]]]:
+def pools_of(config: Config) -> list[tuple[str, str, list[str], tuple[str, ...]]]:
     """Of the one access domain: each pool with its policy, endpoints and lines, in order of serials."""
-    (domain,) = found.access_domains.values()
+    (domain,) = config.access_domains.values()
     return [
-        (ref.pool, found.pools[ref.pool].policy, endpoints_of(found, ref.pool), ref.lines)
+        (ref.pool, config.pools[ref.pool].policy, endpoints_of(config, ref.pool), ref.lines)
         for ref in sorted(domain.pools, key=lambda ref: ref.serial)
     ]
 
 
-def endpoints_of(found: Config, pool: str) -> list[str]:
-    return [found.addresses[ref.address].endpoint for ref in found.pools[pool].addresses]
+def endpoints_of(config: Config, pool: str) -> list[str]:
+    return [config.addresses[ref.address].endpoint for ref in config.pools[pool].addresses]
 
 
-def domain_of(found: Config) -> AccessDomain:
-    (domain,) = found.access_domains.values()
+def domain_of(config: Config) -> AccessDomain:
+    (domain,) = config.access_domains.values()
     return domain
 
 
 @pytest.mark.parametrize("code", SCENARIOS)
 def test_defaults_give_a_complete_valid_example(code: str) -> None:
-    found = set_up(code)
-    assert check(found, KNOWN_LINES) == []
-    assert found.zones.keys() == {"example.com"}
-    assert not found.access_domains[KEY].enabled
+    config = set_up(code)
+    assert check(config, KNOWN_LINES) == []
+    assert config.zones.keys() == {"example.com"}
+    assert not config.access_domains[KEY].enabled
 
 
 @pytest.mark.parametrize("code", SERVED)
 def test_all_addresses_are_checked_and_all_pools_used(code: str) -> None:
-    found = set_up(code, protocol="https", port=8443, path="/up", host="www.example.com", judgement="p50_ok")
-    assert [one.model_dump(include={"protocol", "port", "path", "host"}) for one in found.monitors.values()] == [
-        {"protocol": "https", "port": 8443, "path": "/up", "host": "www.example.com"}
-    ]
-    assert all(one.monitors[0].monitor == "gtm check" for one in found.addresses.values())
-    assert found.pools.keys() == found.domains_of_pool.keys()
-    assert {pool.judgement for pool in found.pools.values()} == {"p50_ok"}
+    config = set_up(code, protocol="https", port=8443, path="/up", host="www.example.com", judgement="p50_ok")
+    assert [
+        monitor.model_dump(include={"protocol", "port", "path", "host"}) for monitor in config.monitors.values()
+    ] == [{"protocol": "https", "port": 8443, "path": "/up", "host": "www.example.com"}]
+    assert all(address.monitors[0].monitor == "gtm check" for address in config.addresses.values())
+    assert config.pools.keys() == config.domains_of_pool.keys()
+    assert {pool.judgement for pool in config.pools.values()} == {"p50_ok"}
 
 
 @pytest.mark.parametrize(("given", "interval"), [({}, 10), ({"timeout": 20.0}, 20), ({"interval": 60.0}, 60)])
@@ -65,49 +65,49 @@ def test_checks_are_frequent_unless_their_timeout_is_long(given: dict[str, float
 
 
 def test_health_check_only_keeps_all_addresses_in_answers() -> None:
-    found = set_up("health_check_only")
-    assert domain_of(found).policy == "round_robin"
-    assert pools_of(found) == [("gtm Servers", "round_robin", ["127.1.1.1", "127.2.2.2"], ())]
-    assert {(one.mode, one.manual_status) for one in found.addresses.values()} == {("manual", "available")}
+    config = set_up("health_check_only")
+    assert domain_of(config).policy == "round_robin"
+    assert pools_of(config) == [("gtm Servers", "round_robin", ["127.1.1.1", "127.2.2.2"], ())]
+    assert {(address.mode, address.manual_status) for address in config.addresses.values()} == {("manual", "available")}
 
 
 @pytest.mark.parametrize("mode", ["preemptive", "non_preemptive"])
 def test_active_standby_has_two_pools_in_sequence(mode: str) -> None:
-    found = set_up("active_standby", sequence_mode=mode)
-    assert (domain_of(found).policy, domain_of(found).sequence_mode) == ("sequence", mode)
-    assert [row[0::2] for row in pools_of(found)] == [
+    config = set_up("active_standby", sequence_mode=mode)
+    assert (domain_of(config).policy, domain_of(config).sequence_mode) == ("sequence", mode)
+    assert [row[0::2] for row in pools_of(config)] == [
         ("gtm Primary-DC", ["127.1.1.1"]),
         ("gtm Backup-DC", ["127.2.2.2"]),
     ]
 
 
 def test_active_active_has_a_weighted_pool_per_data_centre() -> None:
-    found = set_up("active_active", name=KEY[:-2], centres=[["127.1.1.1", "127.1.1.2"], ["127.2.2.2"]], weights=[3, 1])
-    assert domain_of(found).policy == "weight"
-    assert [(ref.pool, ref.weight) for ref in domain_of(found).pools] == [("gtm DC-1", 3), ("gtm DC-2", 1)]
-    assert endpoints_of(found, "gtm DC-1") == ["127.1.1.1", "127.1.1.2"]
+    config = set_up("active_active", name=KEY[:-2], centres=[["127.1.1.1", "127.1.1.2"], ["127.2.2.2"]], weights=[3, 1])
+    assert domain_of(config).policy == "weight"
+    assert [(ref.pool, ref.weight) for ref in domain_of(config).pools] == [("gtm DC-1", 3), ("gtm DC-2", 1)]
+    assert endpoints_of(config, "gtm DC-1") == ["127.1.1.1", "127.1.1.2"]
 
 
 ALL_THREE = ["127.1.1.1", "127.2.2.2", "127.3.3.3"]
 
 
 def test_multi_isp_is_the_tutorial() -> None:
-    found = set_up("multi_isp")
-    assert domain_of(found).policy == "source_nearest"
-    assert pools_of(found) == [
+    config = set_up("multi_isp")
+    assert domain_of(config).policy == "source_nearest"
+    assert pools_of(config) == [
         ("gtm Mobile", "round_robin", ["127.1.1.1"], ("mobile",)),
         ("gtm Telecom", "round_robin", ["127.2.2.2"], ("telecom",)),
         ("gtm Unicom", "round_robin", ["127.3.3.3"], ("unicom",)),
         ("gtm Global", "sequence", ALL_THREE, ("default",)),
     ]
-    assert len(found.addresses) == 3, "Global selects the addresses that are there"
+    assert len(config.addresses) == 3, "Global selects the addresses that are there"
 
 
 def test_active_standby_multi_isp_has_two_pools_per_line() -> None:
-    found = set_up("active_standby_multi_isp")
-    assert domain_of(found).policy == "source_nearest"
+    config = set_up("active_standby_multi_isp")
+    assert domain_of(config).policy == "source_nearest"
     by_line = {
-        line: [endpoints for _, _, endpoints, lines in pools_of(found) if lines == (line,)]
+        line: [endpoints for _, _, endpoints, lines in pools_of(config) if lines == (line,)]
         for line in ("mobile", "telecom", "unicom", "default")
     }
     assert by_line == {
@@ -119,19 +119,19 @@ def test_active_standby_multi_isp_has_two_pools_per_line() -> None:
 
 
 def test_active_active_multi_isp_has_a_weighted_pool_per_line() -> None:
-    found = set_up("active_active_multi_isp", weights=[3, 1])
-    assert [row[1:] for row in pools_of(found)[:1]] == [("weight", ["127.1.1.1", "127.4.4.4"], ("mobile",))]
-    assert {len(pool.addresses) for pool in found.pools.values()} == {2, 6}
+    config = set_up("active_active_multi_isp", weights=[3, 1])
+    assert [row[1:] for row in pools_of(config)[:1]] == [("weight", ["127.1.1.1", "127.4.4.4"], ("mobile",))]
+    assert {len(pool.addresses) for pool in config.pools.values()} == {2, 6}
     heavy = {"127.1.1.1", "127.2.2.2", "127.3.3.3"}
-    for pool in found.pools.values():
-        shares = {found.addresses[ref.address].endpoint: ref.weight for ref in pool.addresses}
+    for pool in config.pools.values():
+        shares = {config.addresses[ref.address].endpoint: ref.weight for ref in pool.addresses}
         assert shares == {endpoint: 3 if endpoint in heavy else 1 for endpoint in shares}
 
 
 def test_custom_has_only_an_access_domain() -> None:
-    found = set_up("custom", type="CNAME")
-    assert {kind for kind, _ in found.documents} == {"zone", "access_domain"}
-    assert found.access_domains["gtm.example.com/CNAME"].pools == ()
+    config = set_up("custom", type="CNAME")
+    assert {kind for kind, _ in config.documents} == {"zone", "access_domain"}
+    assert config.access_domains["gtm.example.com/CNAME"].pools == ()
 
 
 STEPS = [
@@ -158,9 +158,9 @@ STEPS = [
 @pytest.mark.parametrize(("code", "line", "down", "answered"), STEPS)
 def test_clients_get_the_answers_of_the_scenario(code: str, line: str, down: str, answered: str) -> None:
     """Servers by their numbers: 1 is 127.1.1.1."""
-    found = set_up(code, enable=True)
-    endpoints = {one.endpoint: name for name, one in found.addresses.items()}
-    chosen = choice(found, *dict.fromkeys([line, "default"]), down=[endpoints[server(one)] for one in down.split()])
+    config = set_up(code, enable=True)
+    endpoints = {address.endpoint: name for name, address in config.addresses.items()}
+    chosen = choice(config, *dict.fromkeys([line, "default"]), down=[endpoints[server(one)] for one in down.split()])
     assert chosen
     assert set(chosen.endpoints) == {server(one) for one in answered.split()}
 
@@ -170,13 +170,13 @@ def server(number: str) -> str:
 
 
 def test_a_repeated_endpoint_is_one_address() -> None:
-    found = set_up("multi_isp", name="www.example.com", mobile=["127.1.1.1"], telecom=["127.1.1.1"])
-    assert found.addresses.keys() == {"www Mobile 1"}
-    assert {row[0]: row[2] for row in pools_of(found)}["www Global"] == ["127.1.1.1"]
+    config = set_up("multi_isp", name="www.example.com", mobile=["127.1.1.1"], telecom=["127.1.1.1"])
+    assert config.addresses.keys() == {"www Mobile 1"}
+    assert {row[0]: row[2] for row in pools_of(config)}["www Global"] == ["127.1.1.1"]
 
 
 def test_domain_names_are_answered_as_cname() -> None:
     names = {"primary": ["a.cdn.example"], "standby": ["b.cdn.example"]}
-    found = set_up("active_standby", name="www.example.com", type="CNAME", zone="example.com", **names)
-    assert check(found, KNOWN_LINES) == []
-    assert {pool.type for pool in found.pools.values()} == {"domain"}
+    config = set_up("active_standby", name="www.example.com", type="CNAME", zone="example.com", **names)
+    assert check(config, KNOWN_LINES) == []
+    assert {pool.type for pool in config.pools.values()} == {"domain"}

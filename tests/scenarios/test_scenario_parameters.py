@@ -74,8 +74,8 @@ def test_own_addresses_are_not_mixed_with_example_addresses(code: str) -> None:
         first = model.servers[0]
         nested = isinstance(model.model_fields[first].default[0], tuple)
         given = {"name": "www.example.com", first: [["127.9.9.9"]] if nested else ["127.9.9.9"]}
-        documents = [one for one in read_scenario(code, given).documents() if one.kind == "address"]
-        assert [one.model_dump()["endpoint"] for one in documents] == ["127.9.9.9"]
+        documents = [document for document in read_scenario(code, given).documents() if document.kind == "address"]
+        assert [document.model_dump()["endpoint"] for document in documents] == ["127.9.9.9"]
 
 
 @pytest.mark.parametrize(
@@ -96,9 +96,9 @@ def test_names_of_documents(parameters: dict[str, Any], first: str) -> None:
 
 def test_pools_can_have_other_names() -> None:
     given = {"mobile": ["127.1.1.1"], "unicom": ["127.3.3.3"], "pool_names": ["移动", "Unicom", "Everyone"]}
-    found = [one.model_dump() for one in read_scenario("multi_isp", WWW | given).documents()]
+    found = [document.model_dump() for document in read_scenario("multi_isp", WWW | given).documents()]
     assert [one["name"] for one in found if "addresses" in one] == given["pool_names"]
-    assert [(one["pool"], one["lines"]) for one in found[-1]["pools"]] == [
+    assert [(pool["pool"], pool["lines"]) for pool in found[-1]["pools"]] == [
         ("移动", ("mobile",)),
         ("Unicom", ("unicom",)),
         ("Everyone", ("default",)),
@@ -127,8 +127,8 @@ ADDRESSES = [
 def test_a_new_zone_has_addresses_for_its_name_servers(
     parameters: dict[str, Any], records: dict[str, tuple[str, ...]]
 ) -> None:
-    (zone, *_) = (one.model_dump() for one in read_scenario("custom", parameters).documents())
-    assert {f"{one['name']} {one['type']}": one["data"] for one in zone["records"][1:]} == records
+    (zone, *_) = (document.model_dump() for document in read_scenario("custom", parameters).documents())
+    assert {f"{record['name']} {record['type']}": record["data"] for record in zone["records"][1:]} == records
 
 
 def test_next_steps_mention_name_servers_without_address() -> None:
@@ -149,5 +149,5 @@ def test_next_steps_explain_the_cname() -> None:
 
 
 def zones(scenario: Scenario) -> list[tuple[str, tuple[str, ...]]]:
-    found = [one.model_dump() for one in scenario.documents() if one.kind == "zone"]
+    found = [document.model_dump() for document in scenario.documents() if document.kind == "zone"]
     return [(one["name"], one["records"][0]["data"]) for one in found]

@@ -66,7 +66,7 @@ class Bed:
         self._chance = Random(seed)
         self._log = log
         self._primary = (PRIMARY, free_port())
-        self._keys: dict[str, Key | None] = {name: one.key for name, one in COPIED.items()}
+        self._keys: dict[str, Key | None] = {name: zone.key for name, zone in COPIED.items()}
         self._served: dict[str, dict[int, Records]] = {name: {} for name in COPIED}
         """By zone, the records that the node had with each serial, the newest last."""
         self._servers: dict[str, SecondaryServer] = {}
@@ -137,7 +137,7 @@ class Bed:
             self._wait({name: zone for name, zone in zones.items() if name not in changed})
             self._keys |= keys
             for server in self._servers.values():
-                server.configure([replace(one, key=self._keys[one.name]) for one in COPIED.values()])
+                server.configure([replace(zone, key=self._keys[zone.name]) for zone in COPIED.values()])
                 server.forget()  # otherwise it waits for the next NOTIFY
         self._wait(zones)
         self.report.comparisons += 1
@@ -146,8 +146,8 @@ class Bed:
         began = time.monotonic()
         for name, zone in zones.items():
             for server in map(self._servers.__getitem__, zone["secondaries"]):
-                if found := self._difference(name, server):
-                    self._note(f"{server.program} {found}")
+                if difference := self._difference(name, server):
+                    self._note(f"{server.program} {difference}")
                     server.forget()
         self.report.slowest = max(self.report.slowest, time.monotonic() - began)
 
@@ -159,8 +159,8 @@ class Bed:
             present = serial_at(server.where, zone)
             if present == serial:
                 with suppress(OSError, EOFError):  # NSD closes connections when it has new records
-                    found = difference(expected, records_at(server.where, zone))
-                    return found and f"has other records of {zone} with the same serial {serial}: {found}"
+                    mismatch = difference(expected, records_at(server.where, zone))
+                    return mismatch and f"has other records of {zone} with the same serial {serial}: {mismatch}"
             elif present is not None and is_newer(present, serial):
                 return f"has a later serial of {zone}, {present} instead of {serial}"
             time.sleep(0.02)
@@ -185,7 +185,7 @@ class Bed:
             served[serial] = records
 
     def _copied_zones(self) -> dict[str, Any]:
-        return {one["name"]: one for one in self._client.list("zone").body if one["secondaries"]}
+        return {document["name"]: document for document in self._client.list("zone").body if document["secondaries"]}
 
     def _note(self, what: str) -> None:
         done = self.report.changes

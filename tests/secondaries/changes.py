@@ -98,7 +98,9 @@ class Operator:
         owner, type_, data = record(self._chance)
         if type_ in MADE_BY_SIGNING:
             raise Refused
-        if same := next((one for one in fields["records"] if (one["name"], one["type"]) == (owner, type_)), None):
+        if same := next(
+            (record for record in fields["records"] if (record["name"], record["type"]) == (owner, type_)), None
+        ):
             same["data"] = [*same["data"], data]
         else:
             fields["records"].append({"name": owner, "type": type_, "data": [data]})
@@ -107,14 +109,14 @@ class Operator:
 
     def change_record(self) -> str:
         name, fields = self._zone()
-        one = self._chance.choice(fields["records"])
+        choice = self._chance.choice(fields["records"])
         _, type_, data = record(self._chance)
-        if one["type"] != type_:
-            one["type"] = "TXT"
+        if choice["type"] != type_:
+            choice["type"] = "TXT"
             data = f"changed {self._chance.randrange(1000)}"
-        one["data"] = [data]
+        choice["data"] = [data]
         self._put_records(name, fields)
-        return f"change {one['name']} {one['type']} in {name}"
+        return f"change {choice['name']} {choice['type']} in {name}"
 
     def delete_record(self) -> str:
         name, fields = self._zone()
@@ -128,10 +130,10 @@ class Operator:
         if self._chance.random() < 0.5:
             self._client.patch("zone", name, {"ttl": ttl})
             return f"set the TTL of {name} to {ttl}"
-        one = self._chance.choice(fields["records"])
-        one["ttl"] = ttl
+        choice = self._chance.choice(fields["records"])
+        choice["ttl"] = ttl
         self._put_records(name, fields)
-        return f"set the TTL of {one['name']} {one['type']} in {name} to {ttl}"
+        return f"set the TTL of {choice['name']} {choice['type']} in {name} to {ttl}"
 
     def change_address(self) -> str:
         name = self._chance.choice(ADDRESSES)
@@ -149,20 +151,20 @@ class Operator:
     def change_access_domain(self) -> str:
         client = self._client
         present = client.list("access_domain").body
-        names = {one["name"] for one in present}
-        missing = [one for one in access_domains() if one["name"] not in names]
+        names = {problem["name"] for problem in present}
+        missing = [domain for domain in access_domains() if domain["name"] not in names]
         if not present or (missing and self._chance.random() < 0.5):
-            one = self._chance.choice(missing)
-            client.write(ApplyResult, "POST", "/v1/apply", json={"access_domains": [one]})
-            return f"create access domain {one['name']}"
-        one = self._chance.choice(present)
-        key = f"{one['name']}/{one['type']}"
+            choice = self._chance.choice(missing)
+            client.write(ApplyResult, "POST", "/v1/apply", json={"access_domains": [choice]})
+            return f"create access domain {choice['name']}"
+        choice = self._chance.choice(present)
+        key = f"{choice['name']}/{choice['type']}"
         if self._chance.random() < 0.2:
             client.delete("access_domain", key)
             return f"delete access domain {key}"
         ttl = self._chance.choice((1, 60, 600))
         pool = self._chance.choice(POOLS)
-        fields = self._chance.choice(({"ttl": ttl}, {"pools": [pool]}, {"enabled": not one["enabled"]}))
+        fields = self._chance.choice(({"ttl": ttl}, {"pools": [pool]}, {"enabled": not choice["enabled"]}))
         client.patch("access_domain", key, fields)
         return f"set {fields} in access domain {key}"
 
@@ -194,16 +196,16 @@ class Operator:
 
     def delete_or_create_zone(self) -> str:
         client = self._client
-        missing = [name for name in COPIED if name not in {one["name"] for one in client.list("zone").body}]
+        missing = [name for name in COPIED if name not in {stored["name"] for stored in client.list("zone").body}]
         if missing:
             name = self._chance.choice(missing)
             documents = {"zones": [zone(name, self._secondaries)], "access_domains": access_domains(name)}
             client.write(ApplyResult, "POST", "/v1/apply", json=documents)
             return f"create {name}"
         name = self._chance.choice([*COPIED])
-        for one in client.list("access_domain").body:
-            if one["name"].endswith(name):
-                client.delete("access_domain", f"{one['name']}/{one['type']}")
+        for document in client.list("access_domain").body:
+            if document["name"].endswith(name):
+                client.delete("access_domain", f"{document['name']}/{document['type']}")
         client.delete("zone", name)
         return f"delete {name}"
 
@@ -215,9 +217,9 @@ class Operator:
         key = dns.tsig.Key(TOOL["name"], TOOL["secret"], TOOL["algorithm"])
         message = dns.update.UpdateMessage(name, keyring=key)
         if fields["dynamic_records"] and self._chance.random() < 0.4:
-            one = self._chance.choice(fields["dynamic_records"])
-            owner = one["name"]
-            type_ = one["type"]
+            choice = self._chance.choice(fields["dynamic_records"])
+            owner = choice["name"]
+            type_ = choice["type"]
             message.delete(owner, type_)
         else:
             message.add(owner, 60, type_, data)
@@ -236,7 +238,7 @@ class Operator:
 
     def switch_key(self) -> str:
         name, fields = self._zone()
-        key = self._chance.choice([one for one in KEYS if one != fields["tsig"]])
+        key = self._chance.choice([key for key in KEYS if key != fields["tsig"]])
         self._client.patch("zone", name, {"tsig": key})
         return f"give {name} {'the key ' + key['name'] if key else 'no key'}"
 

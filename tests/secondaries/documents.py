@@ -17,8 +17,8 @@ TOOL: Key = {"name": "tool", "algorithm": "hmac-sha256", "secret": SECRET}
 """Signs dynamic updates."""
 
 COPIED: Mapping[str, CopiedZone] = {
-    one.name: one
-    for one in (
+    zone.name: zone
+    for zone in (
         CopiedZone("example.com", TRANSFER, "ixfr"),
         CopiedZone("shop.example.com", None, "axfr"),
         CopiedZone("example.net", OTHER, "udp"),

@@ -24,15 +24,19 @@ def serial_at(server: tuple[str, int], zone: str) -> int | None:
         response = dns.query.udp(dns.message.make_query(zone, "SOA"), server[0], 1.0, server[1])
     except (OSError, dns.exception.DNSException):
         return None
-    return next((one[0].serial for one in response.answer if one.rdtype == RdataType.SOA), None)
+    return next((rrset[0].serial for rrset in response.answer if rrset.rdtype == RdataType.SOA), None)
 
 
 def records_at(server: tuple[str, int], zone: str, key: Key | None = None, source: str | None = None) -> Records:
     """All records, transferred as a whole to this address. Raises OSError or DNSException."""
     signing = {}
     if key:
-        found = dns.tsig.Key(key["name"], key["secret"], key["algorithm"])
-        signing = {"keyring": {found.name: found}, "keyname": found.name, "keyalgorithm": found.algorithm}
+        signing_key = dns.tsig.Key(key["name"], key["secret"], key["algorithm"])
+        signing = {
+            "keyring": {signing_key.name: signing_key},
+            "keyname": signing_key.name,
+            "keyalgorithm": signing_key.algorithm,
+        }
     messages = dns.query.xfr(
         server[0], zone, port=server[1], relativize=False, lifetime=TIMEOUT, source=source, **signing
     )
@@ -51,10 +55,10 @@ def is_newer(serial: int, than: int) -> bool:
     return 0 < (serial - than) % 2**32 < 2**31
 
 
-def difference(expected: Records, found: Records) -> str:
+def difference(expected: Records, records: Records) -> str:
     """The first records that are missing and that are too many."""
-    parts = {"lacks": expected - found, "has too many": found - expected}
-    return "; ".join(f"{what} {len(some)}: {_text(some)}" for what, some in parts.items() if some)
+    parts = {"lacks": expected - records, "has too many": records - expected}
+    return "; ".join(f"{what} {len(part)}: {_text(part)}" for what, part in parts.items() if part)
 
 
 def _text(records: Records) -> str:

@@ -24,17 +24,17 @@ as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can become ano
 @pytest.mark.needs_root
 @pytest.mark.parametrize("name", ["nobody", str(NOBODY.pw_uid)])
 def test_user_by_name_or_id_has_its_own_group(name: str) -> None:
-    found = find_identity(name)
-    assert (found.name, found.user, found.group) == ("nobody", NOBODY.pw_uid, NOBODY.pw_gid)
-    assert 0 not in found.groups
+    identity = find_identity(name)
+    assert (identity.name, identity.user, identity.group) == ("nobody", NOBODY.pw_uid, NOBODY.pw_gid)
+    assert 0 not in identity.groups
 
 
 @as_root
 @pytest.mark.needs_root
 def test_group_can_be_chosen() -> None:
-    found = find_identity("nobody", "daemon")
-    assert found.group != NOBODY.pw_gid
-    assert found.group in found.groups
+    identity = find_identity("nobody", "daemon")
+    assert identity.group != NOBODY.pw_gid
+    assert identity.group in identity.groups
 
 
 REFUSED = [

@@ -17,10 +17,10 @@ from trunkline.serve.systemd import Systemd
 def notify_socket(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[tuple[str, socket.socket]]:
     """The value of NOTIFY_SOCKET, and the socket behind it."""
     name = str(tmp_path / "notify") if request.param == "path" else f"@trunkline-test-{os.getpid()}"
-    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as one:
-        one.bind(name.replace("@", "\0"))
-        one.settimeout(5)
-        yield name, one
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as client:
+        client.bind(name.replace("@", "\0"))
+        client.settimeout(5)
+        yield name, client
 
 
 def test_variables_are_sent_in_one_datagram_one_per_line(notify_socket: tuple[str, socket.socket]) -> None:

@@ -37,8 +37,8 @@ NAMED: list[Document] = [
 
 
 def compiled(*documents: Document, down: str = "", **fields: Any) -> Compiled:
-    found = config(NAMED, domain(**fields), documents)
-    return Compiler(carriers()).compile(found, availability(found, down.split()))
+    configuration = config(NAMED, domain(**fields), documents)
+    return Compiler(carriers()).compile(configuration, availability(configuration, down.split()))
 
 
 def answer(key: str, *documents: Document, down: str = "", **fields: Any) -> Answer:
@@ -49,14 +49,14 @@ def answer(key: str, *documents: Document, down: str = "", **fields: Any) -> Ans
 
 @pytest.mark.parametrize(("type", "cname"), [("A", True), ("AAAA", True), ("CNAME", False)])
 def test_domain_names_are_marked_as_cname_for_types_a_and_aaaa(type: str, cname: bool) -> None:
-    made = answer(f"gtm.example.com/{type}", type=type, pools=["N"])
-    assert made == Answer(Draw.ALL, (Group(Draw.ROTATE, (ONE, TWO), (), cname),))
+    compiled_answer = answer(f"gtm.example.com/{type}", type=type, pools=["N"])
+    assert compiled_answer == Answer(Draw.ALL, (Group(Draw.ROTATE, (ONE, TWO), (), cname),))
 
 
 def test_addresses_and_domain_names_have_separate_groups() -> None:
-    made = answer("gtm.example.com/A", pools=["F", "N"], policy="weight")
+    compiled_answer = answer("gtm.example.com/A", pools=["F", "N"], policy="weight")
     groups = Group(Draw.ALL, (FOUR,)), Group(Draw.ROTATE, (ONE, TWO), (), True)
-    assert made == Answer(Draw.WEIGHT, groups, (1, 1))
+    assert compiled_answer == Answer(Draw.WEIGHT, groups, (1, 1))
 
 
 GIVEN: list[tuple[str, list[str], Group]] = [
@@ -81,17 +81,17 @@ def test_equal_access_domains_with_different_active_members_have_different_answe
     stay = {"policy": "sequence", "sequence_mode": "non_preemptive"}
     members = [*addresses("a", "b"), pool("P", ["a"]), pool("Q", ["b"])]
     twins = [domain(name, ["P", "Q"], **stay) for name in ("x.example.com", "y.example.com")]
-    found = config(members, twins, active_member(twins[1], "Q"))
-    made = Compiler(carriers()).compile(found, availability(found)).choices
-    assert [one[()].endpoints for one in made.values()] == [("192.0.2.1",), ("192.0.2.2",)]
+    configuration = config(members, twins, active_member(twins[1], "Q"))
+    compiled_choices = Compiler(carriers()).compile(configuration, availability(configuration)).choices
+    assert [one[()].endpoints for one in compiled_choices.values()] == [("192.0.2.1",), ("192.0.2.2",)]
 
 
 def test_equal_access_domains_with_different_last_good_addresses_have_different_answers() -> None:
     members = [monitor("web"), *addresses("a", "b", monitors=["web"]), pool("P", ["a", "b"])]
     twins = [domain(name, ["P"], all_down="last_good") for name in ("x.example.com", "y.example.com")]
-    found = config(members, twins, last_good("b", key=twins[1].key))
-    made = Compiler(carriers()).compile(found, availability(found, ["a", "b"])).choices
-    assert [one[()].rule for one in made.values()] == ["F3", "last_good"]
+    configuration = config(members, twins, last_good("b", key=twins[1].key))
+    compiled_choices = Compiler(carriers()).compile(configuration, availability(configuration, ["a", "b"])).choices
+    assert [one[()].rule for one in compiled_choices.values()] == ["F3", "last_good"]
 
 
 @pytest.mark.parametrize(
@@ -100,5 +100,5 @@ def test_equal_access_domains_with_different_last_good_addresses_have_different_
     ids=["the host record @", "the host record *"],
 )
 def test_the_apex_and_all_other_names_can_be_steered(name: str, wire: bytes) -> None:
-    made = compiled(name=name, pools=["F"])
-    assert list(made.snapshot.steered) == [(wire, 1)]
+    compiled_zone = compiled(name=name, pools=["F"])
+    assert list(compiled_zone.snapshot.steered) == [(wire, 1)]

@@ -13,15 +13,15 @@ from trunkline.snapshot.compile import Compiled, Compiler
 GTM = "gtm.example.com"
 
 
-def side(found: Config, *down: str) -> tuple[Compiler, Compiled]:
-    own = {line.name: line.networks for line in found.lines.values()}
+def side(config: Config, *down: str) -> tuple[Compiler, Compiled]:
+    own = {line.name: line.networks for line in config.lines.values()}
     compiler = Compiler(carriers().with_custom_lines(own))
-    return compiler, compiler.compile(found, availability(found, set(down)))
+    return compiler, compiler.compile(config, availability(config, set(down)))
 
 
 def rows(before: Config, after: Config) -> list[tuple[str, tuple[str, ...], tuple[str, ...]]]:
     keys = before.access_domains.keys() | after.access_domains.keys()
-    return [(one.line, one.before, one.after) for one in answer_changes(side(before), side(after), keys)]
+    return [(change.line, change.before, change.after) for change in answer_changes(side(before), side(after), keys)]
 
 
 def near(*lines: list[str], own: CustomLine | None = None) -> Config:
@@ -54,7 +54,7 @@ def test_clients_of_a_removed_line_get_the_answer_of_the_next_wider_one() -> Non
 
 def test_a_new_name_had_no_answer_before() -> None:
     before = near(["default"])
-    gone = config(*[one for key, one in before.documents.items() if key[0] != "access_domain"])
+    gone = config(*[document for key, document in before.documents.items() if key[0] != "access_domain"])
     assert rows(gone, before) == [("default", (), ("192.0.2.1",))]
     (change,) = answer_changes(side(before), side(gone), [f"{GTM}/A"])
     assert change == AnswerChange(
@@ -67,8 +67,8 @@ def test_a_changed_ttl_is_listed_on_request() -> None:
     steered = before.access_domains[f"{GTM}/A"]
     after = config(*before.changed([steered.model_copy(update={"ttl": 5})], [], 1).documents.values())
     assert answer_changes(side(before), side(after), [f"{GTM}/A"]) == ()
-    found = answer_changes(side(before), side(after), [f"{GTM}/A"], with_ttl=True)
-    assert [(one.line, one.after, one.ttl_before, one.ttl_after) for one in found] == [
+    changes = answer_changes(side(before), side(after), [f"{GTM}/A"], with_ttl=True)
+    assert [(one.line, one.after, one.ttl_before, one.ttl_after) for one in changes] == [
         ("mobile", ("192.0.2.1",), 60, 5),
         ("default", ("192.0.2.2",), 60, 5),
     ]
@@ -78,35 +78,35 @@ def test_without_steering_the_answer_is_that_of_the_zone() -> None:
     before = near(["default"])
     for own in (("gtm", "A", "192.0.2.9"), ("*", "A", "192.0.2.9")):
         hosted = config(*before.documents.values(), zone("example.com", records(*own)))
-        gone = config(*[one for key, one in hosted.documents.items() if key[0] != "access_domain"])
+        gone = config(*[document for key, document in hosted.documents.items() if key[0] != "access_domain"])
         assert rows(gone, hosted) == [("default", ("192.0.2.9",), ("192.0.2.1",))]
         assert rows(hosted, gone) == [("default", ("192.0.2.1",), ("192.0.2.9",))]
 
 
 def test_an_equal_answer_of_the_zone_is_no_change() -> None:
     hosted = config(*near(["default"]).documents.values(), zone("example.com", records("gtm", "A", "192.0.2.1")))
-    gone = config(*[one for key, one in hosted.documents.items() if key[0] != "access_domain"])
+    gone = config(*[document for key, document in hosted.documents.items() if key[0] != "access_domain"])
     assert rows(hosted, gone) == []
 
 
 def test_a_change_to_servfail_is_listed() -> None:
     members = addresses("a", monitors=["web"])
-    found = config(monitor("web"), members, pool("P", ["a"]), domain(GTM, ["P"], all_down="servfail"))
-    (change,) = answer_changes(side(found), side(found, "a"), [f"{GTM}/A"])
+    configuration = config(monitor("web"), members, pool("P", ["a"]), domain(GTM, ["P"], all_down="servfail"))
+    (change,) = answer_changes(side(configuration), side(configuration, "a"), [f"{GTM}/A"])
     assert (change.before, change.after) == (("192.0.2.1",), ("SERVFAIL",))
     assert change.because == "nothing available → SERVFAIL"
 
 
 def test_the_changes_after_the_first_ones_are_counted() -> None:
-    own = zone("example.com", records("d", "A", "192.0.2.1"), records("e", "A", "192.0.2.9"))
-    before = config(*near(["mobile"], ["default"]).documents.values(), own)
+    parsed_zone = zone("example.com", records("d", "A", "192.0.2.1"), records("e", "A", "192.0.2.9"))
+    before = config(*near(["mobile"], ["default"]).documents.values(), parsed_zone)
     (steered,) = before.access_domains.values()
     names = [f"{letter}.example.com" for letter in "hbdfagce"]
     others = [steered.model_copy(update={"name": name, "enabled": name[0] != "c"}) for name in names]
     after = before.changed(others, [("access_domain", steered.key)], 2)
     sides = side(before), side(after)
     keys = before.access_domains.keys() | after.access_domains.keys()
-    every = answer_changes(*sides, keys)
-    assert len(every) == 15
+    changes = answer_changes(*sides, keys)
+    assert len(changes) == 15
     for most in range(1, 20):
-        assert first_answer_changes(*sides, keys, most) == (every[:most], len(every))
+        assert first_answer_changes(*sides, keys, most) == (changes[:most], len(changes))

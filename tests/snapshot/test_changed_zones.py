@@ -39,7 +39,7 @@ def with_random_change(zone: Zone, rng: random.Random) -> Zone:
     owner = dns.name.from_text(name, zone.own_contents.origin)
     record = RecordSet(name=owner.to_text(), type="TXT", ttl=rng.choice([None, 60]), data=(data,))
     if rng.random() < 0.3:
-        others = [one for one in zone.records if (one.name, one.type) != (name, "MX")]
+        others = [record for record in zone.records if (record.name, record.type) != (name, "MX")]
         return with_records(zone, [*others, RecordSet(name=name, type="MX", data=(f"{rng.randrange(9)} m",))])
     if rng.random() < 0.4:
         return with_dynamic_sets(zone, {owner: {}})
@@ -56,10 +56,10 @@ def test_changes_in_a_row_give_the_same_zone_and_answers(keys: ZoneKeys | None) 
     engine.publish(whole(snapshot), whole=True)
     for revision in range(2, 150):
         changed = with_random_change(zone, rng)
-        found = compile_zone(changed, revision, keys, (zone, known))
+        compiled = compile_zone(changed, revision, keys, (zone, known))
         expected = compile_zone(Zone.model_validate(changed.model_dump()), revision, keys)
-        assert dict(found.names) == dict(expected.names)
-        after = Snapshot(TABLE.client_classes, {found.origin: found})
+        assert dict(compiled.names) == dict(expected.names)
+        after = Snapshot(TABLE.client_classes, {compiled.origin: compiled})
         engine.publish(difference(snapshot, after))
         anew = Engine()
         anew.publish(whole(after), whole=True)
@@ -68,7 +68,7 @@ def test_changes_in_a_row_give_the_same_zone_and_answers(keys: ZoneKeys | None) 
             answers = [one.answer(query, "192.0.2.1", tcp=True) for one in (engine, anew)]
             assert answers[0] == answers[1], (revision, name)
         zone = changed
-        known = found
+        known = compiled
         snapshot = after
 
 

@@ -53,9 +53,9 @@ def test_the_same_change_gives_the_same_bytes_in_any_order() -> None:
     a = steered("a", Plan((0, 1)))
     b = steered("b", Plan((1, 0)))
     backwards = ZoneRecords(ZONE.origin, dict(reversed(ZONE.names.items())))
-    one = Change(TABLE, {ZONE.origin: ZONE}, steered={a.key: a, b.key: b})
+    change = Change(TABLE, {ZONE.origin: ZONE}, steered={a.key: a, b.key: b})
     two = Change(TABLE, {ZONE.origin: backwards}, steered={b.key: b, a.key: a})
-    assert encode(one) == encode(two)
+    assert encode(change) == encode(two)
 
 
 def test_a_name_with_only_another_plan_has_no_answers_in_the_change() -> None:

@@ -37,11 +37,11 @@ ON_LINES = (
 OWN_POOLS = {end: pool(f"own-{end}", ["s"]) for end in "abcde"}
 
 
-def incidents(found: Config, down: Iterable[str] = (), held: Iterable[str] = ()) -> tuple[Incident, ...]:
+def incidents(config: Config, down: Iterable[str] = (), held: Iterable[str] = ()) -> tuple[Incident, ...]:
     """`held` fail too, but the brake keeps them in the answers."""
-    published = availability(found, down)
-    current = availability(found, {*down, *held})
-    compiled = Compiler(carriers()).compile(found, published)
+    published = availability(config, down)
+    current = availability(config, {*down, *held})
+    compiled = Compiler(carriers()).compile(config, published)
     return find_incidents(compiled, published, {name: current.addresses[name] for name in held})
 
 
@@ -106,18 +106,23 @@ def names(count: int, *pools: Any, **fields: Any) -> list[Document]:
 def test_incidents_are_listed_by_cause_the_worst_first(
     documents: list[Document], down: str, expected: list[str]
 ) -> None:
-    found = incidents(config(servers(), documents), down)
+    present = incidents(config(servers(), documents), down)
     lines = [
-        f"{one.name} {one.state}: {one.because}: {one.effect}".replace(" connection refused:", "", 1) for one in found
+        f"{one.name} {one.state}: {one.because}: {one.effect}".replace(" connection refused:", "", 1) for one in present
     ]
     assert [line[: len(wanted)] for line, wanted in zip(lines, expected, strict=True)] == expected
 
 
 def test_the_first_names_and_all_changes_are_data() -> None:
-    (one,) = incidents(config(servers(), names(7, *ON_LINES)), "u")
-    assert one.examples == tuple(f"n{number}.example.com/A" for number in range(5))
-    assert (one.kind, one.endpoint, one.access_domains, one.unavailable) == ("address", "192.0.2.2", 7, 0)
-    (change,) = one.changes
+    (incident,) = incidents(config(servers(), names(7, *ON_LINES)), "u")
+    assert incident.examples == tuple(f"n{number}.example.com/A" for number in range(5))
+    assert (incident.kind, incident.endpoint, incident.access_domains, incident.unavailable) == (
+        "address",
+        "192.0.2.2",
+        7,
+        0,
+    )
+    (change,) = incident.changes
     assert (change.lines, change.before, change.after) == (("unicom",), ("192.0.2.2",), ("192.0.2.3",))
 
 
@@ -135,26 +140,26 @@ def test_a_failing_address_that_is_forced_up_is_degraded_and_follows_those_that_
 
 def test_an_address_that_was_replaced_as_active_member_is_compared_with_its_own_answer() -> None:
     stays = domain(pools=["T", "U"], policy="sequence", sequence_mode="non_preemptive")
-    (one,) = incidents(config(servers(), stays, active_member(stays, "U")), "t")
-    assert one.effect == "1 access domain affected: all clients now get 192.0.2.2"
+    (incident,) = incidents(config(servers(), stays, active_member(stays, "U")), "t")
+    assert incident.effect == "1 access domain affected: all clients now get 192.0.2.2"
 
 
 def test_of_many_different_settings_only_some_are_examined(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("trunkline.snapshot.incidents.MAX_GROUPS", 2)
-    different = [domain(f"{end}.example.com", [*ON_LINES, own.name], **NEAR) for end, own in OWN_POOLS.items()]
-    (one,) = incidents(config(servers(), OWN_POOLS.values(), different), "u")
-    assert one.effect == "5 access domains affected: clients on unicom now get 192.0.2.3"
-    assert [change.access_domains for change in one.changes] == [2]
+    different = [domain(f"{end}.example.com", [*ON_LINES, pool.name], **NEAR) for end, pool in OWN_POOLS.items()]
+    (incident,) = incidents(config(servers(), OWN_POOLS.values(), different), "u")
+    assert incident.effect == "5 access domains affected: clients on unicom now get 192.0.2.3"
+    assert [change.access_domains for change in incident.changes] == [2]
 
 
 @given(situations())
 def test_every_address_that_is_down_is_one_incident(situation: Situation) -> None:
     compiled = Compiler(carriers()).compile(situation.config, situation.availability)
-    found = find_incidents(compiled, situation.availability, {})
-    down = {name for name, one in situation.availability.addresses.items() if not one.available}
-    enabled = {name for name, one in situation.config.addresses.items() if one.enabled}
-    assert sorted(one.name for one in found if one.kind == "address" and one.state != "degraded") == sorted(
+    incidents = find_incidents(compiled, situation.availability, {})
+    down = {name for name, address in situation.availability.addresses.items() if not address.available}
+    enabled = {name for name, address in situation.config.addresses.items() if address.enabled}
+    assert sorted(one.name for one in incidents if one.kind == "address" and one.state != "degraded") == sorted(
         down & enabled
     )
-    for one in found:
+    for one in incidents:
         assert one.unavailable <= one.access_domains <= len(compiled.choices)

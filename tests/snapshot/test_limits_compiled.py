@@ -13,12 +13,12 @@ def floods(**fields: object) -> Settings:
 
 
 def test_the_default_limits_equal_those_of_the_engine() -> None:
-    found = config()
-    assert Compiler(carriers()).compile(found, availability(found)).snapshot.limits == Limits()
+    configuration = config()
+    assert Compiler(carriers()).compile(configuration, availability(configuration)).snapshot.limits == Limits()
 
 
 def test_configured_limits_are_converted_to_the_units_of_the_engine() -> None:
-    found = config(
+    configuration = config(
         floods(
             alike_per_second=200,
             responses_per_second=5000,
@@ -30,7 +30,7 @@ def test_configured_limits_are_converted_to_the_units_of_the_engine() -> None:
         )
     )
     exempt = ((bytes([192, 0, 2, 0]), 24), (b"\x20\x01\x0d\xb8" + bytes(12), 32))
-    compiled = Compiler(carriers()).compile(found, availability(found))
+    compiled = Compiler(carriers()).compile(configuration, availability(configuration))
     assert compiled.snapshot.limits == Limits(200, 5000, 3, 9, 4, 7, exempt)
 
 
@@ -39,7 +39,7 @@ def test_a_change_has_limits_only_if_they_changed() -> None:
     first = config()
     before = compiler.compile(first, availability(first))
     for changed, expected in [(floods(slip=2), None), (floods(slip=9), Limits(slip=9)), (floods(slip=9), None)]:
-        found = config(changed, revision=first.revision + 1)
-        after = compiler.recompile(before, found, availability(found), ())
+        configuration = config(changed, revision=first.revision + 1)
+        after = compiler.recompile(before, configuration, availability(configuration), ())
         assert difference(before.snapshot, after.snapshot).limits == expected
         before = after

@@ -19,26 +19,26 @@ SOA = 6
 TXT = 16
 
 
-def of_type(found: Zone, wanted: int, name: bytes = ORIGIN, serial: int = 1) -> RecordSet:
-    (one,) = (one for one in compile_zone(found, serial).names[name] if one.type == wanted)
+def of_type(zone: Zone, wanted: int, name: bytes = ORIGIN, serial: int = 1) -> RecordSet:
+    (one,) = (record_set for record_set in compile_zone(zone, serial).names[name] if record_set.type == wanted)
     return one
 
 
-def soa_text(found: Zone, serial: int) -> str:
-    (wire,) = of_type(found, SOA, compile_zone(found, serial).origin, serial).rdatas
+def soa_text(zone: Zone, serial: int) -> str:
+    (wire,) = of_type(zone, SOA, compile_zone(zone, serial).origin, serial).rdatas
     return dns.rdata.from_wire(dns.rdataclass.IN, dns.rdatatype.SOA, wire, 0, len(wire)).to_text()
 
 
 def test_records_have_their_name_in_lower_case_and_their_ttl() -> None:
-    found = compile_zone(zone("example.com", records("WWW.Sub", "A", "192.0.2.1", "192.0.2.2", ttl=5)), 1)
-    assert found.origin == ORIGIN
-    assert found.names.keys() == {ORIGIN, b"\3www\3sub" + ORIGIN}
-    assert found.names[b"\3www\3sub" + ORIGIN] == (RecordSet(A, 5, (b"\xc0\0\2\1", b"\xc0\0\2\2")),)
+    compiled = compile_zone(zone("example.com", records("WWW.Sub", "A", "192.0.2.1", "192.0.2.2", ttl=5)), 1)
+    assert compiled.origin == ORIGIN
+    assert compiled.names.keys() == {ORIGIN, b"\3www\3sub" + ORIGIN}
+    assert compiled.names[b"\3www\3sub" + ORIGIN] == (RecordSet(A, 5, (b"\xc0\0\2\1", b"\xc0\0\2\2")),)
 
 
 def test_a_record_set_without_a_ttl_has_that_of_the_zone() -> None:
-    found = zone("example.com", records("@", "TXT", '"x"'), ttl=77)
-    assert of_type(found, TXT) == RecordSet(TXT, 77, (b"\1x",))
+    parsed_zone = zone("example.com", records("@", "TXT", '"x"'), ttl=77)
+    assert of_type(parsed_zone, TXT) == RecordSet(TXT, 77, (b"\1x",))
 
 
 def test_names_in_data_are_absolute() -> None:
@@ -51,9 +51,9 @@ def test_a_zone_without_a_soa_record_gets_one() -> None:
 
 def test_of_a_soa_record_only_the_serial_changes() -> None:
     own = "ns1.example.com. admin.example.com. {} 1 2 3 4"
-    found = zone("example.com", records("@", "SOA", own.format(2026060100), ttl=9))
-    assert (soa_text(found, 2**32 - 1), of_type(found, SOA).ttl) == (own.format(2**32 - 1), 9)
-    assert with_serial(compile_zone(found, 41), 42) == compile_zone(found, 42)
+    parsed_zone = zone("example.com", records("@", "SOA", own.format(2026060100), ttl=9))
+    assert (soa_text(parsed_zone, 2**32 - 1), of_type(parsed_zone, SOA).ttl) == (own.format(2**32 - 1), 9)
+    assert with_serial(compile_zone(parsed_zone, 41), 42) == compile_zone(parsed_zone, 42)
 
 
 def test_a_zone_with_a_name_of_maximum_length_has_an_soa() -> None:
@@ -64,8 +64,8 @@ def test_a_zone_with_a_name_of_maximum_length_has_an_soa() -> None:
 
 def test_every_record_is_kept() -> None:
     sets = [records(f"host{number}", "A", f"10.0.{number // 250}.{number % 250 + 1}") for number in range(1_000)]
-    found = compile_zone(zone("example.com", *sets), 1)
-    assert sum(len(one.rdatas) for types in found.names.values() for one in types) == 1_000 + 2
+    compiled = compile_zone(zone("example.com", *sets), 1)
+    assert sum(len(record_set.rdatas) for types in compiled.names.values() for record_set in types) == 1_000 + 2
 
 
 PUBLIC = "ab" * 64
@@ -80,21 +80,21 @@ CDS = 59
 CDNSKEY = 60
 
 
-def types_at(found: ZoneRecords, name: bytes = ORIGIN) -> set[int]:
-    return {one.type for one in found.names[name]}
+def types_at(zone: ZoneRecords, name: bytes = ORIGIN) -> set[int]:
+    return {record_set.type for record_set in zone.names[name]}
 
 
 def test_a_signed_zone_has_its_keys_and_their_records() -> None:
-    found = compile_zone(zone(ttl=77), 1, KEYS)
-    assert found.keys == (ZoneKey(KEYS.newest.tag, bytes.fromhex("01" * 32), bytes.fromhex(PUBLIC)),)
-    assert types_at(found) == {NS, SOA, DNSKEY}
-    assert RecordSet(DNSKEY, 77, (KEYS.newest.dnskey,)) in found.names[ORIGIN]
+    compiled = compile_zone(zone(ttl=77), 1, KEYS)
+    assert compiled.keys == (ZoneKey(KEYS.newest.tag, bytes.fromhex("01" * 32), bytes.fromhex(PUBLIC)),)
+    assert types_at(compiled) == {NS, SOA, DNSKEY}
+    assert RecordSet(DNSKEY, 77, (KEYS.newest.dnskey,)) in compiled.names[ORIGIN]
 
 
 def test_the_parent_is_asked_for_the_ds_record_of_the_newest_announced_key() -> None:
     second = KEYS.newest.model_copy(update={"public": "cd" * 64})
-    found = compile_zone(zone(), 1, ANNOUNCED.rolled(second))
-    data = {one.type: one.rdatas for one in found.names[ORIGIN]}
+    compiled = compile_zone(zone(), 1, ANNOUNCED.rolled(second))
+    data = {record_set.type: record_set.rdatas for record_set in compiled.names[ORIGIN]}
     assert (len(data[DNSKEY]), data[CDNSKEY]) == (2, (ANNOUNCED.newest.dnskey,))
     assert data[CDS] == (ANNOUNCED.newest.ds(ORIGIN),)
 
@@ -102,7 +102,7 @@ def test_the_parent_is_asked_for_the_ds_record_of_the_newest_announced_key() -> 
 def test_records_that_only_a_signing_server_can_make_are_left_out_of_a_signed_zone() -> None:
     signature = "A 13 3 60 20300101000000 20200101000000 1 example.com. AAAA"
     ds = f"1 13 2 {'0a' * 32}"
-    own = zone(
+    parsed_zone = zone(
         "example.com",
         records("www", "A", "192.0.2.1"),
         records("www", "RRSIG", signature),
@@ -111,8 +111,8 @@ def test_records_that_only_a_signing_server_can_make_are_left_out_of_a_signed_zo
         records("sub", "DS", ds),
         records("@", "DS", ds),
     )
-    unsigned = compile_zone(own, 1)
-    signed = compile_zone(own, 1, KEYS)
+    unsigned = compile_zone(parsed_zone, 1)
+    signed = compile_zone(parsed_zone, 1, KEYS)
     assert types_at(unsigned, b"\3www" + ORIGIN) == {A, RRSIG}
     assert types_at(signed, b"\3www" + ORIGIN) == {A}
     assert signed.names.keys() == unsigned.names.keys() - {b"\4only" + ORIGIN}
@@ -121,5 +121,7 @@ def test_records_that_only_a_signing_server_can_make_are_left_out_of_a_signed_zo
 
 
 def test_a_zone_that_asks_for_the_removal_of_its_ds_record_has_only_that_cds_record() -> None:
-    found = compile_zone(zone("example.com", records("@", "CDS", "0 0 0 00")), 1, ANNOUNCED)
-    assert [one.rdatas for one in found.names[ORIGIN] if one.type in (CDS, CDNSKEY)] == [(b"\0\0\0\0\0",)]
+    compiled = compile_zone(zone("example.com", records("@", "CDS", "0 0 0 00")), 1, ANNOUNCED)
+    assert [record_set.rdatas for record_set in compiled.names[ORIGIN] if record_set.type in (CDS, CDNSKEY)] == [
+        (b"\0\0\0\0\0",)
+    ]

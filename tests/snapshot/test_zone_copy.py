@@ -34,9 +34,9 @@ TABLE = carriers()
 Found = dict[tuple[str, str], tuple[int, set[str]]]
 
 
-def copied(found: Config, name: str = "example.com") -> ZoneCopy:
-    served = Compiler(TABLE).compile(found, Situation(found, frozenset()).availability).snapshot
-    return copy_zone(found.zones[name], served.zones[text_to_wire(name)], found)
+def copied(config: Config, name: str = "example.com") -> ZoneCopy:
+    served = Compiler(TABLE).compile(config, Situation(config, frozenset()).availability).snapshot
+    return copy_zone(config.zones[name], served.zones[text_to_wire(name)], config)
 
 
 def contents(copy: ZoneCopy, name: str = "example.com") -> Found:
@@ -45,10 +45,12 @@ def contents(copy: ZoneCopy, name: str = "example.com") -> Found:
     found: Found = {}
     for record in (copy.soa, *copy.records):
         message = dns.message.from_wire(b"\0\0\x84\0\0\1\0\1\0\0\0\0" + question + record)
-        (one,) = message.answer
-        ttl, data = found.setdefault((one.name.to_text()[:-1], dns.rdatatype.to_text(one.rdtype)), (one.ttl, set()))
-        assert ttl == one.ttl
-        data.add(one[0].to_text())
+        (rrset,) = message.answer
+        ttl, data = found.setdefault(
+            (rrset.name.to_text()[:-1], dns.rdatatype.to_text(rrset.rdtype)), (rrset.ttl, set())
+        )
+        assert ttl == rrset.ttl
+        data.add(rrset[0].to_text())
     return found
 
 
@@ -96,39 +98,39 @@ CASES: list[tuple[str, list[Document], dict[tuple[str, str], set[str]]]] = [
 
 @pytest.mark.parametrize(("documents", "expected"), [case[1:] for case in CASES], ids=[case[0] for case in CASES])
 def test_an_access_domain_is_copied_with(documents: list[Document], expected: dict[tuple[str, str], set[str]]) -> None:
-    own = zone("example.com", records("gtm", "A", "192.0.2.99"), records("www", "A", "192.0.2.98", ttl=7))
-    found = contents(copied(config(own, AB, NAMES, monitor(), documents)))
-    assert found.pop(("www.example.com", "A")) == (7, {"192.0.2.98"})
-    assert {key: data for key, (_, data) in found.items() if key[0].startswith("gtm")} == expected
-    assert found.keys() - expected.keys() == {("example.com", "SOA"), ("example.com", "NS")}
+    parsed_zone = zone("example.com", records("gtm", "A", "192.0.2.99"), records("www", "A", "192.0.2.98", ttl=7))
+    zone_contents = contents(copied(config(parsed_zone, AB, NAMES, monitor(), documents)))
+    assert zone_contents.pop(("www.example.com", "A")) == (7, {"192.0.2.98"})
+    assert {key: data for key, (_, data) in zone_contents.items() if key[0].startswith("gtm")} == expected
+    assert zone_contents.keys() - expected.keys() == {("example.com", "SOA"), ("example.com", "NS")}
 
 
 def test_a_cname_replaces_all_other_records_of_its_name() -> None:
-    own = zone("example.com", records("gtm", "TXT", "text"))
+    parsed_zone = zone("example.com", records("gtm", "TXT", "text"))
     six = [address("six", "2001:db8::6"), pool("Six", ["six"], type="IPv6"), domain(pools=["Six"], type="AAAA")]
-    found = config(own, NAMES, six, pool("N", ["x"], type="domain"), domain(pools=["N"]))
-    assert {type_ for name, type_ in contents(copied(found)) if name.startswith("gtm")} == {"CNAME"}
+    configuration = config(parsed_zone, NAMES, six, pool("N", ["x"], type="domain"), domain(pools=["N"]))
+    assert {type_ for name, type_ in contents(copied(configuration)) if name.startswith("gtm")} == {"CNAME"}
 
 
 def test_access_domains_of_a_zone_below_are_not_copied() -> None:
-    found = config(zone(), zone("sub.example.com"), AB, monitor(), TWO, domain("www.sub.example.com", ["P"]))
-    assert ("www.sub.example.com", "A") not in contents(copied(found))
-    assert ("www.sub.example.com", "A") in contents(copied(found, "sub.example.com"), "sub.example.com")
+    configuration = config(zone(), zone("sub.example.com"), AB, monitor(), TWO, domain("www.sub.example.com", ["P"]))
+    assert ("www.sub.example.com", "A") not in contents(copied(configuration))
+    assert ("www.sub.example.com", "A") in contents(copied(configuration, "sub.example.com"), "sub.example.com")
 
 
 @cases(situations())
 def test_copies_have_what_clients_on_no_line_get_while_all_is_up(situation: Situation) -> None:
     state = [key for key in situation.config.documents if key[0] in ("override", "incumbent", "last_good")]
     plain = situation.config.changed([], state, 1)
-    made = Compiler(TABLE).compile(plain, Situation(plain, frozenset()).availability)
+    compiled = Compiler(TABLE).compile(plain, Situation(plain, frozenset()).availability)
     elsewhere = TABLE.find("203.0.113.1").client_class
-    found = contents(copied(situation.config))
-    for steered in made.snapshot.steered.values():
+    zone_contents = contents(copied(situation.config))
+    for steered in compiled.snapshot.steered.values():
         answer = steered.answers[steered.plan.answer_of_class[elsewhere]]
         possible = {_text(rdata) for group in answer.groups for rdata in group.rdatas}
         name = _text(steered.name)[:-1]
-        sets = [found.get((name, one)) for one in (dns.rdatatype.to_text(steered.type), "CNAME")]
-        data = next((one[1] for one in sets if one), set())
+        sets = [zone_contents.get((name, one)) for one in (dns.rdatatype.to_text(steered.type), "CNAME")]
+        data = next((record_set[1] for record_set in sets if record_set), set())
         assert data <= possible
         assert bool(data) == bool(possible)
 

@@ -37,13 +37,13 @@ def world(*more: Document, **fields: Any) -> Config:
     return config(monitor("web"), addresses(*NAMES, monitors=["web"]), pools, steered, more)
 
 
-def answer(found: Config, *lines: str) -> tuple[str, str]:
+def answer(config: Config, *lines: str) -> tuple[str, str]:
     """The names and the rule when all that is monitored is down."""
-    down = [name for name, one in found.addresses.items() if one.monitors]
-    made = choice(found, *lines, down=down)
-    assert made is not None
-    assert str(made.reason).startswith("nothing available → ")
-    return " ".join(one.name for each in made.pools for one in each.addresses), made.rule
+    down = [name for name, address in config.addresses.items() if address.monitors]
+    chosen = choice(config, *lines, down=down)
+    assert chosen is not None
+    assert str(chosen.reason).startswith("nothing available → ")
+    return " ".join(address.name for pool in chosen.pools for address in pool.addresses), chosen.rule
 
 
 LAST_GOOD = [
@@ -64,8 +64,8 @@ LAST_GOOD = [
 def test_last_good_answers_each_line_as_when_something_was_last_available(
     good: str, line: str, names: str, rule: str
 ) -> None:
-    found = world(last_good(*good.split()), all_down="last_good")
-    assert answer(found, line, "default") == (names, rule)
+    config = world(last_good(*good.split()), all_down="last_good")
+    assert answer(config, line, "default") == (names, rule)
 
 
 def test_without_stored_addresses_last_good_answers_with_all_addresses() -> None:
@@ -79,8 +79,8 @@ def test_without_stored_addresses_last_good_answers_with_all_addresses() -> None
     ids=["forced down", "draining", "disabled", "by hand"],
 )  # fmt: skip
 def test_last_good_omits_addresses_that_were_disabled_since(out: Document) -> None:
-    found = world(last_good("b1", "d1"), out, all_down="last_good")
-    assert answer(found, "telecom", "default") == ("d1", "last_good")
+    config = world(last_good("b1", "d1"), out, all_down="last_good")
+    assert answer(config, "telecom", "default") == ("d1", "last_good")
     assert answer(world(last_good("b1"), out, all_down="last_good"), "telecom", "default") == ("d1 d2", "F2")
 
 
@@ -90,8 +90,8 @@ def test_last_good_addresses_are_used_only_if_configured() -> None:
 
 def test_last_good_keeps_the_active_member() -> None:
     sequence = {"policy": "sequence", "sequence_mode": "non_preemptive", "all_down": "last_good"}
-    found = world(last_good("a1", "d2"), active_member(domain(), "D"), **sequence)
-    assert answer(found) == ("d2", "last_good")
+    config = world(last_good("a1", "d2"), active_member(domain(), "D"), **sequence)
+    assert answer(config) == ("d2", "last_good")
 
 
 @pytest.mark.parametrize(
@@ -102,19 +102,19 @@ def test_last_good_keeps_the_active_member() -> None:
 )  # fmt: skip
 def test_configured_records_are_answered_to_all_clients(given: list[str], type: str) -> None:
     out = [address("x", "sorry.example.org", mode="manual", manual_status="unavailable"), pool("X", ["x"])]
-    found = config(out, domain(pools=["X"], type=type, all_down="records", all_down_records=given))
-    made = choice(found, "mobile", key=f"gtm.example.com/{type}")
-    assert made is not None
-    assert (made.rule, list(made.endpoints), list(made.answers)) == ("given_records", given, given)
-    assert str(made.reason) == "nothing available → configured records"
+    configuration = config(out, domain(pools=["X"], type=type, all_down="records", all_down_records=given))
+    chosen = choice(configuration, "mobile", key=f"gtm.example.com/{type}")
+    assert chosen is not None
+    assert (chosen.rule, list(chosen.endpoints), list(chosen.answers)) == ("given_records", given, given)
+    assert str(chosen.reason) == "nothing available → configured records"
 
 
 def test_servfail_is_answered_to_all_clients() -> None:
-    found = world(all_down="servfail")
-    made = choice(found, "mobile", down=NAMES)
-    assert made is not None
-    assert (made.draw, made.pools, made.rule, made.answers) == (Draw.FAIL, (), "servfail", ("SERVFAIL",))
-    assert str(made.reason) == "nothing available → SERVFAIL"
+    config = world(all_down="servfail")
+    chosen = choice(config, "mobile", down=NAMES)
+    assert chosen is not None
+    assert (chosen.draw, chosen.pools, chosen.rule, chosen.answers) == (Draw.FAIL, (), "servfail", ("SERVFAIL",))
+    assert str(chosen.reason) == "nothing available → SERVFAIL"
 
 
 ALL_DOWN_SETTINGS: list[dict[str, Any]] = [
@@ -127,9 +127,9 @@ ALL_DOWN_SETTINGS: list[dict[str, Any]] = [
 
 @pytest.mark.parametrize("setting", ALL_DOWN_SETTINGS, ids=lambda setting: setting["all_down"])
 def test_the_setting_applies_only_when_all_is_down(setting: dict[str, Any]) -> None:
-    made = choice(world(last_good("b1"), **setting), "mobile", "default", down=NAMES[:-1])
-    assert made is not None
-    assert (made.rule, made.endpoints) == ("F1", ("192.0.2.6",))
+    chosen = choice(world(last_good("b1"), **setting), "mobile", "default", down=NAMES[:-1])
+    assert chosen is not None
+    assert (chosen.rule, chosen.endpoints) == ("F1", ("192.0.2.6",))
 
 
 @pytest.mark.parametrize("setting", ALL_DOWN_SETTINGS, ids=lambda setting: setting["all_down"])

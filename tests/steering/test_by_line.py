@@ -34,7 +34,7 @@ KEY = "gtm.example.com/A"
 CLIENTS = {"mobile": "10.1.0.1", "telecom": "10.2.0.1", "unicom": "10.3.0.1", "default": "192.0.2.9"}
 SERVERS = {"127.1.1.1": "mobile", "127.2.2.2": "telecom", "127.3.3.3": "unicom"}
 BY_LINE = Settings(by_line=True)
-LOCATIONS = [Location(name=one, lines=(one,)) for one in CARRIERS]
+LOCATIONS = [Location(name=carrier, lines=(carrier,)) for carrier in CARRIERS]
 TABLE = given.carriers()
 
 
@@ -67,10 +67,11 @@ def responses(config, broken):
     engine = Engine()
     engine.publish(whole(Compiler(TABLE).compile(config, judged(config, broken)).snapshot), whole=True)
     wires = (
-        engine.answer(client_query("gtm.example.com", "A", one).to_wire(), one, tcp=True) for one in CLIENTS.values()
+        engine.answer(client_query("gtm.example.com", "A", client).to_wire(), client, tcp=True)
+        for client in CLIENTS.values()
     )
-    found = (read_response("gtm.example.com", dns.message.from_wire(one)) for one in wires)
-    return {line: ({SERVERS[ip] for ip in one.answer}, one.scope) for line, one in zip(CLIENTS, found, strict=True)}
+    answers = (read_response("gtm.example.com", dns.message.from_wire(wire)) for wire in wires)
+    return {line: ({SERVERS[ip] for ip in one.answer}, one.scope) for line, one in zip(CLIENTS, answers, strict=True)}
 
 
 @pytest.mark.slow
@@ -78,7 +79,9 @@ def test_all_512_combinations_of_broken_paths():
     config = tutorial()
     for broken in map(broken_paths, range(512)):
         found = responses(config, broken)
-        assert {one: found[one][0] for one in CARRIERS} == {one: expected(one, broken) for one in CARRIERS}, broken
+        assert {carrier: found[carrier][0] for carrier in CARRIERS} == {
+            carrier: expected(carrier, broken) for carrier in CARRIERS
+        }, broken
 
 
 def test_without_the_setting_one_verdict_applies_to_all():
@@ -91,7 +94,7 @@ def test_without_the_setting_one_verdict_applies_to_all():
 def test_if_all_locations_agree_answers_are_as_without_it(policy):
     domain = given.tutorial_config().access_domains[KEY].model_copy(update={"policy": policy})
     for number in range(8):
-        broken = {(place, one) for place in CARRIERS for bit, one in enumerate(CARRIERS) if number >> bit & 1}
+        broken = {(place, carrier) for place in CARRIERS for bit, carrier in enumerate(CARRIERS) if number >> bit & 1}
         with_it, without = (responses(tutorial(domain, by_line=by_line), broken) for by_line in (True, False))
         assert [servers for servers, _ in with_it.values()] == [servers for servers, _ in without.values()]
 
@@ -113,12 +116,14 @@ def test_every_policy_depends_on_the_line_and_has_the_scope_for_it(policy):
 
 def test_what_an_address_its_pool_and_its_access_domain_say():
     config = tutorial(Location(name="mobile2", lines=("中国移动",)), Location(name="telecom2", lines=("telecom",)))
-    found = judged(config, {("mobile", "telecom"), ("mobile2", "telecom")})
+    availability = judged(config, {("mobile", "telecom"), ("mobile2", "telecom")})
     sentence = "up for telecom, unicom; down for mobile: 2 of 2 locations, no answer within 1 s"
-    for status in found.addresses["server-telecom"], found.pools["Telecom"]:
+    for status in availability.addresses["server-telecom"], availability.pools["Telecom"]:
         assert (status.health, status.available, status.because) == (Health.OK_ALERT, True, sentence)
-    assert found.pools["Global"].because == "server-telecom down for mobile"
-    assert domain_status(config.access_domains[KEY], config, found.pools).because == "Telecom pool down for mobile"
+    assert availability.pools["Global"].because == "server-telecom down for mobile"
+    assert (
+        domain_status(config.access_domains[KEY], config, availability.pools).because == "Telecom pool down for mobile"
+    )
 
 
 @pytest.mark.parametrize(("state", "answer"), [("up", "mobile"), ("down", "telecom")])
@@ -132,13 +137,15 @@ def test_an_active_member_stays_for_the_lines_that_reach_it():
     config = tutorial(domain, given.active_member(domain, "Mobile"))
     broken = {("telecom", "mobile"), ("unicom", "mobile")}
     assert documents_to_store(config, judged(config, broken), [KEY]) == ([], [])
-    assert {line: one for line, (one, _) in responses(config, broken).items() if one == {"mobile"}}.keys() == {"mobile"}
+    assert {
+        line: response for line, (response, _) in responses(config, broken).items() if response == {"mobile"}
+    }.keys() == {"mobile"}
 
 
 def test_the_incident_names_the_line_and_who_gets_what():
     config = tutorial()
-    found = judged(config, {("mobile", "mobile")})
-    (incident,) = find_incidents(Compiler(TABLE).compile(config, found), found, {})
+    availability = judged(config, {("mobile", "mobile")})
+    (incident,) = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
     assert (incident.name, incident.state, incident.lines) == ("server-mobile", "down", ("mobile",))
     assert incident.effect == "1 access domain affected: clients on mobile now get 127.2.2.2"
 
@@ -147,8 +154,8 @@ def test_without_the_setting_a_server_that_some_locations_do_not_reach_is_an_inc
     config = tutorial(by_line=False)
     health = health_of(config, set())
     assert health.add_reports(reports(config, {("mobile", "mobile")}), 1.0) == {"server-mobile"}
-    found = Availability.of(config, health.verdicts)
-    (incident,) = find_incidents(Compiler(TABLE).compile(config, found), found, {})
+    availability = Availability.of(config, health.verdicts)
+    (incident,) = find_incidents(Compiler(TABLE).compile(config, availability), availability, {})
     assert (incident.state, incident.because) == ("degraded", "connected in 1 ms (fails at 1 of 3 locations)")
     assert "still get 127.1.1.1" in incident.effect
 
@@ -169,13 +176,17 @@ def test_each_client_is_judged_by_its_most_specific_line_with_a_location(seed):
     failing = set(chance.sample(sorted(places), chance.randint(1, 7)))
     status = judged(config, {(place, "a") for place in failing}).addresses["a"]
     for lines in classes:
-        deciding = next(filter(None, ({name for name, own in places.items() if one in chain(*own)} for one in lines)))
+        deciding = next(
+            filter(None, ({name for name, location in places.items() if line in chain(*location)} for line in lines))
+        )
         assert status.on(lines).available == (2 * len(deciding & failing) < len(deciding)), lines
 
 
 def test_a_change_on_one_line_computes_only_its_answers_that_depend_on_the_server(monkeypatch):
     """10,000 access domains with 50 different settings and 20 lines; half of them use the server."""
-    lines = [f"cn_mobile_{one}" for one in PROVINCES[:10]] + [f"cn_telecom_{one}" for one in PROVINCES[:10]]
+    lines = [f"cn_mobile_{province}" for province in PROVINCES[:10]] + [
+        f"cn_telecom_{province}" for province in PROVINCES[:10]
+    ]
     domains = [
         given.domain(
             "gtm.example.com",
@@ -209,7 +220,7 @@ def test_a_change_on_one_line_computes_only_its_answers_that_depend_on_the_serve
         assert computed == [lines[3]] * 25
         changes = answer_changes((compiler, before), (compiler, after), keys)
         assert len(changes) == 5000
-        assert {one.line for one in changes} == {lines[3]}
+        assert {change.line for change in changes} == {lines[3]}
         assert after.snapshot == compiler.compile(config, judged(config, broken)).snapshot
         before = after
         computed.clear()
@@ -243,7 +254,7 @@ def test_summaries_name_custom_lines_and_carriers_and_no_region_that_is_like_all
         "unicom": ("unicom", "internal"),
     }
     office = CustomLine(name="office", networks=("10.9.0.0/16",))
-    config = tutorial(office, *(Location(name=name, lines=some) for name, some in lines.items()))
+    config = tutorial(office, *(Location(name=name, lines=line) for name, line in lines.items()))
     status = judged(config, {(cut, "mobile")}).addresses["server-mobile"]
     assert status.because.startswith(because)
     assert "internal" not in dict(status.lines)
@@ -252,4 +263,6 @@ def test_summaries_name_custom_lines_and_carriers_and_no_region_that_is_like_all
 
 def test_a_location_refers_to_its_custom_line():
     config = tutorial(CustomLine(name="office", networks=("10.9.0.0/16",)), Location(name="m", lines=("office",)))
-    assert [(one.kind, one.key) for one in references(config, "line", "office").referrers] == [("place", "m")]
+    assert [(referrer.kind, referrer.key) for referrer in references(config, "line", "office").referrers] == [
+        ("place", "m")
+    ]

@@ -43,24 +43,24 @@ def test_generated_documents_are_valid(situation: Situation) -> None:
 @settings(max_examples=300)
 @given(situations(), client_lines)
 def test_a_choice_never_has_a_disabled_address_or_pool(situation: Situation, line: str) -> None:
-    for _, made in choices(situation, line):
-        for one in made.pools if made and made.rule != "given_records" else ():
+    for _, choice in choices(situation, line):
+        for one in choice.pools if choice and choice.rule != "given_records" else ():
             assert situation.config.pools[one.name].enabled
-            assert all(situation.config.addresses[each.name].enabled for each in one.addresses)
+            assert all(situation.config.addresses[address.name].enabled for address in one.addresses)
 
 
 @given(situations(), client_lines)
 def test_there_is_an_answer_exactly_if_an_enabled_pool_has_an_enabled_address(situation: Situation, line: str) -> None:
-    for domain, made in choices(situation, line):
-        assert (made is not None) == bool(situation.enabled_addresses(domain.key))
-        assert made is None or all(one.addresses for one in made.pools)
+    for domain, choice in choices(situation, line):
+        assert (choice is not None) == bool(situation.enabled_addresses(domain.key))
+        assert choice is None or all(pool.addresses for pool in choice.pools)
 
 
 @given(situations(), client_lines)
 def test_an_answer_is_empty_only_if_all_is_down_and_servfail_configured(situation: Situation, line: str) -> None:
-    for domain, made in choices(situation, line):
-        failing = made is not None and not made.endpoints
-        assert failing == (made is not None and made.draw is Draw.FAIL)
+    for domain, choice in choices(situation, line):
+        failing = choice is not None and not choice.endpoints
+        assert failing == (choice is not None and choice.draw is Draw.FAIL)
         if failing:
             assert domain.all_down == "servfail"
             assert not any(situation.availability.pools[ref.pool].available for ref in domain.pools)
@@ -70,39 +70,41 @@ def test_an_answer_is_empty_only_if_all_is_down_and_servfail_configured(situatio
 @given(situations(), client_lines)
 def test_only_available_addresses_are_chosen_unless_there_are_none(situation: Situation, line: str) -> None:
     availability = situation.availability
-    for domain, made in choices(situation, line):
-        if made and made.rule in ("F2", "F3", "last_good", "given_records", "servfail"):
+    for domain, choice in choices(situation, line):
+        if choice and choice.rule in ("F2", "F3", "last_good", "given_records", "servfail"):
             assert not any(availability.pools[ref.pool].available for ref in domain.pools)
-        elif made:
-            assert all(availability.pools[one.name].available for one in made.pools)
-            assert all(availability.addresses[each.name].available for one in made.pools for each in one.addresses)
+        elif choice:
+            assert all(availability.pools[pool.name].available for pool in choice.pools)
+            assert all(
+                availability.addresses[address.name].available for pool in choice.pools for address in pool.addresses
+            )
 
 
 @settings(max_examples=300)
 @given(situations(), client_lines)
 def test_when_all_is_down_the_configured_fallback_answers(situation: Situation, line: str) -> None:
-    for domain, made in choices(situation, line):
-        if made is None or any(situation.availability.pools[ref.pool].available for ref in domain.pools):
+    for domain, choice in choices(situation, line):
+        if choice is None or any(situation.availability.pools[ref.pool].available for ref in domain.pools):
             continue
         by_rule = {"all_addresses": ("F2", "F3"), "last_good": ("last_good", "F2", "F3")}
-        assert made.rule in by_rule.get(domain.all_down, ("given_records", "servfail"))
-        assert (made.rule == "given_records") == (domain.all_down == "records")
-        assert made.rule != "given_records" or made.endpoints == GIVEN
+        assert choice.rule in by_rule.get(domain.all_down, ("given_records", "servfail"))
+        assert (choice.rule == "given_records") == (domain.all_down == "records")
+        assert choice.rule != "given_records" or choice.endpoints == GIVEN
         remembered = situation.config.last_good.get(domain.key)
-        assert made.rule != "last_good" or (remembered and _names(made) <= set(remembered.addresses))
+        assert choice.rule != "last_good" or (remembered and _names(choice) <= set(remembered.addresses))
 
 
 @given(situations(), client_lines)
 def test_policies_with_one_answer_choose_one_pool(situation: Situation, line: str) -> None:
-    for domain, made in choices(situation, line):
-        if made and made.draw is not Draw.FAIL and domain.policy in ("sequence", "source_nearest"):
-            assert (made.draw, len(made.pools)) == (Draw.ALL, 1)
+    for domain, choice in choices(situation, line):
+        if choice and choice.draw is not Draw.FAIL and domain.policy in ("sequence", "source_nearest"):
+            assert (choice.draw, len(choice.pools)) == (Draw.ALL, 1)
 
 
 @given(situations(), client_lines)
 def test_every_choice_has_a_reason(situation: Situation, line: str) -> None:
-    for _, made in choices(situation, line):
-        assert made is None or (made.rule and made.rule_name and str(made.reason))
+    for _, choice in choices(situation, line):
+        assert choice is None or (choice.rule and choice.rule_name and str(choice.reason))
 
 
 @given(situations(), client_lines, st.randoms())
@@ -117,10 +119,10 @@ def test_a_choice_depends_on_nothing_but_its_arguments(situation: Situation, lin
 @given(situations(), st.lists(client_lines, min_size=1, unique=True))
 def test_choices_for_many_clients_equal_those_for_each(situation: Situation, many: list[str]) -> None:
     for domain in situation.config.access_domains.values():
-        wanted = {lines for line in many for one, lines in views(situation, line) if one is domain}
-        found = choose_for_each(domain, wanted, situation.config, situation.availability)
+        wanted = {lines for line in many for view, lines in views(situation, line) if view is domain}
+        choices = choose_for_each(domain, wanted, situation.config, situation.availability)
         for lines in wanted:
-            assert found.get(lines) == choose(domain, lines, situation.config, situation.availability)
+            assert choices.get(lines) == choose(domain, lines, situation.config, situation.availability)
 
 
 @given(situations())
@@ -131,11 +133,11 @@ def test_stored_state_is_written_only_once(situation: Situation) -> None:
     put, gone = documents_to_store(before, situation.availability, keys)
     after = Situation(before.changed(put, gone, 2), situation.down)
     assert documents_to_store(after.config, after.availability, keys) == ([], [])
-    assert not {(one.kind, one.key) for one in put} & set(gone)
+    assert not {(document.kind, document.key) for document in put} & set(gone)
     for domain in before.access_domains.values():
         if domain.enabled and domain.all_down != "last_good":
-            made = [choose(domain, (), one.config, one.availability) for one in (situation, after)]
-            assert made[0] is None or made[1] is None or made[0].endpoints == made[1].endpoints
+            answers = [choose(domain, (), one.config, one.availability) for one in (situation, after)]
+            assert answers[0] is None or answers[1] is None or answers[0].endpoints == answers[1].endpoints
 
 
 @given(situations(), st.lists(downs, min_size=1, max_size=4))
@@ -144,10 +146,10 @@ def test_the_active_member_stays_as_long_as_it_is_available(situation: Situation
     for down in story:
         situation = Situation(situation.config, down)
         put, gone = documents_to_store(situation.config, situation.availability, keys)
-        for one in put:
-            before = situation.config.active_members.get(one.key)
-            owner, _, key = one.key.partition(" ")
-            if one.kind == "incumbent" and before and owner == "access_domain":
+        for document in put:
+            before = situation.config.active_members.get(document.key)
+            owner, _, key = document.key.partition(" ")
+            if document.kind == "incumbent" and before and owner == "access_domain":
                 assert is_non_preemptive(situation.config.access_domains[key])
                 listed = {
                     ref.pool: situation.config.pools[ref.pool] for ref in situation.config.access_domains[key].pools
@@ -157,4 +159,4 @@ def test_the_active_member_stays_as_long_as_it_is_available(situation: Situation
 
 
 def _names(made: Choice) -> set[str]:
-    return {address.name for one in made.pools for address in one.addresses}
+    return {address.name for pool in made.pools for address in pool.addresses}

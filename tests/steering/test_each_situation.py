@@ -71,7 +71,7 @@ WITHOUT_DEFAULT = {"P": ["mobile"], "Q": ["telecom"]}
 def test_clients_on_no_configured_line_get_the_first_available_pool(down: str, pool: str, rule: str) -> None:
     chosen = given.choice(world("source_nearest", WITHOUT_DEFAULT), down=down.split())
     assert chosen is not None
-    assert ([one.name for one in chosen.pools], chosen.rule) == ([pool], rule)
+    assert ([pool.name for pool in chosen.pools], chosen.rule) == ([pool], rule)
 
 
 @pytest.mark.parametrize("policy", EVERY)

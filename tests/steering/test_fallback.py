@@ -31,8 +31,8 @@ def three_pools(policy: str, *more: Document, parent_lines: bool = False, **line
 def summary(made: Choice | None) -> tuple[str, str, str]:
     """Pools, addresses and rule, in short."""
     assert made is not None
-    names = (one.name for each in made.pools for one in each.addresses)
-    return " ".join(one.name for one in made.pools), " ".join(names), made.rule
+    names = (address.name for pool in made.pools for address in pool.addresses)
+    return " ".join(pool.name for pool in made.pools), " ".join(names), made.rule
 
 
 ALL = "a1 a2 b1 b2 d1 d2"
@@ -103,9 +103,9 @@ def test_each_policy_gives_its_answer(policy: str, down: str, answers: dict[str,
 
 @pytest.mark.parametrize("policy", POLICIES)
 def test_everything_down_is_answered_with_all_addresses_in_turn(policy: str) -> None:
-    made = choice(three_pools(policy), "mobile", "default", down=ALL.split())
-    assert made is not None
-    assert [(one.draw, len(one.addresses)) for one in made.pools] == [(Draw.ROTATE, 2)]
+    chosen = choice(three_pools(policy), "mobile", "default", down=ALL.split())
+    assert chosen is not None
+    assert [(pool.draw, len(pool.addresses)) for pool in chosen.pools] == [(Draw.ROTATE, 2)]
 
 
 NARROW = {"A": "cn_mobile_beijing", "B": "mobile"}
@@ -125,8 +125,8 @@ BEIJING = ("cn_mobile_beijing", "mobile", "default")
 )
 def test_with_parent_lines_a_wider_line_is_used_before_default(down: str, expected: tuple[str, str, str]) -> None:
     """An option beyond Q4."""
-    found = three_pools("source_nearest", parent_lines=True, **NARROW)
-    assert summary(choice(found, *BEIJING, down=down.split())) == expected
+    config = three_pools("source_nearest", parent_lines=True, **NARROW)
+    assert summary(choice(config, *BEIJING, down=down.split())) == expected
 
 
 def test_parent_lines_apply_to_the_addresses_of_a_pool_too() -> None:
@@ -134,33 +134,33 @@ def test_parent_lines_apply_to_the_addresses_of_a_pool_too() -> None:
     refs = [{"address": name, "lines": [line]} for name, line in {**lines, "b1": "default"}.items()]
     near = pool("A", refs, policy="source_nearest")
     for wider, name, rule in ((True, "a2", "parent_line"), (False, "b1", "F1")):
-        made = choice(three_pools("sequence", near, parent_lines=wider), *BEIJING, down=["a1"])
-        assert summary(made) == ("A", name, rule)
+        chosen = choice(three_pools("sequence", near, parent_lines=wider), *BEIJING, down=["a1"])
+        assert summary(chosen) == ("A", name, rule)
 
 
 def test_when_no_line_matches_and_none_is_default_the_first_available_pool_answers() -> None:
     """Q3."""
-    found = three_pools("source_nearest", D="unicom")
-    assert summary(choice(found, down=["a1", "a2"])) == ("B", "b1 b2", "Q3")
+    config = three_pools("source_nearest", D="unicom")
+    assert summary(choice(config, down=["a1", "a2"])) == ("B", "b1 b2", "Q3")
 
 
 def test_when_the_own_line_is_down_and_none_is_default_the_first_available_pool_answers() -> None:
     """Q2."""
-    found = three_pools("source_nearest", D="unicom")
-    assert summary(choice(found, "telecom", down=["b1", "b2", "a1", "a2"])) == ("D", "d1 d2", "Q2")
+    config = three_pools("source_nearest", D="unicom")
+    assert summary(choice(config, "telecom", down=["b1", "b2", "a1", "a2"])) == ("D", "d1 d2", "Q2")
 
 
 def test_without_a_default_line_everything_down_is_answered_by_the_smallest_serial() -> None:
     """F3."""
-    found = three_pools("source_nearest", D="unicom")
-    assert summary(choice(found, "telecom", down=ALL.split())) == ("A", "a1 a2", "F3")
+    config = three_pools("source_nearest", D="unicom")
+    assert summary(choice(config, "telecom", down=ALL.split())) == ("A", "a1 a2", "F3")
 
 
 def test_of_two_default_pools_the_available_one_takes_over() -> None:
     """F1."""
-    found = three_pools("source_nearest", B="default")
-    assert summary(choice(found, "mobile", "default", down=["a1", "a2"])) == ("B", "b1 b2", "F1")
-    assert summary(choice(found, "mobile", "default", down=["a1", "a2", "b1", "b2"])) == ("D", "d1 d2", "F1")
+    config = three_pools("source_nearest", B="default")
+    assert summary(choice(config, "mobile", "default", down=["a1", "a2"])) == ("B", "b1 b2", "F1")
+    assert summary(choice(config, "mobile", "default", down=["a1", "a2", "b1", "b2"])) == ("D", "d1 d2", "F1")
 
 
 EMPTY: list[tuple[str, list[Document]]] = [
@@ -186,8 +186,8 @@ def test_every_rule_skips_empty_pools(more: list[Document]) -> None:
 
 def test_if_the_default_pools_are_empty_the_first_pool_is_the_fallback() -> None:
     """F3: default's pool is empty."""
-    found = three_pools("source_nearest", pool("D", enabled=False))
-    assert summary(choice(found, "default", down=ALL.split())) == ("A", "a1 a2", "F3")
+    config = three_pools("source_nearest", pool("D", enabled=False))
+    assert summary(choice(config, "default", down=ALL.split())) == ("A", "a1 a2", "F3")
 
 
 TAKEN_OUT: list[tuple[str, list[Document], str]] = [
@@ -202,9 +202,9 @@ TAKEN_OUT: list[tuple[str, list[Document], str]] = [
 @pytest.mark.parametrize(("more", "left"), [case[1:] for case in TAKEN_OUT], ids=[case[0] for case in TAKEN_OUT])
 def test_when_all_is_down_disabled_addresses_are_omitted(more: list[Document], left: str) -> None:
     """Q5."""
-    found = three_pools("sequence", *more)
-    down = [name for name in ALL.split() if found.addresses[name].monitors]
-    assert summary(choice(found, down=down)) == ("A", left, "F3")
+    config = three_pools("sequence", *more)
+    down = [name for name in ALL.split() if config.addresses[name].monitors]
+    assert summary(choice(config, down=down)) == ("A", left, "F3")
 
 
 REASONS = [
@@ -216,10 +216,10 @@ REASONS = [
 
 @pytest.mark.parametrize(("case", "reason"), REASONS, ids=[case[0] for case, _ in REASONS])
 def test_the_reason_shows_whether_addresses_were_omitted(case: tuple[str, list[Document], str], reason: str) -> None:
-    found = three_pools("sequence", *case[1])
-    made = choice(found, down=[name for name in ALL.split() if found.addresses[name].monitors])
-    assert made is not None
-    assert [str(one.reason) for one in made.pools] == [reason]
+    config = three_pools("sequence", *case[1])
+    chosen = choice(config, down=[name for name in ALL.split() if config.addresses[name].monitors])
+    assert chosen is not None
+    assert [str(pool.reason) for pool in chosen.pools] == [reason]
 
 
 NOTHING: list[Any] = [
@@ -234,15 +234,15 @@ NOTHING: list[Any] = [
 @pytest.mark.parametrize("documents", NOTHING, ids=str)
 def test_without_enabled_addresses_there_is_no_choice(documents: list[Document]) -> None:
     """Q9: the zone's own records answer."""
-    pools = [one.name for one in documents if one.kind == "pool"]
+    pools = [document.name for document in documents if document.kind == "pool"]
     assert choice(config(documents, domain(pools=pools))) is None
 
 
 def test_a_pool_below_its_judgement_is_not_used() -> None:
-    found = three_pools("sequence", pool("A", ["a1", "a2"], judgement="all_ok"))
-    assert summary(choice(found, down=["a1"])) == ("B", "b1 b2", "sequence")
+    config = three_pools("sequence", pool("A", ["a1", "a2"], judgement="all_ok"))
+    assert summary(choice(config, down=["a1"])) == ("B", "b1 b2", "sequence")
 
 
 def test_an_address_that_is_forced_up_is_answered_though_its_check_fails() -> None:
-    found = three_pools("sequence", override("a1", "up", "the check is broken"))
-    assert summary(choice(found, down=ALL.split())) == ("A", "a1", "sequence")
+    config = three_pools("sequence", override("a1", "up", "the check is broken"))
+    assert summary(choice(config, down=ALL.split())) == ("A", "a1", "sequence")

@@ -120,7 +120,7 @@ def test_a_region_like_all_others_has_no_order_of_its_own_and_noise_gives_it_non
     network.look(a=(10, 10), b=(12, 12), c=(50, 50))
     network.look(b=(9, 15))
     (ranking,) = network.config.rankings.values()
-    assert (network.writes, [one.line for one in ranking.orders]) == (1, ["default"])
+    assert (network.writes, [order.line for order in ranking.orders]) == (1, ["default"])
 
 
 @pytest.mark.parametrize(

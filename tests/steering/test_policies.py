@@ -47,97 +47,101 @@ CASES: list[tuple[str, list[Any], tuple[str, ...], str, Draw, str, str]] = [
 def test_a_policy_between_pools(
     policy: str, members: list[Any], lines: tuple[str, ...], down: str, draw: Draw, chosen: str, rule: str
 ) -> None:
-    pools = [one if isinstance(one, str) else {**one, "pool": one["address"]} for one in members]
+    pools = [member if isinstance(member, str) else {**member, "pool": member["address"]} for member in members]
     for one in pools:
         if isinstance(one, dict):
             del one["address"]
-    found = config(
+    configuration = config(
         monitor("web"),
         addresses(*NAMES, monitors=["web"]),
         [pool(name, [name]) for name in NAMES],
         domain(pools=pools, policy=policy),
     )
-    made = choice(found, *lines, down=down.split())
-    assert made is not None
-    assert (made.draw, " ".join(one.name for one in made.pools), made.rule) == (draw, chosen, rule)
+    pool_choice = choice(configuration, *lines, down=down.split())
+    assert pool_choice is not None
+    assert (pool_choice.draw, " ".join(pool.name for pool in pool_choice.pools), pool_choice.rule) == (
+        draw,
+        chosen,
+        rule,
+    )
 
 
 @pytest.mark.parametrize(("policy", "members", "lines", "down", "draw", "chosen", "rule"), CASES)
 def test_the_same_policy_between_addresses(
     policy: str, members: list[Any], lines: tuple[str, ...], down: str, draw: Draw, chosen: str, rule: str
 ) -> None:
-    found = config(
+    configuration = config(
         monitor("web"), addresses(*NAMES, monitors=["web"]), pool("P", members, policy=policy), domain(pools=["P"])
     )
-    made = choice(found, *lines, down=down.split())
-    assert made is not None
-    (only,) = made.pools
-    assert (only.draw, " ".join(one.name for one in only.addresses)) == (draw, chosen)
-    assert made.rule == (rule if rule in {"F1", "Q2", "Q3"} else "round_robin")
-    assert made.line == (lines[0] if members is NEAREST else None)
+    pool_choice = choice(configuration, *lines, down=down.split())
+    assert pool_choice is not None
+    (only,) = pool_choice.pools
+    assert (only.draw, " ".join(address.name for address in only.addresses)) == (draw, chosen)
+    assert pool_choice.rule == (rule if rule in {"F1", "Q2", "Q3"} else "round_robin")
+    assert pool_choice.line == (lines[0] if members is NEAREST else None)
 
 
 def test_only_available_members_have_weights() -> None:
-    found = config(
+    configuration = config(
         monitor("web"),
         addresses(*NAMES, monitors=["web"]),
         pool("P", WEIGHTED, policy="weight"),
         pool("Q", ["c"]),
         domain(pools=[{"pool": "P", "weight": 3}, {"pool": "Q", "weight": 1}], policy="weight"),
     )
-    made = choice(found, down=["a"])
-    assert made is not None
-    assert [(one.name, one.weight) for one in made.pools] == [("P", 3), ("Q", 1)]
-    assert [one.weight for one in made.pools[0].addresses] == [20, 10]
-    assert str(made.reason).startswith("P 3, Q 1 by weight; P → a down (connection refused) → b 20, c 10 by weight")
+    chosen = choice(configuration, down=["a"])
+    assert chosen is not None
+    assert [(pool.name, pool.weight) for pool in chosen.pools] == [("P", 3), ("Q", 1)]
+    assert [address.weight for address in chosen.pools[0].addresses] == [20, 10]
+    assert str(chosen.reason).startswith("P 3, Q 1 by weight; P → a down (connection refused) → b 20, c 10 by weight")
 
 
 def test_equal_serials_are_ordered_by_name() -> None:
     """Q16."""
     members = [{"address": name, "serial": 5} for name in ("c", "a", "b")]
-    found = config(addresses(*NAMES), pool("P", members), domain(pools=["P"]))
-    made = choice(found)
-    assert made is not None
-    assert [one.name for one in made.pools[0].addresses] == ["a", "b", "c"]
+    configuration = config(addresses(*NAMES), pool("P", members), domain(pools=["P"]))
+    chosen = choice(configuration)
+    assert chosen is not None
+    assert [address.name for address in chosen.pools[0].addresses] == ["a", "b", "c"]
 
 
 def test_of_several_members_on_one_line_the_smallest_available_serial_answers() -> None:
     """Q18 and Q20."""
     pools = [{"pool": name, "lines": ["mobile"]} for name in NAMES]
-    found = config(
+    configuration = config(
         monitor("web"),
         addresses(*NAMES, monitors=["web"]),
         [pool(name, [name]) for name in NAMES],
         domain(pools=pools, policy="source_nearest"),
     )
-    made = choice(found, "mobile", down=["a"])
-    assert made is not None
-    assert ([one.name for one in made.pools], made.rule) == (["b"], "source_nearest")
-    assert str(made.reason) == "mobile line → a pool down (connection refused) → b → b"
+    chosen = choice(configuration, "mobile", down=["a"])
+    assert chosen is not None
+    assert ([pool.name for pool in chosen.pools], chosen.rule) == (["b"], "source_nearest")
+    assert str(chosen.reason) == "mobile line → a pool down (connection refused) → b → b"
 
 
 def test_lines_count_only_under_source_nearest() -> None:
     """Q19."""
     pools = [{"pool": "P", "lines": ["mobile"]}, {"pool": "Q", "lines": ["default"]}]
-    found = config(addresses("a", "b"), pool("P", ["a"]), pool("Q", ["b"]), domain(pools=pools))
-    made = choice(found, "mobile", "default")
-    assert made is not None
-    assert made.endpoints == ("192.0.2.1", "192.0.2.2")
+    configuration = config(addresses("a", "b"), pool("P", ["a"]), pool("Q", ["b"]), domain(pools=pools))
+    chosen = choice(configuration, "mobile", "default")
+    assert chosen is not None
+    assert chosen.endpoints == ("192.0.2.1", "192.0.2.2")
 
 
 def test_older_spellings_of_lines_are_accepted() -> None:
     pools = [{"pool": "P", "lines": ["default"]}, {"pool": "Q", "lines": ["cn_region_shannxi"]}]
-    found = config(
+    configuration = config(
         addresses("a", "b"), pool("P", ["a"]), pool("Q", ["b"]), domain(pools=pools, policy="source_nearest")
     )
-    made = choice(found, "cn_region_shaanxi", "default")
-    assert made is not None
-    assert made.endpoints == ("192.0.2.2",)
+    chosen = choice(configuration, "cn_region_shaanxi", "default")
+    assert chosen is not None
+    assert chosen.endpoints == ("192.0.2.2",)
 
 
 def test_both_levels_can_select_by_line() -> None:
     inner = [{"address": "a", "lines": ["cn_mobile_beijing"]}, {"address": "b", "lines": ["default"]}]
-    found = config(
+    configuration = config(
         addresses(*NAMES),
         pool("P", inner, policy="source_nearest"),
         pool("Q", ["c"]),
@@ -145,13 +149,24 @@ def test_both_levels_can_select_by_line() -> None:
             pools=[{"pool": "P", "lines": ["mobile"]}, {"pool": "Q", "lines": ["default"]}], policy="source_nearest"
         ),
     )
-    answers = {lines: choice(found, *lines) for lines in (BEIJING, ("mobile", "default"), ("default",))}
-    assert [made.endpoints for made in answers.values() if made] == [("192.0.2.1",), ("192.0.2.2",), ("192.0.2.3",)]
+    answers = {lines: choice(configuration, *lines) for lines in (BEIJING, ("mobile", "default"), ("default",))}
+    assert [answer.endpoints for answer in answers.values() if answer] == [
+        ("192.0.2.1",),
+        ("192.0.2.2",),
+        ("192.0.2.3",),
+    ]
 
 
 def test_clients_with_the_same_best_line_in_every_list_share_a_choice() -> None:
-    found = config(addresses(*NAMES), pool("P", NEAREST, policy="source_nearest"), domain(pools=["P"]))
+    configuration = config(addresses(*NAMES), pool("P", NEAREST, policy="source_nearest"), domain(pools=["P"]))
     views = [BEIJING, ("cn_mobile_beijing", "default"), ("mobile", "default"), ("default",)]
-    made = choose_for_each(found.access_domains["gtm.example.com/A"], views, found, availability(found))
-    assert made[views[0]] is made[views[1]]
-    assert [one.endpoints for one in made.values()] == [("192.0.2.2",), ("192.0.2.2",), ("192.0.2.1",), ("192.0.2.3",)]
+    choices = choose_for_each(
+        configuration.access_domains["gtm.example.com/A"], views, configuration, availability(configuration)
+    )
+    assert choices[views[0]] is choices[views[1]]
+    assert [one.endpoints for one in choices.values()] == [
+        ("192.0.2.2",),
+        ("192.0.2.2",),
+        ("192.0.2.1",),
+        ("192.0.2.3",),
+    ]

@@ -34,11 +34,11 @@ SCENES = [
 
 @pytest.mark.parametrize(("down", "answers"), SCENES, ids=[f"down: {scene[0] or 'none'}" for scene in SCENES])
 def test_each_carrier_gets_its_own_server_or_what_is_left(down: str, answers: dict[str, str]) -> None:
-    found = tutorial_config()
+    config = tutorial_config()
     for line, expected in answers.items():
-        made = choice(found, *dict.fromkeys((line, "default")), down=down.split())
-        assert made is not None
-        assert " ".join([*(one.name for one in made.pools), *made.endpoints]) == expected
+        chosen = choice(config, *dict.fromkeys((line, "default")), down=down.split())
+        assert chosen is not None
+        assert " ".join([*(pool.name for pool in chosen.pools), *chosen.endpoints]) == expected
 
 
 REASONS = [
@@ -68,6 +68,6 @@ REASONS = [
 
 @pytest.mark.parametrize(("down", "line", "rule", "reason"), REASONS, ids=[row[0] for row in REASONS])
 def test_the_reason_names_each_step_in_order(down: str, line: str, rule: str, reason: str) -> None:
-    made = choice(tutorial_config(), *dict.fromkeys((line, "default")), down=down.split())
-    assert made is not None
-    assert (made.rule_name, str(made.reason)) == (rule, reason)
+    chosen = choice(tutorial_config(), *dict.fromkeys((line, "default")), down=down.split())
+    assert chosen is not None
+    assert (chosen.rule_name, str(chosen.reason)) == (rule, reason)

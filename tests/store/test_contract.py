@@ -44,7 +44,7 @@ async def test_a_document_has_the_revision_of_its_last_change(store: Store) -> N
 async def test_documents_can_be_read_by_kind(store: Store) -> None:
     await store.write([put("a", {}), Edit("token", "t", {}), Edit("zone", "z", {})], **ACCOUNT)
     contents = await store.read("token", "pool")
-    assert [(one.kind, one.key) for one in contents.documents] == [("pool", "a"), ("token", "t")]
+    assert [(document.kind, document.key) for document in contents.documents] == [("pool", "a"), ("token", "t")]
     assert contents.revision == 1
     assert (await store.read("line")).documents == ()
 
@@ -102,7 +102,7 @@ async def test_an_outdated_document_revision_is_a_conflict(store: Store, edit: E
     await store.write([put("a", {"n": 2})], **ACCOUNT)
     with pytest.raises(Conflict) as refused:
         await store.write([put("other", {}), edit], **ACCOUNT)
-    assert [each for each in texts if each not in str(refused.value)] == []
+    assert [text for text in texts if text not in str(refused.value)] == []
     assert [document.body for document in (await store.read()).documents] == [{"n": 2}]
 
 
@@ -236,7 +236,7 @@ async def test_history_can_leave_out_changes(store: Store) -> None:
     await store.write([put(key, {}) for key in "abc"], **ACCOUNT)
     await store.write([put("c", {"n": 1})], **ACCOUNT)
     for of, left_out in (({}, [0, 1]), ({"kind": "pool"}, [0, 1]), ({"key": "c"}, [0, 0])):
-        every = await store.history(**of)
-        found = await store.history(**of, changes=2)
-        assert [one.left_out for one in found] == left_out
-        assert [one.changes for one in found] == [one.changes[:2] for one in every]
+        writes = await store.history(**of)
+        history = await store.history(**of, changes=2)
+        assert [one.left_out for one in history] == left_out
+        assert [one.changes for one in history] == [one.changes[:2] for one in writes]

@@ -60,15 +60,15 @@ def test_both_stores_return_the_same_before_and_after_pruning(
 ) -> None:
     async def compare() -> None:
         with TemporaryDirectory() as folder:
-            one = MemoryStore()
+            store = MemoryStore()
             other = SqliteStore.open(Path(folder) / "store.sqlite")
             for batch in batches:
-                assert await one.record(batch) == await other.record(batch)
+                assert await store.record(batch) == await other.record(batch)
             for _ in range(2):
                 for query in filters:
-                    assert await seen(one, query) == await seen(other, query)
+                    assert await seen(store, query) == await seen(other, query)
                 for log in LOGS:
-                    await one.prune(log, time)
+                    await store.prune(log, time)
                     await other.prune(log, time)
             await other.close()
 
@@ -100,7 +100,7 @@ async def test_equal_changes_of_many_names_are_stored_once(store: SqliteStore, t
         await store.record(switches(at))
     assert rows(tmp_path) == 50 + 2
     newest = await store.read_log(SWITCH, limit=150)
-    assert [one.number for one in newest] == list(range(5000, 4850, -1))
+    assert [entry.number for entry in newest] == list(range(5000, 4850, -1))
     assert newest[0].key == "n99.example.com/A"
     await store.prune(SWITCH, 49)
     assert rows(tmp_path) == 1 + 1
@@ -115,7 +115,7 @@ async def test_a_page_can_end_inside_a_group(store: SqliteStore, monkeypatch: py
     found = []
     before = None
     while page := await store.read_log(SWITCH, limit=3, before=before):
-        found += [one.number for one in page]
+        found += [entry.number for entry in page]
         before = page[-1].number
     assert found == list(range(20, 0, -1))
 
@@ -128,7 +128,7 @@ async def test_a_name_is_found_with_few_and_with_many_groups(
     found = []
     for few in (100, 1):
         monkeypatch.setattr(sqlite_groups, "MAX_SORTED_GROUPS", few)
-        found.append([one.number for one in await store.read_log(SWITCH, key="n1.example.com/A", limit=3)])
+        found.append([entry.number for entry in await store.read_log(SWITCH, key="n1.example.com/A", limit=3)])
     assert found == [[59, 56, 53]] * 2
 
 
@@ -138,8 +138,8 @@ async def test_entries_of_the_first_release_are_found_too(store: SqliteStore, tm
         connection.execute("INSERT INTO entries (log, at, kind, key, body, words) VALUES (?, ?, ?, ?, ?, ?)", row)
         connection.execute("UPDATE entry_counter SET last_number = 1")
     assert await store.record(switches(2, 2)) == (2, 3)
-    assert [one.number for one in await store.read_log(SWITCH)] == [3, 2, 1]
-    assert [one.key for one in await store.read_log(SWITCH, contains="OLD")] == ["old/A"]
+    assert [entry.number for entry in await store.read_log(SWITCH)] == [3, 2, 1]
+    assert [entry.key for entry in await store.read_log(SWITCH, contains="OLD")] == ["old/A"]
     assert len(await store.last_per_subject(SWITCH)) == 3
     await store.prune(SWITCH, 2)
-    assert [one.number for one in await store.read_log(SWITCH)] == [3, 2]
+    assert [entry.number for entry in await store.read_log(SWITCH)] == [3, 2]

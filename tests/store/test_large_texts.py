@@ -85,7 +85,7 @@ async def test_a_store_reads_large_documents_as_a_simple_one_does(seed: int, tmp
         first = await simple.first_revision()
         last = await simple.revision()
         restored = await simple.read_at(last if chance.random() < 0.9 else chance.randint(first, last))
-        present = [dict(one.body) for one in restored.documents if one.key == "z"]
+        present = [dict(document.body) for document in restored.documents if document.key == "z"]
         is_deleted = chance.random() < 0.03
         body = None if is_deleted else changed(present[0] if present else {"name": "z", "records": []}, chance)
     await store.close()

@@ -31,7 +31,7 @@ async def test_the_last_status_of_each_subject_stays(store: Store) -> None:
     assert left == before[: len(left)]
     oldest = (await store.read_log(SWITCH, limit=2000))[-1].at
     assert abs(oldest - left[-1].at) <= 1
-    assert [one.body["at"] for one in await store.read_log(STATUS)] == [1, 1]
+    assert [entry.body["at"] for entry in await store.read_log(STATUS)] == [1, 1]
     assert (len(await store.read_log(TABLE)), await store.read_log(ALERT)) == (1, ())
     await store.limit_logs(10**9)
     assert await store.read_log(DELIVERY, limit=1000) == left

@@ -18,7 +18,7 @@ async def write(store: SqliteStore, name: str) -> None:
 
 
 def copies(folder: Path) -> list[str]:
-    return sorted(one.name for one in folder.glob("copy*"))
+    return sorted(path.name for path in folder.glob("copy*"))
 
 
 async def test_a_backup_of_an_open_store_has_every_write_until_then(tmp_path: Path) -> None:
@@ -31,7 +31,7 @@ async def test_a_backup_of_an_open_store_has_every_write_until_then(tmp_path: Pa
     assert copy.stat().st_mode & 0o077 == 0
     assert copies(tmp_path) == ["copy.sqlite"]
     restored = SqliteStore.open(copy)
-    assert [one.key for one in (await restored.read()).documents] == ["first"]
+    assert [document.key for document in (await restored.read()).documents] == ["first"]
     await restored.close()
 
 

@@ -96,8 +96,8 @@ def test_a_file_without_permission_is_refused(closed: str) -> None:
     with TemporaryDirectory() as directory:  # unlike tmp_path, within everyone's reach
         path = Path(directory) / "gtm.db"
         asyncio.run(fill(SqliteStore.open(path)))
-        for each in (path.parent, path, path.with_name("gtm.db.lock")):
-            each.chmod(0o777)
+        for file in (path.parent, path, path.with_name("gtm.db.lock")):
+            file.chmod(0o777)
         (path.parent / closed).chmod(0o444)
         with as_plain_user(), pytest.raises(StoreUnreadable, match=r"gtm.db: .* \(let this user read and write"):
             SqliteStore.open(path)

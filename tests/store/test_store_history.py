@@ -141,4 +141,4 @@ async def test_a_search_keeps_only_the_changes_that_it_returns_in_memory(tmp_pat
     with patch.object(sqlite_history, "stored_change", wraps=sqlite_history.stored_change) as made:
         (found,) = await store.history(contains="NAME", changes=2)
     await store.close()
-    assert ([one.key for one in found.changes], found.left_out, made.call_count) == (["name0", "name1"], 48, 2)
+    assert ([change.key for change in found.changes], found.left_out, made.call_count) == (["name0", "name1"], 48, 2)

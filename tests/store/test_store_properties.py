@@ -86,7 +86,7 @@ def test_reading_watching_and_history_agree(open_store: Callable[[Path], Store],
 
 def whole(contents: Contents) -> tuple[int, list[tuple[str, str, Any]]]:
     """Contents without the revisions of documents, which may be pruned."""
-    return contents.revision, [(one.kind, one.key, one.body) for one in contents.documents]
+    return contents.revision, [(document.kind, document.key, document.body) for document in contents.documents]
 
 
 @each_store

@@ -34,7 +34,7 @@ async def test_history_is_pruned_in_steps_even_with_a_large_write(store: SqliteS
         await store.write(edits, by="", why="", at=float(at))
     await store.prune_history(10.0)
     assert await store.first_revision() == 10
-    assert [one.body["at"] for one in (await store.read_at(10)).documents] == [9, 9, 4, 4, 4]
+    assert [document.body["at"] for document in (await store.read_at(10)).documents] == [9, 9, 4, 4, 4]
 
 
 async def test_other_operations_run_between_the_steps(store: SqliteStore) -> None:

@@ -28,7 +28,7 @@ def folder() -> Iterator[Path]:
 
 
 def make_readable(path: str) -> bool:
-    return all(one.stat().st_mode & 0o005 == 0o005 for one in Path(path).resolve().parents)
+    return all(file.stat().st_mode & 0o005 == 0o005 for file in Path(path).resolve().parents)
 
 
 def command() -> tuple[list[str], dict[str, str]]:
@@ -49,7 +49,7 @@ def rights(pid: int) -> dict[str, str]:
 
 def threads_run_as_nobody(pid: int) -> None:
     for thread in Path(f"/proc/{pid}/task").iterdir():
-        found = rights(int(thread.name))
-        assert found["Uid"] == " ".join([str(NOBODY)] * 4)
-        assert "0" not in found["Gid"].split() + found["Groups"].split()
-        assert all(int(found[kind], 16) == 0 for kind in ("CapInh", "CapPrm", "CapEff", "CapAmb"))
+        privileges = rights(int(thread.name))
+        assert privileges["Uid"] == " ".join([str(NOBODY)] * 4)
+        assert "0" not in privileges["Gid"].split() + privileges["Groups"].split()
+        assert all(int(privileges[kind], 16) == 0 for kind in ("CapInh", "CapPrm", "CapEff", "CapAmb"))

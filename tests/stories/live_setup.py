@@ -70,7 +70,7 @@ class Setup:
 
     def get(self, *addresses: str, client: str = "8.8.8.8") -> None:
         """Waits until this client gets these addresses."""
-        eventually(lambda: self.node.ask(client, NAME), lambda found: found == set(addresses))
+        eventually(lambda: self.node.ask(client, NAME), lambda answer: answer == set(addresses))
 
     def restart(self) -> None:
         """Restarts the node with the same state folder and ports."""

@@ -50,7 +50,7 @@ class OldProvider:
         response = dns.message.make_response(query)
         name = question.name.to_text(omit_final_dot=True)
         type = dns.rdatatype.to_text(question.rdtype)
-        subnet = next(one for one in query.options if isinstance(one, dns.edns.ECSOption))
+        subnet = next(option for option in query.options if isinstance(option, dns.edns.ECSOption))
         response.use_edns(0, options=[dns.edns.ECSOption(subnet.address, subnet.srclen, 24)])
         for line in self._table.find(subnet.address).lines:
             for of in dict.fromkeys((type, "CNAME")):

@@ -63,7 +63,7 @@ def test_scope_of_an_answer_covers_no_address_with_a_different_answer(tutorial: 
     clients = [*CLIENTS.values(), *(str(IPv4Address(chance.getrandbits(32))) for _ in range(150))]
     for client in clients:
         response = tutorial.node.response(client)
-        (option,) = (found for found in response.options if isinstance(found, dns.edns.ECSOption))
+        (option,) = (option for option in response.options if isinstance(option, dns.edns.ECSOption))
         covered = ip_network(f"{client}/{option.scopelen}", strict=False)
         for _ in range(6):
             other = covered[chance.randrange(covered.num_addresses)]

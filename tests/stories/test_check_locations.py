@@ -88,7 +88,7 @@ def setup(running: Setup) -> Iterator[Setup]:
     """Both agents report both servers as up, before the test and after it."""
     running.change(failure_rate=80, places=["beijing-telecom", "shanghai-unicom"])
     running.first.refused.clear()
-    eventually(running.task, lambda found: found.state == "ok" and "fails" not in found.detail)
+    eventually(running.task, lambda task: task.state == "ok" and "fails" not in task.detail)
     eventually(lambda: {BEIJING, SHANGHAI} <= running.first.callers)
     yield running
     running.first.refused.clear()
@@ -107,26 +107,26 @@ def test_only_locations_of_the_monitor_check_its_servers(setup: Setup) -> None:
 
 def test_one_of_two_locations_changes_answers_at_a_failure_rate_of_50_but_not_80(setup: Setup) -> None:
     setup.first.refused.add(BEIJING)
-    eventually(setup.task, lambda found: "fails at 1 of 2 locations" in found.detail)
+    eventually(setup.task, lambda task: "fails at 1 of 2 locations" in task.detail)
     assert setup.task().state == "ok"
     assert setup.answer() == {FIRST}
     setup.change(failure_rate=50)
-    eventually(setup.answer, lambda found: found == {SECOND})
+    eventually(setup.answer, lambda answer: answer == {SECOND})
     setup.change(failure_rate=80)
-    eventually(setup.answer, lambda found: found == {FIRST})
+    eventually(setup.answer, lambda answer: answer == {FIRST})
 
 
 def test_answers_change_when_all_locations_report_a_failure_and_return_with_the_server(setup: Setup) -> None:
     setup.first.refused |= {BEIJING, SHANGHAI}
-    eventually(setup.answer, lambda found: found == {SECOND})
+    eventually(setup.answer, lambda answer: answer == {SECOND})
     setup.first.refused.clear()
-    eventually(setup.answer, lambda found: found == {FIRST})
+    eventually(setup.answer, lambda answer: answer == {FIRST})
 
 
 def test_changed_locations_reach_the_agents(setup: Setup) -> None:
     setup.first.refused.add(BEIJING)
     setup.change(places=["beijing-telecom"])
-    eventually(setup.answer, lambda found: found == {SECOND})
+    eventually(setup.answer, lambda answer: answer == {SECOND})
     setup.first.callers.clear()
     eventually(lambda: BEIJING in setup.first.callers)
     assert SHANGHAI not in setup.first.callers
@@ -141,7 +141,7 @@ def test_agent_continues_without_the_node_and_reports_when_it_is_back(setup: Set
     setup.node = setup.stack.enter_context(running_node(away.state, dns=away.dns, http=away.http))
     eventually(lambda: setup.beijing.log_lines("the node can be reached again"))
     setup.first.refused |= {BEIJING, SHANGHAI}
-    eventually(setup.answer, lambda found: found == {SECOND})
+    eventually(setup.answer, lambda answer: answer == {SECOND})
 
 
 def test_agent_ends_on_a_signal(setup: Setup, tmp_path: Path) -> None:

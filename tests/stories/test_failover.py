@@ -19,9 +19,9 @@ def test_server_failure_changes_only_the_answers_of_its_carrier(healthy: Tutoria
     mobile = healthy.servers["mobile"]
     with AnswerMonitor(node, "telecom", "unicom") as other_clients:
         getattr(mobile, how)()
-        eventually(node.answers, lambda found: found == OWN | {"mobile": {TELECOM}, "default": {TELECOM}})
+        eventually(node.answers, lambda answers: answers == OWN | {"mobile": {TELECOM}, "default": {TELECOM}})
         healthy.restore()
-        eventually(node.answers, lambda found: found == OWN)
+        eventually(node.answers, lambda answers: answers == OWN)
     assert other_clients.changes == []
 
 
@@ -29,11 +29,11 @@ def test_log_has_one_line_for_each_change(healthy: Tutorial) -> None:
     node = healthy.node
     before = len(node.log)
     healthy.servers["unicom"].kill()
-    eventually(lambda: node.ask(CLIENTS["unicom"]), lambda found: found == {MOBILE})
+    eventually(lambda: node.ask(CLIENTS["unicom"]), lambda answer: answer == {MOBILE})
     eventually(lambda: len(node.log) >= before + 3)
     down = node.log[before:]
     healthy.servers["unicom"] = Server(UNICOM, healthy.port)
-    eventually(lambda: node.ask(CLIENTS["unicom"]), lambda found: found == {UNICOM})
+    eventually(lambda: node.ask(CLIENTS["unicom"]), lambda answer: answer == {UNICOM})
     eventually(lambda: len(node.log) >= before + 6)
     up = node.log[before + 3 :]
     assert [line.split(": ")[0] for line in down] == [
@@ -53,14 +53,14 @@ def test_with_two_failed_servers_all_clients_get_the_third(healthy: Tutorial) ->
     with AnswerMonitor(healthy.node, "unicom") as left:
         healthy.servers["mobile"].pause()
         healthy.servers["telecom"].kill()
-        eventually(healthy.node.answers, lambda found: found == expected_answers(UNICOM))
+        eventually(healthy.node.answers, lambda answers: answers == expected_answers(UNICOM))
     assert left.changes == []
 
 
 def test_with_all_servers_failed_all_clients_get_all_three(healthy: Tutorial) -> None:
     for server in healthy.servers.values():
         server.kill()
-    eventually(healthy.node.answers, lambda found: found == expected_answers(MOBILE, TELECOM, UNICOM))
+    eventually(healthy.node.answers, lambda answers: answers == expected_answers(MOBILE, TELECOM, UNICOM))
     assert "nothing available" in healthy.node.run("probe", GTM).stdout
 
 
@@ -92,4 +92,4 @@ def test_paused_node_detects_failures_after_it_continues(healthy: Tutorial) -> N
     healthy.node.process.send_signal(signal.SIGSTOP)
     healthy.servers["mobile"].kill()
     healthy.node.process.send_signal(signal.SIGCONT)
-    eventually(lambda: healthy.node.ask(CLIENTS["mobile"]), lambda found: found == {TELECOM})
+    eventually(lambda: healthy.node.ask(CLIENTS["mobile"]), lambda answer: answer == {TELECOM})

@@ -43,7 +43,7 @@ def test_exactly_the_planted_differences_are_found(node):
     with old_provider(RECORDS, changes) as port:
         done = node.run("compare", "example.com", "--with", f"127.0.0.1:{port}", "--rate", "1000", "--json")
     assert done.returncode == 11
-    found = json.loads(done.stdout)["differences"]
-    lines = {(one["name"], tuple(one["lines"])) for one in found}
+    differences = json.loads(done.stdout)["differences"]
+    lines = {(one["name"], tuple(one["lines"])) for one in differences}
     assert ("www.example.com", ("unicom",)) in lines
     assert {name for name, _ in lines} == {"www.example.com", "api.example.com", "static.example.com"}

@@ -55,16 +55,16 @@ def test_pending_queries_are_answered_after_sigterm(node: Program) -> None:
         for number in range(150):
             client.sendto(query(number), where)
         connections = [socket.create_connection(where, 10) for _ in range(10)]
-        for number, one in enumerate(connections):
-            one.sendall(len(query(0)).to_bytes(2, "big") + query(number))
+        for number, connection in enumerate(connections):
+            connection.sendall(len(query(0)).to_bytes(2, "big") + query(number))
         os.kill(node.pid, signal.SIGTERM)
         os.kill(node.pid, signal.SIGCONT)
         client.settimeout(10)
         responses = [dns.message.from_wire(client.recv(4096)) for _ in range(150)]
     assert {response.id for response in responses} == set(range(150))
     assert all(addresses_of(response) == {SERVER} for response in responses)
-    for number, one in enumerate(connections):
-        with one, one.makefile("rb") as stream:
+    for number, connection in enumerate(connections):
+        with connection, connection.makefile("rb") as stream:
             assert dns.message.from_wire(stream.read()[2:]).id == number
     assert node.process.wait(TIMEOUT) == 0
 
@@ -140,7 +140,7 @@ def test_programs_that_fail_to_start_change_nothing(tmp_path: Path, file: Path) 
                 script.write_text(f"{upgrade}\n{WORKING}main()\n")
                 os.kill(node.pid, signal.SIGHUP)
                 eventually(
-                    lambda: node.log_lines("this process keeps running"), lambda found, text=text: text in str(found)
+                    lambda: node.log_lines("this process keeps running"), lambda lines, text=text: text in str(lines)
                 )
         assert (stream.lost, stream.answers) == (0, [{SERVER}])
         eventually(node.is_fresh)

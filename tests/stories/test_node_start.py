@@ -76,7 +76,7 @@ def test_no_answers_before_every_monitored_address_was_checked(tmp_path: Path) -
         holding = Server(UNICOM, port, holding=True)
         try:
             waiting = "waiting for the first round of 1 health tasks, such as web on server-unicom"
-            eventually(node.readiness, lambda found: found[0] == 503 and waiting in found[1])
+            eventually(node.readiness, lambda readiness: readiness[0] == 503 and waiting in readiness[1])
             assert node.is_silent()
             holding.release()
             eventually(node.is_ready)
@@ -95,7 +95,7 @@ def test_saved_snapshot_answers_immediately_and_is_reported_as_stale(tmp_path: P
             eventually(node.is_ready)
             assert node.answers() == OWN
             stale = "with the last known health, until 3 health tasks had a first round"
-            eventually(node.readiness, lambda found: stale in found[1])
+            eventually(node.readiness, lambda readiness: stale in readiness[1])
             assert "stale" in node.run("show").stdout
             for server in servers:
                 server.release()
@@ -114,19 +114,19 @@ def test_with_an_unreadable_store_it_fails_over_by_the_saved_documents_and_recov
     whole = damage(state)
     with running_servers(port) as servers, running_node(state) as node:
         reason = "file is not a database"
-        _, because = eventually(node.readiness, lambda found: found[0] == 200 and reason in found[1])
+        _, because = eventually(node.readiness, lambda readiness: readiness[0] == 200 and reason in readiness[1])
         assert because.endswith("DNS answers, health checks and failover continue")
         assert node.answers() == OWN
         status = node.run("show")
         assert (status.returncode, reason in " ".join(status.stdout.split())) == (0, True)
         assert node.run("disable", GTM).returncode == 9
         servers["mobile"].kill()
-        eventually(node.answers, lambda found: found["mobile"] == {TELECOM})
+        eventually(node.answers, lambda answers: answers["mobile"] == {TELECOM})
         servers["mobile"] = Server(MOBILE, port)
-        eventually(node.answers, lambda found: found == OWN)
+        eventually(node.answers, lambda answers: answers == OWN)
         assert len(node.log_lines(reason)) == 1
         (state / "store.sqlite").write_bytes(whole)
-        eventually(node.readiness, lambda found: reason not in found[1])
+        eventually(node.readiness, lambda readiness: reason not in readiness[1])
         assert node.answers() == OWN
         assert node.run("disable", GTM).returncode == 0
 
@@ -171,7 +171,7 @@ def test_second_node_on_a_state_folder_names_the_first_and_takes_over_when_it_en
         eventually((tmp_path / "snapshot.bin").exists)
         with running_node(tmp_path) as second:
             owner = f"is in use by another process, {first.process.pid}"
-            eventually(second.readiness, lambda found: found[0] == 200 and owner in found[1])
+            eventually(second.readiness, lambda readiness: readiness[0] == 200 and owner in readiness[1])
             assert len(second.log_lines(owner)) == 1
             assert first.end() == 0
             eventually(second.is_fresh)

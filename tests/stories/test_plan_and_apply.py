@@ -86,9 +86,9 @@ def test_plan_changes_nothing_and_equals_the_later_result(healthy: Tutorial, cha
     applied = healthy.node.run("apply", str(file), "--json")
     plan = json.loads(planned.stdout)
     assert json.loads(applied.stdout)["documents"] == plan["documents"]
-    found = healthy.node.answers()
-    assert after is None or found == after
+    answers = healthy.node.answers()
+    assert after is None or answers == after
     planned_answers = {row["line"]: set(row["after"]) or {PLAIN} for row in plan["answers"]}
     lines = {line: planned_answers.get(line, before[2][line]) for line in CLIENTS}
-    assert found == lines
+    assert answers == lines
     assert {row["access_domain"] for row in plan["answers"]} == {f"{GTM}/A"}

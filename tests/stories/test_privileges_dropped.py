@@ -54,9 +54,9 @@ def test_nobody_could_not_open_such_a_port() -> None:
             from trunkline.serve.privileges import _change_to, find_identity
 
             _change_to(find_identity("nobody"))
-            with socket.socket() as one:
+            with socket.socket() as client:
                 try:
-                    one.bind((HOST, 54))
+                    client.bind((HOST, 54))
                 except PermissionError:
                     os._exit(54)
         os._exit(1)

@@ -32,9 +32,9 @@ def test_planned_switch_then_a_dead_primary_that_comes_back(tmp_path: Path) -> N
                 assert "could not be reached" not in done.stdout
                 for node in (first, second):
                     eventually(
-                        lambda node=node: roles(node), lambda found: found == {"ns1": "replica", "ns2": "primary"}
+                        lambda node=node: roles(node), lambda roles: roles == {"ns1": "replica", "ns2": "primary"}
                     )
-                eventually(lambda: local_tokens(second), lambda found: found == {"local-ns1", "local-ns2"})
+                eventually(lambda: local_tokens(second), lambda tokens: tokens == {"local-ns1", "local-ns2"})
                 done = first.run("disable", "address", "server-telecom", "--wait")
                 assert done.returncode == 0, done.stderr
                 first.end()
@@ -52,20 +52,20 @@ def test_planned_switch_then_a_dead_primary_that_comes_back(tmp_path: Path) -> N
 
             with running_node(tmp_path / "ns2", *follow) as second:
                 eventually(lambda: "1 writes that only this node had" in second.readiness()[1])
-                eventually(lambda: second.ask(CLIENTS["unicom"]), lambda found: found != {UNICOM})
-                eventually(lambda: second.ask(CLIENTS["mobile"]), lambda found: found == {MOBILE})
+                eventually(lambda: second.ask(CLIENTS["unicom"]), lambda answer: answer != {UNICOM})
+                eventually(lambda: second.ask(CLIENTS["mobile"]), lambda answer: answer == {MOBILE})
                 (saved,) = second.state.glob("unreplicated-*.yaml")
                 assert "only ns2 has it" in saved.read_text()
                 eventually(lambda: second.run("apply", str(saved)).returncode == 0)
-                eventually(lambda: first.ask(CLIENTS["mobile"]), lambda found: found != {MOBILE})
+                eventually(lambda: first.ask(CLIENTS["mobile"]), lambda answer: answer != {MOBILE})
 
 
 def roles(node: Node) -> dict[str, str]:
     with node.client() as client:
-        return {one.name: one.role for one in client.nodes()}
+        return {node.name: node.role for node in client.nodes()}
 
 
 def local_tokens(node: Node) -> set[str]:
     """The tokens of state folders. That of the first primary is not kept under its old name, which nothing revokes."""
     with node.client() as client:
-        return {one.name for one in client.tokens() if one.name.startswith("local")}
+        return {token.name for token in client.tokens() if token.name.startswith("local")}

@@ -46,7 +46,7 @@ def node(xdb: Path, tmp_path: Path) -> Iterator[Node]:
         assert node.run("lines", "rollback").returncode == 0  # to the embedded table without provinces
         with node.client() as client:
             client.apply(documents())
-        eventually(lambda: answers(node), lambda found: found == EMBEDDED)
+        eventually(lambda: answers(node), lambda answers: answers == EMBEDDED)
         yield node
 
 

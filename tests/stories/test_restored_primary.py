@@ -30,11 +30,11 @@ def test_operator_decides_which_documents_count(tmp_path: Path, option: tuple[st
             assert done.returncode == 0, done.stderr
             with primary.client() as client:
                 client.put(given.zone("new.example"))
-            eventually(lambda: zones(replica), lambda found: found == ["new.example", "old.example"])
+            eventually(lambda: zones(replica), lambda zones: zones == ["new.example", "old.example"])
             primary.end()
-            for one in primary.state.iterdir():
-                if one.name != "token" and one.is_file():
-                    one.unlink()
+            for path in primary.state.iterdir():
+                if path.name != "token" and path.is_file():
+                    path.unlink()
             backup.rename(primary.state / "store.sqlite")
 
             with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as restored:
@@ -47,17 +47,17 @@ def test_operator_decides_which_documents_count(tmp_path: Path, option: tuple[st
                 done = restored.run("promote", *option)
                 assert done.returncode == 0, done.stderr
                 for node in (restored, replica):
-                    eventually(lambda node=node: zones(node), lambda found: found == kept)
+                    eventually(lambda node=node: zones(node), lambda zones: zones == kept)
                     eventually(node.is_fresh)
                 eventually(lambda: replica.run("delete", "zone", "old.example").returncode, lambda code: code == 0)
-                eventually(lambda: zones(restored), lambda found: "old.example" not in found)
+                eventually(lambda: zones(restored), lambda zones: "old.example" not in zones)
 
 
 def names(node: Node) -> set[str]:
     with node.client() as client:
-        return {one.name for one in client.nodes()}
+        return {node.name for node in client.nodes()}
 
 
 def zones(node: Node) -> list[str]:
     with node.client() as client:
-        return sorted(one["name"] for one in client.list("zone").body)
+        return sorted(document["name"] for document in client.list("zone").body)

@@ -56,7 +56,7 @@ class Setup:
     def wait_for(self, numbers: str, state: str) -> None:
         """Waits until the checks of these servers have this state, and the available ones are in the answers."""
         wanted = {endpoint(one): (state, True) for one in numbers.split()}
-        eventually(self.states, lambda found: found.items() >= wanted.items())
+        eventually(self.states, lambda states: states.items() >= wanted.items())
 
     def states(self) -> dict[str, tuple[str, bool]]:
         """By endpoint, the check state of each server of this scenario, and whether it is available."""
@@ -95,7 +95,7 @@ def endpoint(number: str) -> str:
 
 def numbered(endpoints: object) -> str:
     assert isinstance(endpoints, (set, list))
-    return " ".join(sorted(one.split(".")[1] for one in endpoints))
+    return " ".join(sorted(endpoint.split(".")[1] for endpoint in endpoints))
 
 
 ONE, TWO, THREE, FOUR, FIVE, SIX = map(endpoint, "123456")
@@ -140,10 +140,10 @@ def test_active_standby_fails_over_and_back(staged: Staged) -> None:
     setup = staged("active-standby", "1 2", "--primary", ONE, "--standby", TWO)
     assert setup.probe() == "1"
     setup.down("1")
-    eventually(setup.answer, lambda found: found == "2")
+    eventually(setup.answer, lambda answer: answer == "2")
     assert setup.probe() == "2"
     setup.up("1")
-    eventually(setup.answer, lambda found: found == "1")
+    eventually(setup.answer, lambda answer: answer == "1")
 
 
 def test_non_preemptive_active_standby_stays_until_the_active_server_fails(staged: Staged) -> None:
@@ -151,12 +151,12 @@ def test_non_preemptive_active_standby_stays_until_the_active_server_fails(stage
     setup = staged("active-standby", "1 2", "--primary", ONE, "--standby", TWO, *mode, name="stays")
     assert setup.probe() == "1"
     setup.down("1")
-    eventually(setup.answer, lambda found: found == "2")
+    eventually(setup.answer, lambda answer: answer == "2")
     setup.up("1")
     setup.wait_for("1 2", "ok")
     assert setup.answer() == setup.probe() == "2"
     setup.down("2")
-    eventually(setup.answer, lambda found: found == "1")
+    eventually(setup.answer, lambda answer: answer == "1")
     setup.up("2")
     setup.wait_for("1 2", "ok")
     assert setup.answer() == "1"
@@ -183,12 +183,12 @@ def test_multi_isp_moves_clients_of_a_failed_carrier_to_the_next_available_one(s
     assert setup.answers() == OWN
     assert setup.probe("telecom") == "2"
     setup.down("1")
-    eventually(setup.answers, lambda found: found == OWN | {"mobile": "2", "default": "2"})
+    eventually(setup.answers, lambda answers: answers == OWN | {"mobile": "2", "default": "2"})
     assert setup.probe("mobile") == "2"
     setup.down("2 3")
-    eventually(setup.answers, lambda found: found == dict.fromkeys(OWN, "1 2 3"))
+    eventually(setup.answers, lambda answers: answers == dict.fromkeys(OWN, "1 2 3"))
     setup.up("1 2 3")
-    eventually(setup.answers, lambda found: found == OWN)
+    eventually(setup.answers, lambda answers: answers == OWN)
 
 
 def test_active_standby_multi_isp_keeps_clients_on_their_carrier_when_its_primary_fails(staged: Staged) -> None:
@@ -197,13 +197,13 @@ def test_active_standby_multi_isp_keeps_clients_on_their_carrier_when_its_primar
     setup = staged("active-standby-multi-isp", "1 2 3 4 5 6", *primary, *standby)
     assert setup.answers() == OWN
     setup.down("1")
-    eventually(setup.answers, lambda found: found == OWN | {"mobile": "4", "default": "2"})
+    eventually(setup.answers, lambda answers: answers == OWN | {"mobile": "4", "default": "2"})
     assert setup.probe("mobile") == "4"
     setup.down("2 3 4")
     expected = {"mobile": "5", "telecom": "5", "unicom": "6", "default": "5"}
-    eventually(setup.answers, lambda found: found == expected)
+    eventually(setup.answers, lambda answers: answers == expected)
     setup.up("1 2 3 4")
-    eventually(setup.answers, lambda found: found == OWN)
+    eventually(setup.answers, lambda answers: answers == OWN)
 
 
 def test_active_active_multi_isp_distributes_on_each_line_independently(staged: Staged) -> None:
@@ -240,6 +240,6 @@ def test_custom_scenario_answers_with_the_given_pools(staged: Staged, tmp_path: 
     setup.wait_for("1 2", "ok")
     assert setup.probe() == "1"
     setup.down("1")
-    eventually(setup.answer, lambda found: found == "2")
+    eventually(setup.answer, lambda answer: answer == "2")
     setup.up("1")
-    eventually(setup.answer, lambda found: found == "1")
+    eventually(setup.answer, lambda answer: answer == "1")

@@ -109,7 +109,7 @@ def private_key(state: Path) -> str:
 
 def processes_with(secret: str) -> list[Path]:
     """The processes whose command line contains it."""
-    return [one for one in Path("/proc").glob("[0-9]*/cmdline") if secret.encode() in _content(one)]
+    return [path for path in Path("/proc").glob("[0-9]*/cmdline") if secret.encode() in _content(path)]
 
 
 def _content(file: Path) -> bytes:
@@ -170,7 +170,7 @@ def test_secrets_are_only_where_the_docs_say(tmp_path: Path, site: Site) -> None
             private_key(state): DOCUMENTS,
             state.joinpath("token").read_text().strip(): {"token"},
         }
-        for secret, documented in {**{one: set() for one in tokens.values()}, **allowed}.items():
+        for secret, documented in {**{token: set() for token in tokens.values()}, **allowed}.items():
             assert places_of(secret, tmp_path) <= documented
             assert processes_with(secret) == []
             assert secret not in seen

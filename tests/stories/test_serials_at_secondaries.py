@@ -60,9 +60,9 @@ def test_a_secondary_server_follows_rollbacks_deletions_and_a_restored_backup(tm
             assert done.returncode == 0, done.stderr
             copied(node, FOURTH)
             answers(secondary, FOURTH)
-        for one in node.state.iterdir():
-            if one.name != "token" and one.is_file():
-                one.unlink()
+        for path in node.state.iterdir():
+            if path.name != "token" and path.is_file():
+                path.unlink()
         backup.rename(node.state / "store.sqlite")
         with running_node(node.state, dns=dns) as node:
             answers(secondary, THIRD)
@@ -86,7 +86,7 @@ def test_a_secondary_server_gives_up_the_records_of_a_lost_primary(tmp_path: Pat
             with running_node(tmp_path / "ns2", *follow) as replica:
                 revision = copied(primary, FIRST)
                 eventually(replica.is_ready)
-                eventually(replica.client().status, lambda found: found.revision >= revision)
+                eventually(replica.client().status, lambda status: status.revision >= revision)
             for _ in range(later):
                 copied(primary, SECOND)
                 copied(primary, THIRD)

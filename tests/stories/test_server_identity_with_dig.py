@@ -38,9 +38,9 @@ def dig(node: Node, *arguments: str) -> str:
 
 
 def test_dig_gets_server_id_extended_error_idle_timeout_and_a_valid_cookie(node: Node) -> None:
-    found = dig(node, "ns1.example.com", "+nsid", "+cookie")
-    assert '("fra-1")' in found
-    (cookie,) = re.findall(r"COOKIE: ([0-9a-f]{48}) \(good\)", found)
+    printed = dig(node, "ns1.example.com", "+nsid", "+cookie")
+    assert '("fra-1")' in printed
+    (cookie,) = re.findall(r"COOKIE: ([0-9a-f]{48}) \(good\)", printed)
     assert f"COOKIE: {cookie} (good)" in dig(node, "ns1.example.com", f"+cookie={cookie}")
     assert "KEEPALIVE: 10.0 secs" in dig(node, "ns1.example.com", "+tcp", "+keepalive").replace("TCP KEEP", "KEEP")
     assert "EDE: 20 (Not Authoritative)" in dig(node, "elsewhere.test")
@@ -64,9 +64,9 @@ def test_cookies_are_accepted_once_after_the_secret_was_rotated(node: Node) -> N
     done = node.run("cookies", "roll", "--reason", "a backup was lost")
     assert (done.returncode, "in effect" in done.stdout) == (0, True)
     assert "made with a secret of" in node.run("cookies").stdout
-    found = dig(node, "ns1.example.com", f"+cookie={cookie}")
-    assert "status: NOERROR" in found
-    (fresh,) = re.findall(r"COOKIE: ([0-9a-f]{48}) \(good\)", found)
+    printed = dig(node, "ns1.example.com", f"+cookie={cookie}")
+    assert "status: NOERROR" in printed
+    (fresh,) = re.findall(r"COOKIE: ([0-9a-f]{48}) \(good\)", printed)
     assert (fresh[:16], fresh != cookie) == (cookie[:16], True)
 
 

@@ -48,7 +48,7 @@ def test_replica_answers_like_its_primary_forwards_writes_and_fails_over_alone(t
             eventually(replica.is_fresh)
             assert replica.answers() == primary.answers()
             for node in (primary, replica):
-                eventually(lambda node=node: locations(node), lambda found: found == {"here", "ns2"})
+                eventually(lambda node=node: locations(node), lambda locations: locations == {"here", "ns2"})
                 eventually(lambda node=node: alike(node), lambda found: found == {"here", "ns2"})
                 assert "ns2" in node.run("show", "nodes").stdout
                 metrics = httpx.get(f"http://127.0.0.1:{node.http}/metrics").text
@@ -58,18 +58,18 @@ def test_replica_answers_like_its_primary_forwards_writes_and_fails_over_alone(t
             assert (done.returncode, done.stderr) == (0, "")
             assert primary.ask(CLIENTS["mobile"]) != {MOBILE}
             assert primary.run("enable", "address", "server-mobile").returncode == 0
-            eventually(lambda: replica.ask(CLIENTS["mobile"]), lambda found: found == {MOBILE})
+            eventually(lambda: replica.ask(CLIENTS["mobile"]), lambda answer: answer == {MOBILE})
 
             networks = tmp_path / "google.txt"
             networks.write_text("8.8.8.0/24 telecom\n")
             done = replica.run("lines", "import", str(networks), "--force", "--reason", "at the replica")
             assert done.returncode == 0, done.stderr
-            eventually(lambda: primary.ask(CLIENTS["default"]), lambda found: found == {TELECOM})
+            eventually(lambda: primary.ask(CLIENTS["default"]), lambda answer: answer == {TELECOM})
 
             primary.end()
             servers["telecom"].kill()
             eventually(lambda: "node here cannot be reached" in replica.readiness()[1])
-            eventually(lambda: replica.ask(CLIENTS["telecom"]), lambda found: found and found != {TELECOM})
+            eventually(lambda: replica.ask(CLIENTS["telecom"]), lambda answer: answer and answer != {TELECOM})
             refused = replica.run("disable", "address", "server-mobile")
             assert refused.returncode != 0
             assert "takes no writes" in refused.stderr
@@ -92,17 +92,17 @@ def test_equal_nodes_over_etcd_answer_alike_and_fail_over_without_it(tmp_path: P
             )
             eventually(first.is_ready)
             assert first.run("apply", str(documents)).returncode == 0
-            eventually(second.answers, lambda found: found == first.answers())
+            eventually(second.answers, lambda answers: answers == first.answers())
             for node in (first, second):
-                eventually(lambda node=node: locations(node), lambda found: found == {"ns1", "ns2"})
+                eventually(lambda node=node: locations(node), lambda locations: locations == {"ns1", "ns2"})
                 eventually(lambda node=node: alike(node), lambda found: found == {"ns1", "ns2"})
             done = second.run("disable", "address", "server-mobile")
             assert done.returncode == 0, done.stderr
-            eventually(lambda: first.ask(CLIENTS["mobile"]), lambda found: found != {MOBILE})
+            eventually(lambda: first.ask(CLIENTS["mobile"]), lambda answer: answer != {MOBILE})
 
         servers["telecom"].kill()
         for node in (first, second):
-            eventually(lambda node=node: node.ask(CLIENTS["telecom"]), lambda found: found and found != {TELECOM})
+            eventually(lambda node=node: node.ask(CLIENTS["telecom"]), lambda answer: answer and answer != {TELECOM})
         for node in (first, second):
             assert node.run("healthcheck").returncode == 0
         refused = second.run("enable", "address", "server-mobile")
@@ -110,12 +110,12 @@ def test_equal_nodes_over_etcd_answer_alike_and_fail_over_without_it(tmp_path: P
         assert "etcd" in refused.stderr
         forced = second.run("override", "server-unicom", "down", "--reason", "it is slow")
         assert forced.returncode == 0, forced.stderr
-        eventually(lambda: second.ask(CLIENTS["unicom"]), lambda found: found and found != {UNICOM})
+        eventually(lambda: second.ask(CLIENTS["unicom"]), lambda answer: answer and answer != {UNICOM})
 
         with running_etcd(tmp_path / "etcd", etcd):
             eventually(lambda: second.run("enable", "address", "server-mobile").returncode == 0)
-            eventually(lambda: first.ask(CLIENTS["mobile"]), lambda found: found == {MOBILE})
-            eventually(lambda: first.ask(CLIENTS["unicom"]), lambda found: found and found != {UNICOM})
+            eventually(lambda: first.ask(CLIENTS["mobile"]), lambda answer: answer == {MOBILE})
+            eventually(lambda: first.ask(CLIENTS["unicom"]), lambda answer: answer and answer != {UNICOM})
 
 
 def test_single_node_moves_its_documents_to_etcd_and_another_joins(tmp_path: Path) -> None:
@@ -144,22 +144,22 @@ def test_single_node_moves_its_documents_to_etcd_and_another_joins(tmp_path: Pat
                 assert node.answers() == answers
             done = second.run("disable", "address", "server-mobile")
             assert done.returncode == 0, done.stderr
-            eventually(lambda: first.ask(CLIENTS["mobile"]), lambda found: found != {MOBILE})
+            eventually(lambda: first.ask(CLIENTS["mobile"]), lambda answer: answer != {MOBILE})
 
 
 def locations(node: Node) -> set[str]:
     """The locations that have reported to that node on a server."""
     with node.client() as client:
         row = next(row for row in client.statuses(AddressStatus) if row.name == "server-mobile")
-        return {one.place for one in row.tasks[0].places}
+        return {location.place for location in row.tasks[0].places}
 
 
 def alike(node: Node) -> set[str]:
     """The nodes that it can reach and that answer like it."""
     with node.client() as client:
-        found = client.nodes()
-        digests = {one.digest for one in found}
-        return {one.name for one in found if one.reachable and len(digests) == 1 and digests != {""}}
+        nodes = client.nodes()
+        digests = {one.digest for one in nodes}
+        return {one.name for one in nodes if one.reachable and len(digests) == 1 and digests != {""}}
 
 
 def test_request_that_is_repeated_after_a_promotion_gets_its_first_response(tmp_path: Path, token: Path) -> None:

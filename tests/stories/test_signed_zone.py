@@ -23,10 +23,10 @@ WWW = dns.name.from_text("www", APEX)
 
 def set_up(child: Node) -> None:
     """Answers that caches forget after a second."""
-    own = zone(SHOP, records("ns1", "A", "127.0.0.1"), ttl=1, dnssec=True)
+    parsed_zone = zone(SHOP, records("ns1", "A", "127.0.0.1"), ttl=1, dnssec=True)
     with child.client() as client:
         www = domain(f"www.{SHOP}", ["servers"], ttl=1)
-        client.apply([own, address("server", "192.0.2.1"), pool("servers", ["server"]), www])
+        client.apply([parsed_zone, address("server", "192.0.2.1"), pool("servers", ["server"]), www])
 
 
 def publish_at_parent(parent: Node, ds: str) -> None:
@@ -60,10 +60,12 @@ def validate(node: Node, ds: str) -> None:
     ):
         response, sets = query(node, name, type_)
         assert sets
-        for one in sets:
-            section = response.answer if one in response.answer else response.authority
-            signatures = response.get_rrset(section, one.name, dns.rdataclass.IN, dns.rdatatype.RRSIG, one.rdtype)
-            dns.dnssec.validate(one, signatures, chain)
+        for record_set in sets:
+            section = response.answer if record_set in response.answer else response.authority
+            signatures = response.get_rrset(
+                section, record_set.name, dns.rdataclass.IN, dns.rdatatype.RRSIG, record_set.rdtype
+            )
+            dns.dnssec.validate(record_set, signatures, chain)
         chain = {APEX: keys}
 
 

@@ -74,14 +74,14 @@ def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path
             done = ns1.run("apply", str(documents), "--wait")
             assert done.returncode == 0
             assert "still uses" not in done.stderr
-            assert all(one.ask(CLIENTS["mobile"]) == {MOBILE} for one in (ns1, ns2, ns3))
+            assert all(member.ask(CLIENTS["mobile"]) == {MOBILE} for member in (ns1, ns2, ns3))
 
             networks = tmp_path / "google.txt"
             networks.write_text("8.8.8.0/24 telecom\n")
             done = ns1.run("lines", "import", str(networks), "--force")
             assert "in use when other nodes use it" in done.stdout, done.stderr
-            for one in (ns1, ns2, ns3):
-                eventually(lambda one=one: one.ask(CLIENTS["default"]), lambda found: found == {TELECOM})
+            for node in (ns1, ns2, ns3):
+                eventually(lambda answer=node: answer.ask(CLIENTS["default"]), lambda answer: answer == {TELECOM})
 
             documents.write_text(SETTINGS.format(port=alerts_at, wait=5))
             assert ns1.run("apply", str(documents)).returncode == 0
@@ -89,21 +89,23 @@ def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path
             ns3.process.send_signal(signal.SIGSTOP)
             done = ns2.run("disable", "address", "server-mobile", "--wait")
             assert "waits for the nodes that apply it first: ns3" in done.stderr
-            for one in (ns1, ns2):
-                eventually(lambda one=one: "repair that node" in one.readiness()[1])
-                assert "held back" in one.run("show", "nodes").stdout
-                assert one.ask(CLIENTS["mobile"]) == {MOBILE}
+            for node in (ns1, ns2):
+                eventually(lambda one=node: "repair that node" in one.readiness()[1])
+                assert "held back" in node.run("show", "nodes").stdout
+                assert node.ask(CLIENTS["mobile"]) == {MOBILE}
             forced = ns2.run("override", "server-unicom", "down", "--reason", "new disks")
             assert forced.returncode == 0, forced.stderr
-            for one in (ns1, ns2):
-                eventually(lambda one=one: one.ask(CLIENTS["unicom"]), lambda found: found and found != {UNICOM})
-            eventually(lambda: [one for one in alerts if "waits for the nodes" in one])
+            for node in (ns1, ns2):
+                eventually(
+                    lambda answer=node: answer.ask(CLIENTS["unicom"]), lambda answer: answer and answer != {UNICOM}
+                )
+            eventually(lambda: [alert for alert in alerts if "waits for the nodes" in alert])
         with running_program(tmp_path / "ns2", *options["ns2"], command=PATIENT) as ns2:
             eventually(ns2.is_fresh)
             assert ns2.ask(CLIENTS["mobile"]) == {MOBILE}
-            (alert,) = [one for one in alerts if "waits for the nodes" in one]
+            (alert,) = [alert for alert in alerts if "waits for the nodes" in alert]
             assert "node ns1 has a problem" in alert
 
             ns3.process.send_signal(signal.SIGCONT)
-            for one in (ns1, ns2, ns3):
-                eventually(lambda one=one: one.ask(CLIENTS["mobile"]), lambda found: found == {TELECOM})
+            for node in (ns1, ns2, ns3):
+                eventually(lambda answer=node: answer.ask(CLIENTS["mobile"]), lambda answer: answer == {TELECOM})

@@ -55,9 +55,9 @@ def test_replica_of_a_primary_that_lost_its_disk_keeps_the_documents(tmp_path: P
                 done = run(["backup", str(backup), "--state", str(replica.state)], environment(), 60)
                 assert done.returncode == 0, done.stderr
                 empty.end()
-            for one in empty.state.iterdir():
-                if one.name != "token" and one.is_file():
-                    one.unlink()
+            for path in empty.state.iterdir():
+                if path.name != "token" and path.is_file():
+                    path.unlink()
             backup.rename(empty.state / "store.sqlite")
             with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as restored:
                 eventually(restored.is_fresh)
@@ -67,4 +67,4 @@ def test_replica_of_a_primary_that_lost_its_disk_keeps_the_documents(tmp_path: P
 
 def zones(node: Node) -> list[str]:
     with node.client() as client:
-        return [one["name"] for one in client.list("zone").body]
+        return [document["name"] for document in client.list("zone").body]

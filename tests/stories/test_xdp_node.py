@@ -100,8 +100,8 @@ def test_without_privileges_it_is_replaced_without_loss_and_leaves_no_filter(pai
 
 
 def test_as_a_service_it_gives_up_capabilities_and_answers_what_waits_at_its_end(pair: Pair, folder: Path) -> None:  # noqa: F811
-    (given,) = re.findall(r"^AmbientCapabilities=(.*)", DROP_IN.read_text(), re.MULTILINE)
-    under = as_service(folder / "state", "+net_bind_service,+ipc_lock" + f" {given}".replace(" CAP_", ",+").lower())
+    (match,) = re.findall(r"^AmbientCapabilities=(.*)", DROP_IN.read_text(), re.MULTILINE)
+    under = as_service(folder / "state", "+net_bind_service,+ipc_lock" + f" {match}".replace(" CAP_", ",+").lower())
     with running(folder / "state", under=under) as node:
         assert answers_through_xdp(node, pair)
         for thread in Path(f"/proc/{node.pid}/task").iterdir():
@@ -134,7 +134,7 @@ def test_without_the_capabilities_it_says_so_and_answers_through_sockets(pair: P
         assert not has_filter(pair)
         with node.client() as client:
             status = client.status()
-        assert (status.ready, status.dns_xdp, [one.code for one in status.problems]) == (True, (), ["xdp"])
+        assert (status.ready, status.dns_xdp, [problem.code for problem in status.problems]) == (True, (), ["xdp"])
 
 
 def test_the_log_says_why_the_driver_refused_native_mode(pair: Pair, folder: Path) -> None:  # noqa: F811
