@@ -38,7 +38,7 @@ def outbox() -> Outbox:
 
 
 def sent(outbox: Outbox, now: float = NOW) -> list[tuple[str, str]]:
-    return sorted((one["address"], one["state"]) for one in outbox.take(now)[1])
+    return sorted((report["address"], report["state"]) for report in outbox.take(now)[1])
 
 
 def test_only_the_last_report_on_a_check_is_sent_and_only_once(outbox: Outbox) -> None:

@@ -89,8 +89,10 @@ class Site:
     def titles(self, states: str, channel: Channel = MAIL) -> list[str]:
         """Of the messages for the states, which are separated by commas."""
         steps = [self.step(state) for state in states.split(",")]
-        sent = [[one for one in step if one.groups and channel.wants(one.event, one.severity)] for step in steps]
-        return [message_of_all(one, ROOMY).title.removeprefix("trunkline: ") for one in sent if one]
+        sent = [
+            [alert for alert in step if alert.groups and channel.wants(alert.event, alert.severity)] for step in steps
+        ]
+        return [message_of_all(alert, ROOMY).title.removeprefix("trunkline: ") for alert in sent if alert]
 
 
 NONE = ": no working server for 2 access domains"
@@ -209,7 +211,7 @@ def test_the_access_domains_of_a_pool_are_read_once_for_all_its_addresses() -> N
 
 
 def test_what_is_not_sent_is_logged_with_the_reason() -> None:
-    assert [(str(one.not_sent), one.groups) for one in Site().step("~a")] == [("planned maintenance", ())]
+    assert [(str(alert.not_sent), alert.groups) for alert in Site().step("~a")] == [("planned maintenance", ())]
 
 
 def test_times_within_the_text_are_local_too() -> None:
@@ -223,7 +225,7 @@ def test_a_message_ends_with_severity_local_time_and_link() -> None:
     site = Site()
     site.step("a")
     place = {"console_url": "https://gtm.example.com", "zone": ZoneInfo("Asia/Shanghai")}
-    body = message_of_all([replace(one, **place) for one in site.step("a b")], ROOMY).body
+    body = message_of_all([replace(alert, **place) for alert in site.step("a b")], ROOMY).body
     assert body.splitlines()[-2:] == ["Critical, 1970-01-01 08:00:03 UTC+08:00", "https://gtm.example.com/addresses/b"]
 
 

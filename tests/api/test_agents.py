@@ -66,13 +66,13 @@ def test_known_assignments_are_not_sent_again(gtm: Client) -> None:
 
 @pytest.mark.usefixtures("shop")
 def test_a_waiting_request_returns_only_when_assignments_change(node: NodeProcess, gtm: Client) -> None:
-    found = []
+    reports = []
     waited: list[float] = []
     _, tag = gtm.assignments(BEIJING) or (None, "")
 
     def wait() -> None:
         with node.client() as other:
-            found.append(other.assignments(BEIJING, known=tag, wait=20))
+            reports.append(other.assignments(BEIJING, known=tag, wait=20))
             waited.append(time.monotonic())
 
     request = threading.Thread(target=wait)
@@ -81,7 +81,7 @@ def test_a_waiting_request_returns_only_when_assignments_change(node: NodeProces
     gtm.apply([address("shop", "127.0.0.2", monitors=["web"])])
     changed = time.monotonic()
     request.join(10)
-    assert [task["endpoint"] for task in found[0][0]["tasks"]] == ["127.0.0.2"]
+    assert [task["endpoint"] for task in reports[0][0]["tasks"]] == ["127.0.0.2"]
     assert waited[0] - changed < 1
 
 

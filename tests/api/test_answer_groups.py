@@ -53,7 +53,7 @@ def test_changes_with_the_same_cause_line_and_answers_are_one_group(rows: list[A
 
 def test_a_limit_of_groups_reads_no_further_than_needed() -> None:
     endless = iter([row("a"), row("b"), row("c", line="mobile"), row("d", line="telecom")])
-    found = group_answers(endless, 1)
-    assert [group.access_domains for group in found.groups] == [("a", "b")]
-    assert found.following == row("c", line="mobile")
+    grouped = group_answers(endless, 1)
+    assert [group.access_domains for group in grouped.groups] == [("a", "b")]
+    assert grouped.following == row("c", line="mobile")
     assert next(endless).key == "d"

@@ -62,8 +62,8 @@ def test_a_used_pool_is_replaced_and_deleted_in_one_write(client: Client) -> Non
     }
     done = client.edit_many(edit)
     assert (done.revision, {document.key for document in done.documents}) == (before + 1, {"Old", A, B})
-    found = client.get("access_domain", B).body
-    assert (found["remark"], found["pools"][0]["pool"], found["pools"][0]["lines"]) == (
+    stored = client.get("access_domain", B).body
+    assert (stored["remark"], stored["pools"][0]["pool"], stored["pools"][0]["lines"]) == (
         "kept",
         "New",
         NEAREST[0]["lines"],

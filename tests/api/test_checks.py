@@ -21,11 +21,11 @@ def test_results_have_latency_or_null_without_an_answer(gtm: Client) -> None:
         down = _checked_at("down", 1)
         gtm.apply([monitor("web", protocol="tcp", interval=1, timeout=0.5), up, down])
         checks = _checked(gtm)
-    (good,), (bad,) = (one.checks[-1:] for one in checks)
+    (good,), (bad,) = (check.checks[-1:] for check in checks)
     assert (good.state, bad.latency) == ("ok", None)
     assert 0 < good.latency < 0.5
     assert time.time() - 60 < good.at < time.time() + 1
-    assert {(one.monitor, one.place) for one in checks} == {("web", "here")}
+    assert {(check.monitor, check.place) for check in checks} == {("web", "here")}
 
 
 def _checked_at(name: str, port: int) -> Address:

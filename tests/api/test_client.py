@@ -37,8 +37,8 @@ def client_of(error: Exception) -> Client:
 async def _answer(app: FastAPI, request: httpx.Request) -> httpx.Response:
     transport = httpx.ASGITransport(app, raise_app_exceptions=False)
     async with httpx.AsyncClient(transport=transport) as inside:
-        found = await inside.get(request.url)
-    return httpx.Response(found.status_code, content=found.content)
+        response = await inside.get(request.url)
+    return httpx.Response(response.status_code, content=response.content)
 
 
 @pytest.mark.parametrize("kind", FAMILY, ids=[kind.__name__ for kind in FAMILY])

@@ -107,9 +107,9 @@ def test_fields_of_a_newer_node_are_in_the_json() -> None:
 def test_every_type_of_result_can_be_a_dictionary() -> None:
     modules = [import_module(f"trunkline.results.{module.name}") for module in pkgutil.iter_modules(results.__path__)]
     shapes = [value for module in modules for value in vars(module).values() if dataclasses.is_dataclass(value)]
-    own = [shape for shape in shapes if shape.__module__.startswith("trunkline.results")]
-    assert own
-    assert [shape for shape in own if hasattr(shape, "__slots__")] == [], "leave out slots=True"
+    project_shapes = [shape for shape in shapes if shape.__module__.startswith("trunkline.results")]
+    assert project_shapes
+    assert [shape for shape in project_shapes if hasattr(shape, "__slots__")] == [], "leave out slots=True"
 
 
 def test_methods_and_arguments_keep_their_earlier_names(gtm: Client) -> None:

@@ -93,12 +93,12 @@ async def test_above_the_limit_the_longest_idle_connection_is_closed(
 ) -> None:
     monkeypatch.setattr(connections, "IDLE_TIMEOUT", 60)
     first, second, third = [await connect(port, b"") for _ in range(3)]
-    for one in (second, first, third):
-        await request(*one)
+    for connection in (second, first, third):
+        await request(*connection)
     await request(*await connect(port, b""))
     assert await asyncio.wait_for(second[0].read(), 5) == b""
-    for one in (first, third):
-        await request(*one)
+    for connection in (first, third):
+        await request(*connection)
 
 
 async def test_a_request_without_a_response_is_not_idle(port: int, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -113,8 +113,8 @@ async def test_a_request_without_a_response_is_not_idle(port: int, monkeypatch: 
 
 
 async def test_many_connections_at_once_are_reduced_to_the_limit(port: int) -> None:
-    made = [await connect(port, QUICK) for _ in range(20)]
-    answers = await asyncio.gather(*(reader.read() for reader, _ in made), return_exceptions=True)
+    clients = [await connect(port, QUICK) for _ in range(20)]
+    answers = await asyncio.gather(*(reader.read() for reader, _ in clients), return_exceptions=True)
     answered = [answer for answer in answers if isinstance(answer, bytes) and answer.endswith(b"ok")]
     assert len(answered) >= 3
     await request(*await connect(port, b""))

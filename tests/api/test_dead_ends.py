@@ -45,14 +45,14 @@ def test_an_access_domain_is_down_if_its_cname_leads_to_no_address(
     gtm: Client, sets: list[dict[str, Any]], others: list[Document], because: str
 ) -> None:
     gtm.apply([zone("example.com", *sets), *BASE, WWW, *others])
-    found = www(gtm)
-    assert (found.health, found.available) == (("exceptional", False) if because else ("ok", True))
-    assert because in found.because
+    status = www(gtm)
+    assert (status.health, status.available) == (("exceptional", False) if because else ("ok", True))
+    assert because in status.because
     assert [incident.name for incident in gtm.incidents().incidents] == (["cdn"] if because else [])
 
 
 def test_many_names_that_lead_to_each_other_through_a_wildcard_are_down(gtm: Client) -> None:
-    many = pool("P", [one.name for one in MANY], type="domain", policy="weight")
+    many = pool("P", [server.name for server in MANY], type="domain", policy="weight")
     gtm.apply([zone(), *MANY, many, WWW, domain("*.x.example.com", ["P"])])
     assert (www(gtm).available, "leads back" in www(gtm).because) == (False, True)
 

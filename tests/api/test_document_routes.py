@@ -55,9 +55,9 @@ def test_a_created_document_can_be_read(gtm: Client, http: httpx.Client, number:
 
 def test_a_section_lists_its_documents_by_name(gtm: Client, http: httpx.Client) -> None:
     gtm.apply([address("b", "192.0.2.2"), address("a")])
-    found = http.get("/v1/addresses")
-    assert [one["name"] for one in found.json()] == ["a", "b"]
-    assert found.headers["etag"] == f'"{gtm.documents().revision}"'
+    response = http.get("/v1/addresses")
+    assert [document["name"] for document in response.json()] == ["a", "b"]
+    assert response.headers["etag"] == f'"{gtm.documents().revision}"'
 
 
 def test_a_patch_changes_its_fields_and_null_restores_defaults(gtm: Client) -> None:
@@ -177,10 +177,10 @@ def test_documents_of_all_kinds_are_applied_together(gtm: Client) -> None:
 def test_domain_names_may_contain_url_characters(gtm: Client, name: str) -> None:
     """RFC 2317 delegates parts of a network by names with a slash."""
     gtm.put(zone(name))
-    found = gtm.get("zone", name)
-    assert found.body["name"] == name
+    stored = gtm.get("zone", name)
+    assert stored.body["name"] == name
     assert "ns1" in gtm.get_zone_file(name)
-    gtm.patch("zone", name, {"remark": "half a network"}, expected=found.revision)
+    gtm.patch("zone", name, {"remark": "half a network"}, expected=stored.revision)
     gtm.put(domain(f"www.{name}"))
     assert gtm.get("access_domain", f"www.{name}/A").body["name"] == f"www.{name}"
     gtm.delete("access_domain", f"www.{name}/A")

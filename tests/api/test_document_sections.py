@@ -42,7 +42,7 @@ BODIES = (
 
 def found(read, body):
     try:
-        return [(one.document, one.locate(("name",)), one.warnings) for one in read(body.encode())]
+        return [(parsed.document, parsed.locate(("name",)), parsed.warnings) for parsed in read(body.encode())]
     except (BadRequest, DocumentError) as error:
         return str(error)
 
@@ -57,8 +57,8 @@ def test_long_results_are_encoded_like_short_ones() -> None:
     field = FieldChange("weight", 1, None)
     written = DocumentChange("address", "a", ChangeKind.CHANGED, ("weight",), (field,), Reason("caches_follow", ttl=60))
     answer = AnswerChange("gtm.example.com/A", "any", ("192.0.2.1",), (), "why", reason, 60, None)
-    for found in (
+    for result in (
         ApplyResult(7, (written, written), published=True, warnings=(Problem("address a", "", reason),)),
         Plan(7, (), (answer,)),
     ):
-        assert encode_in_parts(found) == encode(found, type(found))
+        assert encode_in_parts(result) == encode(result, type(result))

@@ -29,26 +29,31 @@ def test_layers_are_listed_from_the_top_with_their_sources(gtm: Client) -> None:
 
 def test_custom_lines_are_the_top_layer(gtm: Client) -> None:
     gtm.apply([LAB, DESK])
-    own = gtm.line_table().layers[0]
-    assert (own.name, own.speaks_of, own.v4_ranges, own.v6_ranges) == ("own lines", ("line",), 3, 1)
+    first_layer = gtm.line_table().layers[0]
+    assert (first_layer.name, first_layer.speaks_of, first_layer.v4_ranges, first_layer.v6_ranges) == (
+        "own lines",
+        ("line",),
+        3,
+        1,
+    )
 
 
 def test_an_address_shows_the_value_of_every_layer(gtm: Client) -> None:
     gtm.apply([LAB, DESK])
-    found = gtm.lines_of("202.96.128.86")
-    assert found.lines == ("desk", "lab", "telecom", "internal", "default")
-    assert (found.first, found.last) == ("202.96.128.86", "202.96.128.86")
-    values = [(layer.layer, layer.says, layer.holds) for layer in found.layers]
+    lookup = gtm.lines_of("202.96.128.86")
+    assert lookup.lines == ("desk", "lab", "telecom", "internal", "default")
+    assert (lookup.first, lookup.last) == ("202.96.128.86", "202.96.128.86")
+    values = [(layer.layer, layer.says, layer.holds) for layer in lookup.layers]
     assert values == [
         ("own lines", {"line": "desk"}, ("line",)),
         ("own lines", {"line": "lab"}, ("line",)),
         ("asn", {"carrier": "telecom"}, ("carrier",)),
         ("country", {"country": "CN"}, ("country",)),
     ]
-    assert found.known == {"carrier": "telecom", "country": "CN"}
-    assert found.layers[1].words == "202.96.128.0/24"
-    assert found.layers[1].last == "202.96.128.255"
-    assert found.layers[2].words.startswith("AS4134 ")
+    assert lookup.known == {"carrier": "telecom", "country": "CN"}
+    assert lookup.layers[1].words == "202.96.128.0/24"
+    assert lookup.layers[1].last == "202.96.128.255"
+    assert lookup.layers[2].words.startswith("AS4134 ")
 
 
 @pytest.mark.parametrize(
@@ -63,8 +68,8 @@ def test_an_address_shows_the_value_of_every_layer(gtm: Client) -> None:
 )
 def test_both_address_families_are_supported(gtm: Client, address: str, lines: list[str], layers: list[str]) -> None:
     gtm.apply([LAB])
-    found = gtm.lines_of(address)
-    assert ([*found.lines], [layer.layer for layer in found.layers]) == (lines, layers)
+    lookup = gtm.lines_of(address)
+    assert ([*lookup.lines], [layer.layer for layer in lookup.layers]) == (lines, layers)
 
 
 def test_special_purpose_networks_clear_every_field(gtm: Client) -> None:
@@ -125,7 +130,7 @@ def test_an_invalid_list_is_refused_with_its_rows(gtm: Client) -> None:
 
 def test_the_age_of_the_table_is_a_metric(http: httpx.Client) -> None:
     lines = http.get("/metrics").text.splitlines()
-    found = dict(line.rsplit(" ", 1) for line in lines if line.startswith("trunkline_line_table"))
-    layers = {name: float(age) for name, age in found.items() if "layer=" in name}
+    samples = dict(line.rsplit(" ", 1) for line in lines if line.startswith("trunkline_line_table"))
+    layers = {name: float(age) for name, age in samples.items() if "layer=" in name}
     assert layers.keys() == {f'trunkline_line_table_layer_age_seconds{{layer="{name}"}}' for name in ("asn", "country")}
-    assert float(found["trunkline_line_table_age_seconds"]) == max(layers.values()) > 0
+    assert float(samples["trunkline_line_table_age_seconds"]) == max(layers.values()) > 0

@@ -44,16 +44,16 @@ def test_a_failing_check_returns_the_affected_rows(gtm: Client) -> None:
     assert "stays" not in {row.name for row in touched.addresses}
 
 
-def _until(gtm: Client, found: tuple[Changes, str], name: str, health: str) -> tuple[Changes, str]:
+def _until(gtm: Client, changes: tuple[Changes, str], name: str, health: str) -> tuple[Changes, str]:
     """Waits for the change that gives the address this health; looks at all rows if the changed ones are not given."""
     while True:
-        later = gtm.changes(known=found[1], wait=30)
+        later = gtm.changes(known=changes[1], wait=30)
         assert later is not None
-        found = later
-        touched = found[0].touched
+        changes = later
+        touched = changes[0].touched
         rows = gtm.statuses(AddressStatus) if touched is None else touched.addresses
         if (name, health) in {(row.name, row.health) for row in rows}:
-            return found
+            return changes
 
 
 def test_a_waiting_request_returns_when_documents_change(gtm: Client, node: NodeProcess) -> None:

@@ -56,10 +56,10 @@ def test_deletion_needs_the_exact_key(http: httpx.Client) -> None:
 
 def test_references_and_filters_accept_other_names(http: httpx.Client) -> None:
     def names(path: str, **parameters: str) -> list[str]:
-        return [one["name"] for one in http.get(path, params=parameters).json()]
+        return [document["name"] for document in http.get(path, params=parameters).json()]
 
-    found = http.get("/v1/references", params={"kind": "address", "key": "192.0.2.1"}).json()
-    assert (found["key"], found["referrers"][0]["key"]) == ("web", "P")
+    response = http.get("/v1/references", params={"kind": "address", "key": "192.0.2.1"}).json()
+    assert (response["key"], response["referrers"][0]["key"]) == ("web", "P")
     assert names("/v1/pools", address="192.0.2.1") == ["P"]
     assert names("/v1/addresses", contains="192.0.2") == ["web"]
     assert names("/v1/access_domains", contains="中国") == ["xn--fiqs8s.example.com"]

@@ -37,6 +37,6 @@ def test_rows_are_found_that_have_an_alternative_of_each_word(gtm: Client, http:
         ]
     )
     for section, mentions, expected in CASES:
-        found = http.get(f"/v1/status/{section}", params={"mentions": mentions})
-        assert [row["name"] for row in found.json()] == expected, mentions
+        response = http.get(f"/v1/status/{section}", params={"mentions": mentions})
+        assert [row["name"] for row in response.json()] == expected, mentions
     assert http.get("/v1/status/pools", params={"mentions": ["x"] * 21}).is_client_error

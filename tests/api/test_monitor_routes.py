@@ -11,9 +11,9 @@ from trunkline.documents.monitors.monitor import PROTOCOLS
 
 
 def test_a_list_has_every_field_of_every_monitor(gtm: Client, http: httpx.Client) -> None:
-    made = [monitor("a", protocol="http", path="/a"), monitor("b", protocol="dns", query_name="b.example")]
-    gtm.apply(made)
-    expected = [one.model_dump(mode="json") for one in made]
+    monitors = [monitor("a", protocol="http", path="/a"), monitor("b", protocol="dns", query_name="b.example")]
+    gtm.apply(monitors)
+    expected = [document.model_dump(mode="json") for document in monitors]
     assert http.get("/v1/monitors").json() == expected
     assert http.get("/v1/documents").json()["monitors"] == expected
 

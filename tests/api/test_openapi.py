@@ -23,10 +23,10 @@ def openapi(node: NodeProcess) -> Any:
 @pytest.mark.parametrize("section", SECTIONS)
 def test_every_section_has_its_routes_and_schema(openapi: Any, section: str) -> None:
     model = {"$ref": f"#/components/schemas/{SECTIONS[section].__name__}"}
-    one = f"/v1/{section}/" + ("{name}/{type}" if section == "access_domains" else "{name}")
-    assert openapi["paths"][one].keys() == {"get", "put", "patch", "delete"}
-    assert openapi["paths"][one]["put"]["requestBody"]["content"]["application/json"]["schema"] == model
-    assert openapi["paths"][one]["get"]["responses"]["200"]["content"]["application/json"]["schema"] == model
+    object_path = f"/v1/{section}/" + ("{name}/{type}" if section == "access_domains" else "{name}")
+    assert openapi["paths"][object_path].keys() == {"get", "put", "patch", "delete"}
+    assert openapi["paths"][object_path]["put"]["requestBody"]["content"]["application/json"]["schema"] == model
+    assert openapi["paths"][object_path]["get"]["responses"]["200"]["content"]["application/json"]["schema"] == model
     listed = openapi["paths"][f"/v1/{section}"]["get"]["responses"]["200"]["content"]["application/json"]["schema"]
     assert listed["items"] == model
 
@@ -64,9 +64,9 @@ def test_every_other_route_is_described(openapi: Any) -> None:
 
 
 def test_every_reference_has_a_schema(openapi: Any) -> None:
-    found = set(_references(openapi))
-    assert found <= {f"#/components/schemas/{name}" for name in openapi["components"]["schemas"]}
-    assert "#/components/schemas/Documents" in found
+    references = set(_references(openapi))
+    assert references <= {f"#/components/schemas/{name}" for name in openapi["components"]["schemas"]}
+    assert "#/components/schemas/Documents" in references
 
 
 def test_every_route_with_a_token_describes_its_errors(openapi: Any) -> None:

@@ -47,8 +47,8 @@ def test_author_and_start_are_filled_in(gtm: Client) -> None:
 def test_applying_the_same_file_again_changes_nothing(gtm: Client, way: str) -> None:
     gtm.put(override("a", "down"))
     again: Document = override("a", "down")
-    found = gtm.put(again) if way == "put" else getattr(gtm, way)([again])
-    assert found.documents == ()
+    stored = gtm.put(again) if way == "put" else getattr(gtm, way)([again])
+    assert stored.documents == ()
 
 
 @pytest.mark.usefixtures("served")

@@ -35,21 +35,22 @@ def world(gtm: Client) -> None:
 def keys(response: httpx.Response) -> list[str]:
     assert response.status_code == 200, response.text
     return [
-        f"{one['name']}/{one['type']}" if "ttl" in one and "pools" in one else one["name"] for one in response.json()
+        f"{document['name']}/{document['type']}" if "ttl" in document and "pools" in document else document["name"]
+        for document in response.json()
     ]
 
 
 @pytest.mark.parametrize("path", ["/v1/addresses", "/v1/status/addresses"])
 def test_all_pages_together_are_the_whole_list(gtm: Client, http: httpx.Client, path: str) -> None:
     gtm.apply(addresses(*(f"n{number}" for number in range(7))))
-    found = http.get(path, params={"limit": 3})
+    response = http.get(path, params={"limit": 3})
     seen = []
     while True:
-        seen.append(keys(found))
-        assert found.headers["x-total-count"] == "7"
-        if "next" not in found.links:
+        seen.append(keys(response))
+        assert response.headers["x-total-count"] == "7"
+        if "next" not in response.links:
             break
-        found = http.get(found.url.join(found.links["next"]["url"]))
+        response = http.get(response.url.join(response.links["next"]["url"]))
     assert seen == [["n0", "n1", "n2"], ["n3", "n4", "n5"], ["n6"]]
 
 
@@ -130,14 +131,14 @@ def test_filters_select_matching_documents(
 
 @pytest.mark.usefixtures("world")
 def test_a_document_is_read_with_everything_that_it_uses(gtm: Client) -> None:
-    found = gtm.dependencies("access_domain", ["x.example.com/A", "missing.example.com/A"]).body
-    assert {section: [row["name"] for row in rows] for section, rows in found.documents.items()} == {
+    dependencies = gtm.dependencies("access_domain", ["x.example.com/A", "missing.example.com/A"]).body
+    assert {section: [row["name"] for row in rows] for section, rows in dependencies.documents.items()} == {
         "access_domains": ["x.example.com"],
         "pools": ["P"],
         "addresses": ["a"],
         "overrides": ["a"],
     }
-    assert [pool.available for pool in found.status.pools] == [False]
+    assert [pool.available for pool in dependencies.status.pools] == [False]
     assert [status.access_domains for status in gtm.statuses(ZoneStatus)] == [1, 2]
     (monitor,) = gtm.dependencies("monitor", ["web"]).body.status.monitors
     assert (monitor.checks, monitor.referrers) == (1, DirectReferrers(1, ("c",)))

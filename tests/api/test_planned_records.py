@@ -31,9 +31,9 @@ def test_record_sets_are_counted_by_their_meaning(
 ) -> None:
     gtm.put(zone("example.com", WWW, MAIL))
     zones = gtm.plan([zone("example.com", *sets, **fields)]).zones
-    assert [f"{record.what} {record.name.partition('.')[0]}" for it in zones for record in it.records] == listed
-    counts = tuple(sum(one.startswith(what) for one in listed) for what in ("deleted", "created", "changed"))
-    assert [(one.deleted, one.added, one.changed) for one in zones] == ([counts] if listed else [])
+    assert [f"{record.what} {record.name.partition('.')[0]}" for zone in zones for record in zone.records] == listed
+    counts = tuple(sum(one.startswith(line) for one in listed) for line in ("deleted", "created", "changed"))
+    assert [(zone.deleted, zone.added, zone.changed) for zone in zones] == ([counts] if listed else [])
 
 
 def test_the_default_ttl_changes_all_record_sets_without_their_own(gtm: Client) -> None:

@@ -81,17 +81,17 @@ def url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 @pytest.fixture(scope="module")
 def openapi(url: str) -> schemathesis.BaseSchema:
     with httpx.Client(base_url=url, headers={"Authorization": f"Bearer {SECRET}"}) as http:
-        found = {"zones": [], "pools": [], "addresses": [], "access_domains": []}
+        exported = {"zones": [], "pools": [], "addresses": [], "access_domains": []}
         for section, kind in {"zones": "zone", "pools": "pool", "access_domains": "access_domain"}.items():
-            found[section] = [
+            exported[section] = [
                 document.model_dump(mode="json")
                 for (of, _), document in tutorial_config().documents.items()
                 if of == kind
             ]
-        found["addresses"] = [
+        exported["addresses"] = [
             {"name": address.name, "endpoint": address.endpoint} for address in tutorial_config().addresses.values()
         ]
-        assert http.post("/v1/apply", json=found).is_success
+        assert http.post("/v1/apply", json=exported).is_success
     return schemathesis.openapi.from_url(f"{url}/openapi.json", timeout=60)
 
 
@@ -116,8 +116,8 @@ def test_every_response_matches_openapi(openapi: schemathesis.BaseSchema, method
 
 def _mean_what_is_there(case: schemathesis.Case) -> None:
     """Rather than a name that nobody has."""
-    there = next((found for section, found in THERE.items() if f"/{section}/" in case.path), {})
-    case.path_parameters = {**case.path_parameters, **{name: there.get(name, "0") for name in case.path_parameters}}
+    existing = next((parameters for section, parameters in THERE.items() if f"/{section}/" in case.path), {})
+    case.path_parameters = {**case.path_parameters, **{name: existing.get(name, "0") for name in case.path_parameters}}
     if isinstance(case.body, dict) and "name" in case.body and case.path_parameters:
         case.body = {**case.body, **case.path_parameters}
 

@@ -15,7 +15,7 @@ def test_a_number_for_a_boolean_is_accepted_with_a_warning(http: httpx.Client) -
     put = http.put("/v1/addresses/a", json=body)
     applied = http.post("/v1/apply", json={"addresses": [{"name": "b", "endpoint": "192.0.2.2", "enabled": "yes"}]})
     patched = http.patch("/v1/addresses/a", json={"enabled": 1})
-    warnings = [one.json()["warnings"][0] for one in (put, applied, patched)]
+    warnings = [response.json()["warnings"][0] for response in (put, applied, patched)]
     assert [(warning["field"], warning["message"], warning["remedy"]) for warning in warnings] == [
         ("enabled", "0 is read as false", "write false"),
         ("enabled", "'yes' is read as true", "write true"),

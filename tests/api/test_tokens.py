@@ -50,7 +50,7 @@ def test_an_expired_token_is_refused(node: NodeProcess, gtm: Client) -> None:
         gtm.status()
     with node.client(token.secret) as brief, pytest.raises(Unauthorized, match="the token brief expired on"):
         brief.status()
-    assert [one.expired for one in gtm.tokens() if one.name == "brief"] == [True]
+    assert [token.expired for token in gtm.tokens() if token.name == "brief"] == [True]
     gtm.revoke_token("brief")
 
 
@@ -108,7 +108,7 @@ def test_tokens_are_listed_without_their_secrets(gtm: Client) -> None:
     secret = gtm.create_token("bob").secret
     listed = gtm.tokens()
     gtm.revoke_token("bob")
-    assert [one.name for one in listed] == ["bob", "local"]
+    assert [token.name for token in listed] == ["bob", "local"]
     assert secret not in str(listed) + str(gtm.history())
 
 

@@ -38,7 +38,9 @@ def test_creations_changes_deletions_and_drains_are_taken_back(gtm: Client) -> N
 def test_later_changes_of_other_fields_stay_and_those_of_the_same_field_are_named(gtm: Client) -> None:
     gtm.put(address("a"))
     disabled = gtm.patch("address", "a", {"enabled": False}).revision
-    moved, again = (gtm.patch("address", "a", {"endpoint": one}).revision for one in ("192.0.2.8", "192.0.2.9"))
+    moved, again = (
+        gtm.patch("address", "a", {"endpoint": endpoint}).revision for endpoint in ("192.0.2.8", "192.0.2.9")
+    )
     assert f"endpoint: it was changed again later, last in revision {again}" in refusal(gtm, moved)
     gtm.undo(disabled)
     body = gtm.get("address", "a").body
@@ -65,13 +67,13 @@ def test_later_changes_of_other_records_stay(gtm: Client) -> None:
     write(www=2, new=6, mail=4)
     assert "records: it was changed again later" in refusal(gtm, second)
     gtm.undo(first)
-    found = {
+    documents = {
         record["name"]: record["data"]
         for record in gtm.get("zone", "example.com").body["records"]
         if record["type"] == "A"
     }
-    assert (found["www"], found["old"], found["mail"]) == (["192.0.2.1"], ["192.0.2.5"], ["192.0.2.4"])
-    assert "new" not in found
+    assert (documents["www"], documents["old"], documents["mail"]) == (["192.0.2.1"], ["192.0.2.5"], ["192.0.2.4"])
+    assert "new" not in documents
 
 
 def test_an_operator_cannot_undo_what_only_admins_change(gtm: Client) -> None:

@@ -23,10 +23,10 @@ def response(*answer: str, options: tuple[dns.edns.Option, ...] = ()) -> bytes:
 
 
 def test_compression_case_and_order_do_not_matter() -> None:
-    one = read(response("www.Example.com. MX 10 a.example.com., 20 B.example.com."))
+    parsed = read(response("www.Example.com. MX 10 a.example.com., 20 B.example.com."))
     other = read(response("WWW.example.com. MX 20 b.example.com., 10 a.EXAMPLE.com."))
-    assert one.answer == other.answer
-    assert one.answer[0][0] == b"\x03www\x07example\x03com\x00"
+    assert parsed.answer == other.answer
+    assert parsed.answer[0][0] == b"\x03www\x07example\x03com\x00"
 
 
 def test_an_alias_before_its_target_differs_from_one_after_it() -> None:
@@ -36,10 +36,10 @@ def test_an_alias_before_its_target_differs_from_one_after_it() -> None:
 
 
 def test_the_opt_record_is_parsed_separately() -> None:
-    found = read(response(options=(dns.edns.ECSOption("192.0.2.0", 24, 0),)))
-    assert found.opt is not None
-    assert (found.opt.payload, found.opt.version, found.opt.flags) == (1232, 0, 0x8000)
-    assert found.opt.options == ((8, b"\0\1\x18\0\xc0\0\2"),)
+    parsed = read(response(options=(dns.edns.ECSOption("192.0.2.0", 24, 0),)))
+    assert parsed.opt is not None
+    assert (parsed.opt.payload, parsed.opt.version, parsed.opt.flags) == (1232, 0, 0x8000)
+    assert parsed.opt.options == ((8, b"\0\1\x18\0\xc0\0\2"),)
 
 
 def test_a_duplicate_record_is_detected() -> None:

@@ -35,10 +35,16 @@ def change(network, broken):
     problems = set()
     while (elapsed := time.monotonic() - began) < WATCHED:
         wrong = {key: answer for key, answer in answers(network).items() if answer != wanted[key[0]]}
-        problems |= {f"{one} moved to {sorted(got)} at {node}" for (one, node), got in wrong.items() if one in unmoved}
+        problems |= {
+            f"{carrier} moved to {sorted(answer)} at {node}"
+            for (carrier, node), answer in wrong.items()
+            if carrier in unmoved
+        }
         right_since = None if wrong else time.monotonic() - began if right_since is None else right_since
         if elapsed > LIMIT:
-            problems |= {f"{one} still gets {sorted(got)} at {node}" for (one, node), got in wrong.items()}
+            problems |= {
+                f"{carrier} still gets {sorted(answer)} at {node}" for (carrier, node), answer in wrong.items()
+            }
         time.sleep(0.02)
     if right_since is not None and right_since > LIMIT:
         problems.add(f"right only after {right_since:.2f} s")
@@ -51,7 +57,7 @@ def silent_location(network):
     with network.silenced("mobile"):
         time.sleep(EXPIRED)
         wrong = {key: answer for key, answer in answers(network).items() if answer != expected(key[0], network.broken)}
-        problems += [f"silent: {key} gets {sorted(got)}" for key, got in wrong.items()]
+        problems += [f"silent: {key} gets {sorted(answer)}" for key, answer in wrong.items()]
     return problems
 
 

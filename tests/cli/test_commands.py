@@ -121,7 +121,7 @@ def test_an_export_has_the_documents_as_they_were_written(run: Run) -> None:
     exported = {(text.document.kind, text.document.key): text for text in read_texts([("all", run("export").stdout)])}
     written = read_texts([("gtm.yaml", TUTORIAL.read_text().replace(", monitors: [web]", ""))])
     assert {key: document.document for key, document in exported.items()} == {
-        (one.document.kind, one.document.key): one.document for one in written
+        (entry.document.kind, entry.document.key): entry.document for entry in written
     }
     assert "addresses: [server-mobile, server-telecom, server-unicom]" in run("export").stdout
 
@@ -223,9 +223,11 @@ def test_json_and_yaml_on_a_terminal_have_no_control_characters_and_the_same_val
     for read, typed in ((json.loads, "show zones --json"), (yaml.safe_load, "export")):
         printed = run(*typed.split()).stdout
         assert printed.replace("\n", "").isprintable()
-        found = read(printed)
-        (one,) = (one for one in (found if isinstance(found, list) else found["zones"]) if one["name"] == "example.net")
-        assert one["remark"] == remark
+        parsed = read(printed)
+        (zone_status,) = (
+            zone for zone in (parsed if isinstance(parsed, list) else parsed["zones"]) if zone["name"] == "example.net"
+        )
+        assert zone_status["remark"] == remark
 
 
 def test_the_overview_has_forty_rows_of_a_kind(run: Run, gtm: Client) -> None:

@@ -57,9 +57,9 @@ REFUSED = {
 @pytest.mark.parametrize("case", REFUSED)
 def test_a_drill_starts_only_if_enough_servers_remain(case: str) -> None:
     now, minimum, expected = REFUSED[case]
-    found = refusal("a", now, minimum)
-    assert (found is None) == (expected is None)
-    assert (expected or "") in (found or "")
+    refused = refusal("a", now, minimum)
+    assert (refused is None) == (expected is None)
+    assert (expected or "") in (refused or "")
 
 
 @pytest.mark.parametrize(

@@ -48,13 +48,13 @@ def test_text_is_that_of_a_whole_section():
         name = f"{number}." + chance.choice(NAMES) if number >= len(NAMES) else NAMES[number]
         domains.append({"name": name.replace(f"{number}.*", f"*.n{number}"), "remark": remark, "pools": pools})
     settings = [{"limits": {"pools_per_access_domain": 200, "references_per_pool": 200, "addresses_per_pool": 300}}]
-    given = {
+    fields = {
         "access_domains": domains,
         "settings": settings,
         "lines": [{"name": "office", "networks": ["192.0.2.0/24"]}],
     }
-    bodies = sections_of(entry.document for entry in read_data(given))
-    assert sections_to_yaml(given) == "\n".join(
+    bodies = sections_of(entry.document for entry in read_data(fields))
+    assert sections_to_yaml(fields) == "\n".join(
         to_yaml({name: list(map(_short, document))}) for name, document in bodies.items()
     )
 

@@ -59,7 +59,7 @@ def test_json_has_both_the_document_and_its_status(run: Run) -> None:
 def test_the_state_of_each_location_is_shown(run: Run) -> None:
     shown = run("show", "places").stdout
     states = {name: re.search(rf"^{name} +(\w+)", shown, re.MULTILINE) for name in (*LOCATIONS, "here")}
-    assert {name: found and found[1] for name, found in states.items()} == {
+    assert {name: state and state[1] for name, state in states.items()} == {
         "beijing": "reporting",
         "shanghai": "silent",
         "here": "idle",

@@ -40,9 +40,9 @@ def test_a_wrong_time_is_refused(run: Run, options: tuple[str, ...], message: st
 
 def test_a_drain_with_alerts_is_undone(run: Run, gtm: Client) -> None:
     run(*DRAIN, "--alert")
-    found = gtm.get("override", "server-mobile")
-    assert found.body["alert"] is True
-    assert run("undo", str(found.revision)).exit_code == 0
+    stored = gtm.get("override", "server-mobile")
+    assert stored.body["alert"] is True
+    assert run("undo", str(stored.revision)).exit_code == 0
     assert gtm.list("override").body == []
 
 

@@ -30,11 +30,11 @@ TYPES = ("A", "AAAA", "CNAME", "TXT", "MX", "NS", "SOA", "SRV", "DS", "DNSKEY", 
 
 def without_signatures(zone: ZoneRecords) -> ZoneRecords:
     """Some names have RRSIG records of their own, which the engine does not check."""
-    kept = {
+    signed_sets = {
         name: tuple(record_set for record_set in sets if record_set.type != RdataType.RRSIG)
         for name, sets in zone.names.items()
     }
-    return replace(zone, names=kept)
+    return replace(zone, names=signed_sets)
 
 
 COM, NET, CHILD, LONE = map(without_signatures, ZONES)
@@ -132,7 +132,7 @@ def test_answers_of_signed_zones_are_signed(ask: Ask, name: str, type: str, expe
 )
 def test_a_negative_answer_has_a_proof(ask: Ask, name: str, type: str, listed: set[str | int]) -> None:
     response = ask(name, type)
-    numbers = {RdataType[one] if isinstance(one, str) else one for one in listed}
+    numbers = {RdataType[entry] if isinstance(entry, str) else entry for entry in listed}
     owner = "nothing.example.com" if name.startswith("dangling") else name
     assert proof(response) == (owner, numbers | {RdataType.RRSIG, RdataType.NSEC})
     assert response.rcode() == dns.rcode.NOERROR
@@ -249,7 +249,7 @@ def test_steered_names_are_signed_only_for_clients_that_want_it(serve: Serve) ->
 
 def random_names(chance: random.Random) -> list[str]:
     """Existing names, names below them, and such that do not exist, in upper and lower case."""
-    existing = [name for zone in SIGNED for name in zone.names] + [one.name for one in STEERED]
+    existing = [name for zone in SIGNED for name in zone.names] + [steered_name.name for steered_name in STEERED]
     names = [dns.name.from_wire(name, 0)[0].to_text() for name in existing]
     below = [f"{chance.choice(['a', 'b.a', '*', 'www'])}.{name}" for name in names]
     return ["".join(map(chance.choice, zip(name, name.upper(), strict=True))) for name in names + below]
@@ -291,7 +291,7 @@ def test_keys_of_a_zone_are_replaced_and_removed() -> None:
 
 def test_a_saved_zone_is_signed_after_a_restart(tmp_path: Path) -> None:
     table = client_table({})
-    plain, zone = (Snapshot(table, {COM.origin: one}) for one in (COM, SIGNED[0]))
+    plain, zone = (Snapshot(table, {COM.origin: zone}) for zone in (COM, SIGNED[0]))
     file = SnapshotFile(tmp_path / "snapshot.bin")
     for snapshot, expected in [(plain, ["A"]), (zone, ["A", "RRSIG A"]), (plain, ["A"])]:
         file.keep(snapshot)

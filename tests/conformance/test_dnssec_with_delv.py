@@ -83,8 +83,8 @@ def delv(serve: Serve, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cal
     def run(name: str, type: str, *options: str) -> list[str]:
         command = ["delv", f"@{host}", "-p", f"{port}", "-a", f"{anchors}", "+root=example.com", name, type, *options]
         done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=60)
-        found = [line.removeprefix("; ") for line in done.stdout.splitlines()]
-        return [line for line in found if line in (VALID, ABSENT, UNSIGNED)] or [done.stderr]
+        lines = [line.removeprefix("; ") for line in done.stdout.splitlines()]
+        return [line for line in lines if line in (VALID, ABSENT, UNSIGNED)] or [done.stderr]
 
     with serve(engine) as served:
         host, port = served.address

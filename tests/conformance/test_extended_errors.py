@@ -16,7 +16,7 @@ EDE = dns.edns.OptionType.EDE
 
 def reasons(response: dns.message.Message) -> list[tuple[int, str]]:
     options = options_of(response, EDE)
-    return [(int(one.code), one.text or "") for one in options if isinstance(one, dns.edns.EDEOption)]
+    return [(int(option.code), option.text or "") for option in options if isinstance(option, dns.edns.EDEOption)]
 
 
 @pytest.mark.parametrize(

@@ -48,9 +48,9 @@ def large(serve: Serve) -> Iterator[Host]:
 def test_all_addresses_are_returned_equally_often_if_not_all_fit(large: Host, name: str, type: str) -> None:
     """Sixty answers are complete rounds; other queries in between do not change the rotation."""
     returned = [data(large.ask(f"{name}.example.com", type, tcp=True), type) for _ in range(60)]
-    assert {len(one) for one in returned} == {len(set(returned[0]))} == {50}
-    assert set(Counter(address for one in returned for address in one).values()) == {50}
-    assert len({one[0] for one in returned}) == 60
+    assert {len(addresses) for addresses in returned} == {len(set(returned[0]))} == {50}
+    assert set(Counter(address for addresses in returned for address in addresses).values()) == {50}
+    assert len({addresses[0] for addresses in returned}) == 60
 
 
 @pytest.mark.parametrize(

@@ -51,7 +51,7 @@ def test_chaos_names_return_version_and_server_id(host: Host, name: str, text: s
     response = host.send(chaos(name, type))
     (rrset,) = response.answer
     assert (rrset.name.to_text(), rrset.rdclass, rrset.ttl) == (f"{name}.", dns.rdataclass.CH, 0)
-    assert ([one.to_text() for one in rrset], is_authoritative(response)) == ([text], True)
+    assert ([rdata.to_text() for rdata in rrset], is_authoritative(response)) == ([text], True)
 
 
 @pytest.mark.parametrize(

@@ -85,8 +85,8 @@ def test_records_needed_next_are_added_once(service_records: Host, name: str, ty
     zone = dns.name.from_text("example.com")
     names = [rrset.name.relativize(zone) for rrset in response.additional]
     types = [dns.rdatatype.to_text(rrset.rdtype) for rrset in response.additional]
-    found = [f"{name} {type}" for name, type in zip(names, types, strict=True)]
-    assert sorted(found) == sorted(added)
+    pairs = [f"{name} {type}" for name, type in zip(names, types, strict=True)]
+    assert sorted(pairs) == sorted(added)
     assert all(len(rrset) == len(set(rrset)) for rrset in response.additional)
 
 

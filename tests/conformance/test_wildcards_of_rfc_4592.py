@@ -59,9 +59,9 @@ def test_each_query_has_the_result_given_in_the_rfc(engine: Engine, name: str, t
     response = dns.message.from_wire(raw)
     owners = [rrset.name.to_text() for rrset in response.answer]
     denied = [rrset.name.to_text() for rrset in response.authority] == ["example."]
-    found = (response.rcode(), owners, denied, is_authoritative(response))
+    actual = (response.rcode(), owners, denied, is_authoritative(response))
     assert (
-        found
+        actual
         == {
             WILDCARD: (dns.rcode.NOERROR, [name], False, True),
             NOTHING: (dns.rcode.NOERROR, [], True, True),

@@ -28,6 +28,6 @@ def record_day(state: Path) -> None:
             SeriesKind.ADDRESS_UPTIME: {"server-unicom": was_up / 60},
         }
         at = now - (STEPS - 1 - step) * STEP
-        table.add(at, {kind: {key: (60 * mean, 60) for key, mean in found.items()} for kind, found in sums.items()}, 60)
+        table.add(at, {kind: {key: (60 * mean, 60) for key, mean in means.items()} for kind, means in sums.items()}, 60)
     state.mkdir(exist_ok=True)
     (state / SERIES).write_bytes(table.encode())

@@ -215,7 +215,7 @@ def test_concurrent_overrides_of_an_address_conflict(open_page: Open, client: Cl
 
 def test_with_many_addresses_the_first_card_of_every_column_is_visible(open_page: Open, client: Client) -> None:
     many = [Address(name=f"many-{number}", endpoint=f"192.0.2.{number}") for number in range(1, 31)]
-    client.apply([*many, Pool(name="many", addresses=tuple(AddressReference(address=one.name) for one in many))])
+    client.apply([*many, Pool(name="many", addresses=tuple(AddressReference(address=server.name) for server in many))])
     client.patch("access_domain", "gtm.example.com/A", {"pools": ["many"]})
     page = open_page(CANVAS)
     for column, name in (("Addresses", "many-1"), ("Pools", "many"), ("Access domain", "gtm.example.com")):

@@ -25,7 +25,7 @@ SHANGHAI = ZoneInfo("Asia/Shanghai")
 @pytest.fixture
 def pages(open_page: Open) -> tuple[Page, Page]:
     """In English and in Chinese."""
-    english, chinese = (open_page("/events", locale=one, timezone_id=SHANGHAI.key) for one in ("en-US", "zh-CN"))
+    english, chinese = (open_page("/events", locale=locale, timezone_id=SHANGHAI.key) for locale in ("en-US", "zh-CN"))
     return english, chinese
 
 

@@ -57,7 +57,7 @@ def test_every_field_of_a_form_exists_and_has_texts_in_both_languages(kind: str)
 )
 def test_fields_without_an_effect_are_hidden(kind: str, values: dict[str, Any], shown: set[str]) -> None:
     conditional = [field for field in fields(kind) if not field.applies({})]
-    assert {one.name for one in conditional if one.applies(values)} == shown
+    assert {field.name for field in conditional if field.applies(values)} == shown
 
 
 def test_an_entered_ip_address_means_its_address_or_a_new_one_with_the_same_monitors() -> None:
@@ -83,8 +83,8 @@ def test_an_entered_ip_address_means_its_address_or_a_new_one_with_the_same_moni
     ],
 )
 def test_forms_say_how_long_a_failover_takes(kind: str, values: dict[str, Any], text: str | None) -> None:
-    found = failover_time(kind, values, related())
-    assert (None if found is None else str(found)) == text
+    estimate = failover_time(kind, values, related())
+    assert (None if estimate is None else str(estimate)) == text
 
 
 @pytest.mark.parametrize(

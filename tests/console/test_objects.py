@@ -106,8 +106,8 @@ def test_lists_show_the_settings_that_matter_most(row: ObjectStatus, shown: str)
 def test_the_main_settings_and_changed_ones_are_shown_in_words(
     kind: str, fields: dict[str, Any], expected: dict[str, str]
 ) -> None:
-    one = body(kind, name="one", **fields)
-    assert dict(main_settings(T, kind, one)) == expected
+    document = body(kind, name="one", **fields)
+    assert dict(main_settings(T, kind, document)) == expected
 
 
 @pytest.mark.parametrize(

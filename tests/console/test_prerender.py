@@ -16,10 +16,10 @@ FRAMEWORK = "**/vue.*.js"
 def positions(page: Page) -> dict[str, tuple[int, int]]:
     """The positions of the heading, of the table, and of the first name in it."""
     found = {}
-    for what in ("h1", "table", "td a"):
-        box = page.locator(what).first.bounding_box()
+    for selector in ("h1", "table", "td a"):
+        box = page.locator(selector).first.bounding_box()
         assert box
-        found[what] = round(box["x"]), round(box["y"])
+        found[selector] = round(box["x"]), round(box["y"])
     return found
 
 

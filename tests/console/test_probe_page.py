@@ -95,8 +95,8 @@ def test_lines_share_a_row_if_answer_reason_and_change_are_the_same() -> None:
         replace(ROW, line="e", reason=text("x")),
         replace(ROW, line="f"),
     ]
-    found = same_answers(rows, {"f": "127.2.2.2"})
-    assert [[row.line for row in group] for group in found] == [["a", "d"], ["b"], ["c"], ["e"], ["f"]]
+    groups = same_answers(rows, {"f": "127.2.2.2"})
+    assert [[row.line for row in group] for group in groups] == [["a", "d"], ["b"], ["c"], ["e"], ["f"]]
 
 
 def test_the_grid_has_only_carriers_and_provinces_with_clients() -> None:

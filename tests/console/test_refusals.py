@@ -40,8 +40,8 @@ def domain(**fields: Any) -> dict[str, Any]:
     return {"access_domains": [{"name": "www.example.com", **fields}]}
 
 
-def records(*found: tuple[str, str, str]) -> dict[str, Any]:
-    sets = [{"name": name, "type": type_, "data": [data]} for name, type_, data in found]
+def records(*problems: tuple[str, str, str]) -> dict[str, Any]:
+    sets = [{"name": name, "type": type_, "data": [data]} for name, type_, data in problems]
     return {"zones": [{"name": "example.com", "records": [{"name": "@", "type": "NS", "data": ["ns1"]}, *sets]}]}
 
 

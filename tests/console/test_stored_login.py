@@ -19,7 +19,12 @@ def test_only_the_cookie_of_the_last_login_opens_it(monkeypatch: pytest.MonkeyPa
     assert stored_token(cookie, storage) == "tl-secret"
     assert "tl-secret" not in json.dumps([cookie, storage])
     store_login(cookie, storage, "tl-other")
-    assert [stored_token(one, storage) for one in (cookie, former, {}, {"key": "?"})] == ["tl-other", "", "", ""]
+    assert [stored_token(candidate, storage) for candidate in (cookie, former, {}, {"key": "?"})] == [
+        "tl-other",
+        "",
+        "",
+        "",
+    ]
     monkeypatch.setattr(stored_login, "MAX_AGE", -1)
     assert stored_token(cookie, storage) == ""
 

@@ -56,12 +56,12 @@ def test_every_text_has_a_chinese_translation() -> None:
 
 
 def test_every_text_is_translated_in_one_way() -> None:
-    found: dict[str, set[str]] = {}
+    texts: dict[str, set[str]] = {}
     for module in pkgutil.iter_modules(locale_zh.__path__, f"{locale_zh.__name__}."):
         for english, chinese in getattr(importlib.import_module(module.name), "WORDS", {}).items():
-            found.setdefault(english, set()).add(chinese)
-    assert len(found) == len(CHINESE)
-    assert {english: ways for english, ways in found.items() if len(ways) > 1} == {}
+            texts.setdefault(english, set()).add(chinese)
+    assert len(texts) == len(CHINESE)
+    assert {english: ways for english, ways in texts.items() if len(ways) > 1} == {}
 
 
 def test_sentences_and_their_translations_take_the_same_values() -> None:
@@ -100,9 +100,11 @@ def test_every_text_gets_the_values_that_it_contains() -> None:
     for source in SOURCES:
         for node in ast.walk(ast.parse(source.read_text())):
             if isinstance(node, ast.Call) and _text_argument(node) == 0 and node.args:
-                given = {keyword.arg for keyword in node.keywords}
+                keywords = {keyword.arg for keyword in node.keywords}
                 shown = [set(re.findall(r"\{(\w+)\}", text)) for text in _literals(node.args[0])]
-                wrong += [f"{source.name}:{node.lineno}"] if any(one != given for one in shown) else []
+                wrong += (
+                    [f"{source.name}:{node.lineno}"] if any(placeholders != keywords for placeholders in shown) else []
+                )
     assert wrong == []
 
 

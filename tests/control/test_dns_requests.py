@@ -83,7 +83,7 @@ async def test_connection_answers_queries_before_and_after_a_notify(tmp_path: Pa
         query = message("secondary.example", Opcode.QUERY)
         notify = message("secondary.example")
         sent = [query, query, notify, query, notify]
-        writer.write(b"".join(one.to_wire(prepend_length=True) for one in sent))
+        writer.write(b"".join(message.to_wire(prepend_length=True) for message in sent))
         async with asyncio.timeout(TIMEOUT):
             for one in sent:
                 data = await reader.readexactly(int.from_bytes(await reader.readexactly(2)))

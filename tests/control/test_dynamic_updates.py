@@ -60,7 +60,7 @@ class Tool:
         return Rcode(dns.message.from_wire(response, keyring=keyring, request_mac=update.mac).rcode()).name
 
     async def response(self, message: bytes) -> bytes:
-        (response,) = [one async for one in self._dispatch.responses(message, "192.0.2.7", "udp")]
+        (response,) = [response async for response in self._dispatch.responses(message, "192.0.2.7", "udp")]
         return response
 
     async def apply(self, *documents: Document) -> None:
@@ -75,7 +75,10 @@ class Tool:
     @property
     def records(self) -> dict[str, tuple[str, ...]]:
         """The data of the dynamic records by name and type."""
-        return {f"{one.name} {one.type}": one.data for one in self.node.config.zones["example.com"].dynamic_records}
+        return {
+            f"{record.name} {record.type}": record.data
+            for record in self.node.config.zones["example.com"].dynamic_records
+        }
 
 
 def zone(*sets: dict[str, Any], **fields: Any) -> Zone:
@@ -102,13 +105,15 @@ async def test_a_challenge_beside_a_steered_name_is_answered_until_it_is_deleted
     assert await tool.send(lambda update: update.delete(CHALLENGE, "TXT")) == "NOERROR"
     assert tool.answers(CHALLENGE) == set()
     written = await history(tool.node, reader=Role.ADMIN, kind="zone")
-    assert [(one.by, one.why) for one in written[:-1]] == [("certbot", "dynamic update from 192.0.2.7")] * 4
+    assert [(write.by, write.why) for write in written[:-1]] == [("certbot", "dynamic update from 192.0.2.7")] * 4
 
 
 async def test_updates_for_fifty_names_at_once_all_succeed(tool: Tool) -> None:
     names = [f"_acme-challenge.n{number}" for number in range(50)]
-    found = await asyncio.gather(*(tool.send(lambda one, name=name: one.add(name, 60, "TXT", "x")) for name in names))
-    assert {*found} == {"NOERROR"}
+    codes = await asyncio.gather(
+        *(tool.send(lambda update, name=name: update.add(name, 60, "TXT", "x")) for name in names)
+    )
+    assert {*codes} == {"NOERROR"}
     assert all(tool.answers(name) == {'"x"'} for name in names)
 
 
@@ -128,21 +133,23 @@ async def test_a_message_that_arrives_twice_is_executed_once(tool: Tool) -> None
     update.use_tsig(key_of(KEY))
     wire = update.to_wire()
     responses = await asyncio.gather(tool.response(wire), tool.response(wire))
-    assert [dns.message.from_wire(one, keyring=False).rcode() for one in responses] == [Rcode.NOERROR] * 2
+    assert [dns.message.from_wire(response, keyring=False).rcode() for response in responses] == [Rcode.NOERROR] * 2
 
 
 async def test_after_servfail_nothing_is_written(tool: Tool) -> None:
     tool.harness.store.full = True
-    assert await tool.send(lambda one: one.add(CHALLENGE, 60, "TXT", "x")) == "SERVFAIL"
+    assert await tool.send(lambda update: update.add(CHALLENGE, 60, "TXT", "x")) == "SERVFAIL"
     tool.harness.store.full = False
     assert tool.records == {}
-    assert await tool.send(lambda one: (one.absent(CHALLENGE), one.add(CHALLENGE, 60, "TXT", "x"))) == "NOERROR"
+    assert (
+        await tool.send(lambda update: (update.absent(CHALLENGE), update.add(CHALLENGE, 60, "TXT", "x"))) == "NOERROR"
+    )
 
 
 async def test_what_is_written_succeeds_also_before_it_is_answered(tool: Tool, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(update, "PUBLISH_TIMEOUT", 0.0)
     with capture_logs() as lines:
-        assert await tool.send(lambda one: one.add(CHALLENGE, 60, "TXT", "x")) == "NOERROR"
+        assert await tool.send(lambda update: update.add(CHALLENGE, 60, "TXT", "x")) == "NOERROR"
     assert "but not answered yet" in lines[0]["event"]
     await wait_until(lambda: tool.answers(CHALLENGE))
 
@@ -156,36 +163,36 @@ def _replace(update: UpdateMessage) -> None:
 @pytest.mark.parametrize(
     ("edit", "code", "records"),
     [
-        (lambda one: one.add("new", 60, "A", "192.0.2.9"), "NOERROR", {"new.example.com. A": ("192.0.2.9",)}),
-        (lambda one: one.add("NEW", 60, "A", "192.0.2.9"), "NOERROR", {"new.example.com. A": ("192.0.2.9",)}),
-        (lambda one: one.add("www", 60, "A", "192.0.2.9"), "NOERROR", {"www.example.com. A": ("192.0.2.9",)}),
-        (lambda one: one.add("www", 60, "A", "192.0.2.1"), "NOERROR", {}),
+        (lambda update: update.add("new", 60, "A", "192.0.2.9"), "NOERROR", {"new.example.com. A": ("192.0.2.9",)}),
+        (lambda update: update.add("NEW", 60, "A", "192.0.2.9"), "NOERROR", {"new.example.com. A": ("192.0.2.9",)}),
+        (lambda update: update.add("www", 60, "A", "192.0.2.9"), "NOERROR", {"www.example.com. A": ("192.0.2.9",)}),
+        (lambda update: update.add("www", 60, "A", "192.0.2.1"), "NOERROR", {}),
         (_replace, "NOERROR", {"new.example.com. TXT": ('"x"',)}),
-        (lambda one: one.delete("new"), "NOERROR", {}),
+        (lambda update: update.delete("new"), "NOERROR", {}),
         # Not permitted
-        (lambda one: one.add("@", 60, "NS", "ns2"), "REFUSED", {}),
-        (lambda one: one.add("new", 60, "NS", "ns2"), "REFUSED", {}),
-        (lambda one: one.add("@", 60, "SOA", "ns1 admin 9 1 1 1 1"), "REFUSED", {}),
+        (lambda update: update.add("@", 60, "NS", "ns2"), "REFUSED", {}),
+        (lambda update: update.add("new", 60, "NS", "ns2"), "REFUSED", {}),
+        (lambda update: update.add("@", 60, "SOA", "ns1 admin 9 1 1 1 1"), "REFUSED", {}),
         # Records of the document
-        (lambda one: one.delete("www", "A", "192.0.2.1"), "REFUSED", {}),
-        (lambda one: one.delete("www", "A"), "REFUSED", {}),
-        (lambda one: one.delete("www"), "REFUSED", {}),
-        (lambda one: one.delete("@"), "NOERROR", {}),
-        (lambda one: one.add("www.example.net.", 60, "TXT", "x"), "NOTZONE", {}),
+        (lambda update: update.delete("www", "A", "192.0.2.1"), "REFUSED", {}),
+        (lambda update: update.delete("www", "A"), "REFUSED", {}),
+        (lambda update: update.delete("www"), "REFUSED", {}),
+        (lambda update: update.delete("@"), "NOERROR", {}),
+        (lambda update: update.add("www.example.net.", 60, "TXT", "x"), "NOTZONE", {}),
         # Prerequisites
-        (lambda one: (one.present("www"), _replace(one)), "NOERROR", {"new.example.com. TXT": ('"x"',)}),
-        (lambda one: (one.present("new"), _replace(one)), "NXDOMAIN", {}),
-        (lambda one: (one.present("www", "MX"), _replace(one)), "NXRRSET", {}),
-        (lambda one: (one.present("www", "A", "192.0.2.9"), _replace(one)), "NXRRSET", {}),
+        (lambda update: (update.present("www"), _replace(update)), "NOERROR", {"new.example.com. TXT": ('"x"',)}),
+        (lambda update: (update.present("new"), _replace(update)), "NXDOMAIN", {}),
+        (lambda update: (update.present("www", "MX"), _replace(update)), "NXRRSET", {}),
+        (lambda update: (update.present("www", "A", "192.0.2.9"), _replace(update)), "NXRRSET", {}),
         (
-            lambda one: (one.present("www", "A", "192.0.2.1"), _replace(one)),
+            lambda update: (update.present("www", "A", "192.0.2.1"), _replace(update)),
             "NOERROR",
             {"new.example.com. TXT": ('"x"',)},
         ),
-        (lambda one: (one.absent("www"), _replace(one)), "YXDOMAIN", {}),
-        (lambda one: (one.absent("gtm"), _replace(one)), "YXDOMAIN", {}),
-        (lambda one: (one.absent("gtm", "A"), _replace(one)), "YXRRSET", {}),
-        (lambda one: (one.absent("gtm", "TXT"), _replace(one)), "NOERROR", {"new.example.com. TXT": ('"x"',)}),
+        (lambda update: (update.absent("www"), _replace(update)), "YXDOMAIN", {}),
+        (lambda update: (update.absent("gtm"), _replace(update)), "YXDOMAIN", {}),
+        (lambda update: (update.absent("gtm", "A"), _replace(update)), "YXRRSET", {}),
+        (lambda update: (update.absent("gtm", "TXT"), _replace(update)), "NOERROR", {"new.example.com. TXT": ('"x"',)}),
     ],
 )
 async def test_an_update_is_executed_or_changes_nothing(
@@ -206,7 +213,7 @@ async def test_the_log_says_which_records_of_an_update_were_ignored(tool: Tool) 
     with capture_logs() as lines:
         assert await tool.send(external_dns, ANY) == "NOERROR"
     assert tool.records == {"api.example.com. A": ("192.0.2.9",), "shop.example.com. CNAME": ("lb.example.net.",)}
-    (line,) = (one["event"] for one in lines if one["log_level"] == "warning")
+    (line,) = (line["event"] for line in lines if line["log_level"] == "warning")
     assert "ignored the TXT record of shop.example.com" in line
 
 
@@ -214,13 +221,15 @@ async def test_the_log_says_which_name_loses_the_addresses_of_a_wildcard(tool: T
     await tool.apply(given.domain("*.example.com", ["A"]))
     assert tool.answers("shop", "A") == {"203.0.113.80"}
     with capture_logs() as lines:
-        assert await tool.send(lambda one: one.add("_acme-challenge.shop", 60, "TXT", "x")) == "NOERROR"
+        assert await tool.send(lambda update: update.add("_acme-challenge.shop", 60, "TXT", "x")) == "NOERROR"
     assert tool.answers("shop", "A") == set()
-    (line,) = (one["event"] for one in lines if one["log_level"] == "warning")
+    (line,) = (line["event"] for line in lines if line["log_level"] == "warning")
     assert "*.example.com/A does not answer shop.example.com" in line
     assert "add an access domain or an address record for shop.example.com" in line
-    (found,) = (str(one.reason) for one in warn(tool.node.config) if one.place == "access_domain *.example.com/A")
-    assert found in line
+    (warning,) = (
+        str(problem.reason) for problem in warn(tool.node.config) if problem.place == "access_domain *.example.com/A"
+    )
+    assert warning in line
     for name in ("shop.example.com", "www.shop.example.com"):
         why = "*.example.com/A does not apply, because _acme-challenge.shop.example.com exists"
         assert explain(tool.node, name, "192.0.2.99").because.startswith(why)
@@ -229,17 +238,22 @@ async def test_the_log_says_which_name_loses_the_addresses_of_a_wildcard(tool: T
 
 async def test_a_name_has_one_cname(tool: Tool) -> None:
     for target in ("one", "two"):
-        assert await tool.send(lambda one, target=target: one.add("alias", 60, "CNAME", target), ANY) == "NOERROR"
+        assert await tool.send(lambda update, target=target: update.add("alias", 60, "CNAME", target), ANY) == "NOERROR"
     assert tool.records == {"alias.example.com. CNAME": ("two.example.com.",)}
 
 
 @pytest.mark.parametrize(
     ("edit", "key", "code", "why"),
     [
-        (lambda one: one.add("gtm", 60, "TXT", "x"), KEY, "REFUSED", "may not change TXT records of gtm.example.com"),
-        (lambda one: one.add(CHALLENGE, 60, "A", "192.0.2.1"), KEY, "REFUSED", "may not change A records"),
-        (lambda one: one.delete("www", "TXT"), ANY, "REFUSED", "are in the configuration of the zone"),
-        (lambda one: one.add(CHALLENGE, 60, "TXT", "x"), None, "REFUSED", "it is not signed"),
+        (
+            lambda update: update.add("gtm", 60, "TXT", "x"),
+            KEY,
+            "REFUSED",
+            "may not change TXT records of gtm.example.com",
+        ),
+        (lambda update: update.add(CHALLENGE, 60, "A", "192.0.2.1"), KEY, "REFUSED", "may not change A records"),
+        (lambda update: update.delete("www", "TXT"), ANY, "REFUSED", "are in the configuration of the zone"),
+        (lambda update: update.add(CHALLENGE, 60, "TXT", "x"), None, "REFUSED", "it is not signed"),
     ],
 )
 async def test_the_log_says_why_an_update_was_refused(
@@ -262,14 +276,14 @@ async def test_the_log_says_why_an_update_was_refused(
 )
 async def test_a_wrong_key_is_logged_with_what_to_compare(tool: Tool, key: TsigKey, why: str) -> None:
     with capture_logs() as lines, pytest.raises(dns.exception.DNSException):
-        await tool.send(lambda one: one.add(CHALLENGE, 60, "TXT", "x"), key)
+        await tool.send(lambda update: update.add(CHALLENGE, 60, "TXT", "x"), key)
     assert why in lines[0]["event"]
     assert tool.records == {}
 
 
 async def test_zones_without_keys_and_unknown_zones_take_no_updates(tool: Tool) -> None:
     await tool.apply(given.zone("example.org", given.records("ns1", "A", "192.0.2.53")))
-    edit: Edit = lambda one: one.add("x", 60, "TXT", "x")  # noqa: E731
+    edit: Edit = lambda update: update.add("x", 60, "TXT", "x")  # noqa: E731
     assert await tool.send(edit, None, "example.org") == "REFUSED"
     assert await tool.send(edit, None, "example.net") == "NOTAUTH"
 
@@ -278,8 +292,10 @@ async def test_an_update_waits_for_one_update_of_a_busy_zone_at_most(tool: Tool)
     await tool.apply(given.zone("example.org", updates=UPDATES))
     before = tool.node.config.revision
     async with tool.node.writing:
-        busy = [tool.send(lambda one, n=n: one.add(f"n{n}", 60, "A", "192.0.2.1"), ANY) for n in range(5)]
-        sent = asyncio.gather(*busy, tool.send(lambda one: one.add("www", 60, "A", "192.0.2.1"), ANY, "example.org"))
+        busy = [tool.send(lambda update, n=n: update.add(f"n{n}", 60, "A", "192.0.2.1"), ANY) for n in range(5)]
+        sent = asyncio.gather(
+            *busy, tool.send(lambda update: update.add("www", 60, "A", "192.0.2.1"), ANY, "example.org")
+        )
         await asyncio.sleep(0)  # they have all arrived
     assert await sent == ["NOERROR"] * 6
     assert tool.node.config.revisions["zone", "example.org"] == before + 2

@@ -52,8 +52,8 @@ def test_changes_give_the_same_records_as_a_whole_transfer(before: set[Record], 
     sets = received.record_sets()
     assert sets == transferred(after).records
     touched = {(f"{name}.example.com.".removeprefix("@."), type_) for name, type_, _ in before ^ after}
-    same = [one for one in sets if (one.name, one.type) not in touched]
-    assert all(any(one is known for known in zone.records) for one in same)
+    same = [record_set for record_set in sets if (record_set.name, record_set.type) not in touched]
+    assert all(any(record_set is known for known in zone.records) for record_set in same)
 
 
 def test_abandoned_transfer_changes_nothing() -> None:

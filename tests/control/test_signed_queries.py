@@ -91,17 +91,20 @@ async def test_a_signed_response_is_the_unsigned_one_with_a_signature(tmp_path: 
     async with served(tmp_path, *DOCUMENTS) as server:
         for name, type_, options in QUERIES:
             plain = await ask(server, transport, dns.message.make_query(name, type_, **options))
-            for one in (TRANSFER, UPDATES, PRIMARY, MD5):
+            for key in (TRANSFER, UPDATES, PRIMARY, MD5):
                 query = dns.message.make_query(name, type_, **options)
-                query.use_tsig(key_of(one))
+                query.use_tsig(key_of(key))
                 response = await ask(server, transport, query)  # dnspython verifies the signature
                 assert response.had_tsig
-                assert content(response) == content(plain), (name, type_, one.name)
+                assert content(response) == content(plain), (name, type_, key.name)
 
 
 async def test_the_signature_fits_into_the_response(tmp_path: Path) -> None:
     """A response that has no room for it is truncated, and the client comes over TCP."""
-    sets = [given.records(f"n{count}", "TXT", *[f'"{"x" * 40}{one}"' for one in range(count)]) for count in range(1, 9)]
+    sets = [
+        given.records(f"n{count}", "TXT", *[f'"{"x" * 40}{number}"' for number in range(count)])
+        for count in range(1, 9)
+    ]
     async with served(tmp_path, given.zone("example.com", *sets, updates=[{"key": UPDATES}])) as server:
         truncated = list[bool]()
         for count in range(1, 9):

@@ -151,8 +151,8 @@ async def test_every_message_comes_from_an_address_that_the_server_accepts(tmp_p
         tried = [NODE, OTHER, SYSTEM]
         expected = tried[: tried.index(accepted) + 1]
         for kind in ("NOTIFY", "SOA"):
-            assert [client for one, client in server.queries if one == kind] == expected
-        assert [client for one, client in server.queries if one == "AXFR"] == [accepted]
+            assert [client for query_type, client in server.queries if query_type == kind] == expected
+        assert [client for query_type, client in server.queries if query_type == "AXFR"] == [accepted]
 
 
 async def test_a_lost_message_is_repeated_although_other_addresses_are_refused(tmp_path: Path) -> None:

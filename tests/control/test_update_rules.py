@@ -138,12 +138,12 @@ def test_of_a_cname_and_another_record_at_once_the_first_is_written(order: tuple
     data = {"CNAME": ("shop", "CNAME", "x.example.net."), "TXT": ("shop", "TXT", "x"), "other": ("api", "TXT", "x")}
 
     def add(update: dns.update.UpdateMessage) -> None:
-        for one in order:
-            name, type_, text = data[one]
+        for change in order:
+            name, type_, text = data[change]
             update.add(name, 60, type_, text)
 
     _, after = execute(zone(), message(add))
-    first = next(one for one in order if one != "other")
+    first = next(change for change in order if change != "other")
     assert dynamic_records(after).keys() == {f"shop {first}", "api TXT"}
 
 
@@ -290,10 +290,10 @@ def _all_records(zone: Zone) -> dict[tuple[str, str], tuple[int, frozenset[str]]
 
 def _records_of_bind(port: int) -> dict[tuple[str, str], tuple[int, frozenset[str]]]:
     messages = dns.query.xfr("127.0.0.1", "example.com", port=port, relativize=False, lifetime=TIMEOUT)
-    found = dns.zone.from_xfr(messages, relativize=False)
+    transferred = dns.zone.from_xfr(messages, relativize=False)
     return {
         (name.to_text(), rdataset.rdtype.name): (rdataset.ttl, frozenset(rdata.to_text() for rdata in rdataset))
-        for name, node in found.nodes.items()
+        for name, node in transferred.nodes.items()
         for rdataset in node
         if rdataset.rdtype != RdataType.SOA
     }
@@ -308,8 +308,8 @@ def test_an_update_removes_records_that_were_parsed_for_an_equal_zone(data: tupl
 
     def edit(update: dns.update.UpdateMessage) -> None:
         update.delete("token", "TXT")
-        for one in data:
-            update.add("token", 60, "TXT", one)
+        for text in data:
+            update.add("token", 60, "TXT", text)
 
     rcode, after = execute(present, message(edit))
     assert rcode == Rcode.NOERROR

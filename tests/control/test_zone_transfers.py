@@ -58,7 +58,7 @@ class Secondary:
         context = None
         is_complete = False
         count = 0
-        self.messages = [one async for one in self.respond(wire)]
+        self.messages = [message async for message in self.respond(wire)]
         with dns.xfr.Inbound(self.zone, type_, serial) as inbound:
             for message in self.messages:
                 response = dns.message.from_wire(
@@ -85,7 +85,7 @@ class Secondary:
             query.use_edns(payload=payload)
         if self._key:
             query.use_tsig(key_of(self._key))
-        (wire,) = [one async for one in self.respond(query.to_wire(), "udp")]
+        (wire,) = [message async for message in self.respond(query.to_wire(), "udp")]
         assert len(wire) <= max(payload, 512)
         response = dns.message.from_wire(wire, keyring=query.keyring, request_mac=query.mac, one_rr_per_rrset=True)
         assert (response.rcode(), response.had_tsig) == (Rcode.NOERROR, bool(self._key))
@@ -167,8 +167,8 @@ async def test_changes_are_sent_over_udp_if_they_fit(tmp_path: Path, key: TsigKe
         await write(harness, zone(*hosts, "192.0.2.200", tsig=key))
         assert await secondary.query_over_udp() == ["SOA", "SOA", "SOA", "A", "SOA"]
         await write(harness, zone(*hosts, *[f"203.0.113.{number}" for number in range(1, 16)], tsig=key))
-        found = ["SOA", "SOA", "SOA", *["A"] * 15, "SOA"]
-        assert await secondary.query_over_udp() == found
+        expected = ["SOA", "SOA", "SOA", *["A"] * 15, "SOA"]
+        assert await secondary.query_over_udp() == expected
         for payload in (0, 512):
             assert await secondary.query_over_udp(payload) == ["SOA"]
         await write(harness, zone(*[f"203.0.113.{number}" for number in range(1, 50)], tsig=key))
@@ -176,8 +176,8 @@ async def test_changes_are_sent_over_udp_if_they_fit(tmp_path: Path, key: TsigKe
 
 
 async def test_the_engine_has_the_serial_of_the_copy(tmp_path: Path) -> None:
-    own = given.records("@", "SOA", "ns1 admin 2026060100 1 2 3 4")
-    for sets in ((), (own,)):
+    soa = given.records("@", "SOA", "ns1 admin 2026060100 1 2 3 4")
+    for sets in ((), (soa,)):
         copied = given.zone("example.com", *sets, secondaries=[SECONDARY])
         async with node_with(tmp_path / str(len(sets)), copied, *STEERED) as harness:
             secondary = Secondary(harness)
@@ -243,7 +243,7 @@ PERMISSIONS: list[tuple[list[dict[str, object]], set[str]]] = [
     ([{"types": ["A"]}], {"a.lab A", "www A", "gtm A"}),
     (
         [{"names": ["@"]}],
-        {"www A", "www TXT", "a.lab A", "gtm A"} | {f"{DNS01}{one}" for one in (" TXT", ".www TXT", ".www CAA")},
+        {"www A", "www TXT", "a.lab A", "gtm A"} | {f"{DNS01}{suffix}" for suffix in (" TXT", ".www TXT", ".www CAA")},
     ),
     ([{"names": ["none"]}], set()),
 ]

@@ -49,7 +49,7 @@ def test_referrers_of_each_document(kind: str, key: str, by: tuple[Key, ...]) ->
         (override("c", "down"), {Y, Z}),
         (zone("example.com", ttl=5), set()),
     ],
-    ids=lambda given: str(given) if isinstance(given, Document) else " ".join(sorted(given)),
+    ids=lambda parameter: str(parameter) if isinstance(parameter, Document) else " ".join(sorted(parameter)),
 )
 def test_a_change_affects_the_access_domains_that_depend_on_it(put: Document, reached: set[str]) -> None:
     after = CONFIG.changed([put], [], 2)

@@ -18,9 +18,9 @@ TEXT = "# \u7535\u4fe1\npools:\n- name: \u5317\u4eac\n"
     "encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32", "gbk", "gb18030"]
 )
 def test_text_in_any_encoding_is_decoded(encoding: str, ends: str) -> None:
-    found = decode(TEXT.replace("\n", ends).encode(encoding))
-    assert found.text == TEXT
-    assert len(guess_warning(found, "gtm.yaml")) == encoding.startswith("gb")
+    decoded = decode(TEXT.replace("\n", ends).encode(encoding))
+    assert decoded.text == TEXT
+    assert len(guess_warning(decoded, "gtm.yaml")) == encoding.startswith("gb")
 
 
 def test_byte_order_marks_and_ctrl_z_are_removed() -> None:

@@ -27,7 +27,7 @@ def rule(document: Document, *_: Any) -> Iterator[FieldProblem]:
     yield FieldProblem("name", text("found"))
 
 
-@pytest.mark.parametrize("examine", [warn.warn, lambda found: check.check(found, KNOWN_LINES)])
+@pytest.mark.parametrize("examine", [warn.warn, lambda config: check.check(config, KNOWN_LINES)])
 def test_other_documents_are_examined(examine: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(warn, "_of_document", rule)
     monkeypatch.setattr(check, "_problems_of", rule)

@@ -93,5 +93,5 @@ def test_a_change_of_protocol_shows_no_secrets(other: dict[str, Any]) -> None:
     documents = monitor("web", protocol="http", **WITH_SECRETS), monitor("web", **other)
     for before, after in (documents, reversed(documents)):
         assert SECRET not in str(field_changes(before, after))
-        bodies = [{**one.model_dump(), "of_a_later_version": 1} for one in (before, after)]
+        bodies = [{**version.model_dump(), "of_a_later_version": 1} for version in (before, after)]
         assert SECRET not in str(body_changes("monitor", *bodies))

@@ -43,7 +43,9 @@ def test_keys_stay_sorted(situation: Situation, changed: list[tuple[Document, bo
     for number, config in enumerate(configs_of(changed, situation.config)):
         if number >= asked:
             for kind in ("address", "access_domain", "override"):
-                assert config.sorted_keys(kind) == sorted(key for one, key in config.documents if one == kind)
+                assert config.sorted_keys(kind) == sorted(
+                    key for document_kind, key in config.documents if document_kind == kind
+                )
                 assert config.count(kind) == len(config.sorted_keys(kind))
 
 

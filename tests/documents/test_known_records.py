@@ -38,7 +38,7 @@ def test_a_zone_that_shares_records_is_equal_and_its_changed_names_are_complete(
     new = sent.contents.sets
 
     def served(sets: NamedSets, name: Name) -> object:
-        return {type_: (one.ttl, one.rdatas) for type_, one in sets.get(name, {}).items()}
+        return {type_: (record_set.ttl, record_set.rdatas) for type_, record_set in sets.get(name, {}).items()}
 
     assert {name for name in {*old, *new} if served(old, name) != served(new, name)} <= {*changed_names(before, after)}
 

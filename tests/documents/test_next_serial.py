@@ -111,8 +111,10 @@ def test_a_zone_that_is_created_again_continues_its_serial(first: Zone, second: 
 def test_a_serial_that_cannot_be_used_as_typed_causes_a_warning() -> None:
     before = Config.of([with_serial(DAY)], START)
     assert "serial_not_higher" not in {problem.reason.code for problem in warn(changed(before, [with_serial(DAY + 1)]))}
-    found = {problem.reason.code: problem for problem in warn(changed(before, [with_serial(7)]))}["serial_not_higher"]
-    assert (found.place, found.field) == (f"zone {NAME}", "records.1")
+    problems = {problem.reason.code: problem for problem in warn(changed(before, [with_serial(7)]))}[
+        "serial_not_higher"
+    ]
+    assert (problems.place, problems.field) == (f"zone {NAME}", "records.1")
 
 
 def test_a_file_decides_again_when_its_serial_is_high_enough() -> None:

@@ -14,7 +14,7 @@ TYPES = [("A", "192.0.2.1"), ("NS", "ns.other.example."), ("CNAME", "x.other.exa
 
 def test_the_fast_path_finds_the_same_problems(monkeypatch):
     chance = random.Random(7)
-    found = 0
+    count = 0
     for _ in range(300):
         written = {}
         for _ in range(chance.randint(0, 3)):
@@ -29,7 +29,7 @@ def test_the_fast_path_finds_the_same_problems(monkeypatch):
         for most in (10_000, 0):
             monkeypatch.setattr(records, "MANY_NAMES", most)
             config = Config.of(documents)
-            messages.append([str(one) for one in [*check(config, ()), *warn(config)]])
+            messages.append([str(problem) for problem in [*check(config, ()), *warn(config)]])
         assert messages[0] == messages[1]
-        found += any("example.com" in one for one in messages[0])
-    assert found > 30
+        count += any("example.com" in message for message in messages[0])
+    assert count > 30

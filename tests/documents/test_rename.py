@@ -59,7 +59,7 @@ def test_renaming_updates_all_references(kind: str, name: str, field: str) -> No
     gone = [key for key, after in replaced.items() if (after.kind, after.key) != key]
     after = before.changed(replaced.values(), gone, 2)
     assert after.documents == wanted.documents
-    assert all(before.documents[key] != one for key, one in replaced.items())
+    assert all(before.documents[key] != document for key, document in replaced.items())
 
 
 def test_an_address_and_a_pool_can_have_the_same_name() -> None:

@@ -49,6 +49,6 @@ def test_only_urgent_changes_are_made(
 ) -> None:
     answered = config(BEFORE, before)
     newest = answered.changed(put, [(document.kind, document.key) for document in gone], 2)
-    found = with_urgent_changes(answered, newest)
-    assert found.documents == config(BEFORE, urgent).documents
-    assert found.revision == 1
+    merged = with_urgent_changes(answered, newest)
+    assert merged.documents == config(BEFORE, urgent).documents
+    assert merged.revision == 1

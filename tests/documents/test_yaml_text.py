@@ -88,8 +88,8 @@ def test_an_ordinary_text() -> None:
 
 
 def test_aliases_and_merge_keys() -> None:
-    found = read_yaml("", "- &a {x: 1, y: 2}\n- *a\n- {<<: *a, y: 3}\n- {<<: [{z: 1}, *a], x: 4}\n")
-    assert found == [{"x": 1, "y": 2}, {"x": 1, "y": 2}, {"x": 1, "y": 3}, {"z": 1, "x": 4, "y": 2}]
+    parsed = read_yaml("", "- &a {x: 1, y: 2}\n- *a\n- {<<: *a, y: 3}\n- {<<: [{z: 1}, *a], x: 4}\n")
+    assert parsed == [{"x": 1, "y": 2}, {"x": 1, "y": 2}, {"x": 1, "y": 3}, {"z": 1, "x": 4, "y": 2}]
 
 
 @given(st.text())

@@ -168,9 +168,11 @@ def test_exports_of_other_servers_are_read_unmodified(program: str) -> None:
     text, records, warnings = EXPORTS[program]
     zone_file = read_zone_file(text, "example.com", "db")
     names = [record.name.removesuffix("example.com.").removesuffix(".") or "@" for record in zone_file.zone.records]
-    sets = [f"{name} {one.type} {one.ttl}" for name, one in zip(names, zone_file.zone.records, strict=True)]
+    sets = [f"{name} {record.type} {record.ttl}" for name, record in zip(names, zone_file.zone.records, strict=True)]
     assert sets == records
-    assert [one.message[: len(start)] for one, start in zip(zone_file.warnings, warnings, strict=True)] == warnings
+    assert [
+        warning.message[: len(start)] for warning, start in zip(zone_file.warnings, warnings, strict=True)
+    ] == warnings
     assert zone_file.zone.contents.problems == ()
     assert warn(Config.of([zone_file.zone])) == []
 
@@ -213,7 +215,9 @@ def test_notations_of_one_server_are_read_as_it_means_them(case: str) -> None:
     zone_file = read_zone_file(f"@ 60 NS ns.example.net.\n{text}", "example.com", "db")
     sets = {f"{record.name} {record.type}": " ".join(record.data) for record in zone_file.zone.records[1:]}
     assert sets == {f"{name.replace(' ', '.example.com. ', 1).lstrip('.')}": data for name, data in records.items()}
-    assert [one.message[: len(start)] for one, start in zip(zone_file.warnings, warnings, strict=True)] == warnings
+    assert [
+        warning.message[: len(start)] for warning, start in zip(zone_file.warnings, warnings, strict=True)
+    ] == warnings
 
 
 @pytest.mark.parametrize(

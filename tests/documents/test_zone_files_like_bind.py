@@ -62,12 +62,12 @@ def _by_bind(file: Path) -> tuple[Sets | None, str]:
     done = subprocess.run(command, capture_output=True, text=True, errors="replace")
     if done.returncode:
         return None, done.stdout + done.stderr
-    found: dict[tuple[dns.name.Name, RdataType], tuple[int, set[dns.rdata.Rdata]]] = {}
+    record_sets: dict[tuple[dns.name.Name, RdataType], tuple[int, set[dns.rdata.Rdata]]] = {}
     for line in Path(f"{file}.out").read_text().splitlines():
         name, ttl, _, type_, data = line.split(None, 4)
         rdata = dns.rdata.from_text(IN, type_, data)
-        found.setdefault((dns.name.from_text(name), from_text(type_)), (int(ttl), set()))[1].add(rdata)
-    return {key: (ttl, frozenset(rdatas)) for key, (ttl, rdatas) in found.items()}, done.stdout
+        record_sets.setdefault((dns.name.from_text(name), from_text(type_)), (int(ttl), set()))[1].add(rdata)
+    return {key: (ttl, frozenset(rdatas)) for key, (ttl, rdatas) in record_sets.items()}, done.stdout
 
 
 def _by_trunkline(file: Path) -> Sets | str:

@@ -114,9 +114,9 @@ def test_the_serial_after_each_change_is_that_of_a_new_start(writes: list[Docume
 
 def test_the_serial_after_another_history_was_copied_is_that_of_a_new_start() -> None:
     """As at a former primary that gives up its own writes."""
-    own = BEFORE.changed([zone(secondaries=["192.0.2.54"])], [], 13)
+    changed_config = BEFORE.changed([zone(secondaries=["192.0.2.54"])], [], 13)
     copied = Config.of([*BEFORE.documents.values()], revision=11)
     compiler = Compiler(carriers())
-    before = compiler.compile(own, availability(own))
-    after = compiler.recompile(before, copied, availability(copied), affected_domains(own, copied))
+    before = compiler.compile(changed_config, availability(changed_config))
+    after = compiler.recompile(before, copied, availability(copied), affected_domains(changed_config, copied))
     assert after.copied == {"example.com": 11}

@@ -85,7 +85,7 @@ def nearest(members: Sequence[Member], up: Sequence[Member], lines: Sequence[str
     """The best line that anybody is on decides; if all of it is out: wider ones if that is wished, `default`, the first
     that is there."""
     tried = tried_lines(members, lines, parent_lines)
-    return next((one for line in tried for one in up if line in one.lines), up[0])
+    return next((member for line in tried for member in up if line in member.lines), up[0])
 
 
 def tried_lines(members: Sequence[Member], lines: Sequence[str], parent_lines: bool) -> list[str]:

@@ -55,12 +55,12 @@ class Network:
 Rows = Sequence[tuple[Network, Facts]]
 
 PRIVATE = [
-    Network(one.max_prefixlen, int(one[0]), int(one[-1]))
+    Network(network.max_prefixlen, int(network[0]), int(network[-1]))
     for family in (
         ("10.0.0.0/8", "100.64.0.0/10", "127.0.0.0/8", "169.254.0.0/16", "172.16.0.0/12", "192.168.0.0/16"),
         ("::1/128", "fc00::/7", "fe80::/10"),
     )
-    for one in map(ip_network, family)
+    for network in map(ip_network, family)
 ]
 """Addresses that clients have inside their own network."""
 
@@ -76,7 +76,7 @@ class ClientNetworks:
     def lines(self, bits: int, address: int) -> tuple[str, ...]:
         """Every line that matches, best first: own lines, search engines, clouds, carriers, regions, `default`."""
         narrowest = [*self._own(bits, address), *_lines_of(self._facts(bits, address))]
-        found = [line for one in narrowest for line in (one, *WIDER.get(one, ()))]
+        found = [line for narrow_line in narrowest for line in (narrow_line, *WIDER.get(narrow_line, ()))]
         return (*dict.fromkeys(found), "default")
 
     def ignored(self, bits: int, address: int) -> bool:
@@ -93,8 +93,8 @@ class ClientNetworks:
             *self.special,
             *(network for networks in self.own.values() for network in networks),
         ]
-        here = [network for network in networks if network.bits == bits]
-        edges = {0, *(network.first for network in here), *(network.last + 1 for network in here)}
+        same_family = [network for network in networks if network.bits == bits]
+        edges = {0, *(network.first for network in same_family), *(network.last + 1 for network in same_family)}
         return sorted(edge for edge in edges if edge < 1 << bits)
 
     def _own(self, bits: int, address: int) -> list[str]:

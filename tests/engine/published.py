@@ -36,9 +36,9 @@ class Published:
 
     @classmethod
     def of(cls, *documents: Document | Iterable[Document], table: LineTable | None = None) -> Published:
-        made = cls(config(*documents), table or carriers())
-        made.restart()
-        return made
+        published = cls(config(*documents), table or carriers())
+        published.restart()
+        return published
 
     def restart(self) -> None:
         """A new engine with a whole snapshot; only the documents and the failing checks remain."""
@@ -86,14 +86,14 @@ class Published:
     def query(self, client: str = OTHER_CLIENT, type: str = "A", *, subnet: str = "") -> str:
         """The data of all answers in order, or the response code if there are none, in one line."""
         response = self.response(client, type, subnet=subnet)
-        found = [rdata.to_text() for rrset in response.answer for rdata in rrset]
-        return " ".join(found) or dns.rcode.to_text(response.rcode())
+        texts = [rdata.to_text() for rrset in response.answer for rdata in rrset]
+        return " ".join(texts) or dns.rcode.to_text(response.rcode())
 
     def query_often(self, times: int = 10_000) -> dict[str, int]:
         """How often each answer comes."""
         message = dns.message.make_query("gtm.example.com", "A").to_wire()
-        found = counted(self.engine.answer(message, OTHER_CLIENT) or b"" for _ in range(times))
-        return {" ".join(answer): count for answer, count in found.items()}
+        counts = counted(self.engine.answer(message, OTHER_CLIENT) or b"" for _ in range(times))
+        return {" ".join(answer): count for answer, count in counts.items()}
 
 
 def world(policy: str, *, members: Sequence[Any] = ("P1", "P2", "P3"), **fields: Any) -> list[Document]:

@@ -51,10 +51,15 @@ class World:
     def table(self) -> LineTable:
         """Composed of layers as in a node, with custom lines on top."""
         layers = [
-            build_layer(f"source {number}", ((one.bits, one.first, one.last, facts) for one, facts in rows))
+            build_layer(
+                f"source {number}", ((network.bits, network.first, network.last, facts) for network, facts in rows)
+            )
             for number, rows in enumerate(self.client_networks.sources)
         ]
-        special = ((one.bits, one.first, one.last, Facts(evidence="nobody's")) for one in self.client_networks.special)
+        special = (
+            (network.bits, network.first, network.last, Facts(evidence="nobody's"))
+            for network in self.client_networks.special
+        )
         layers.append(build_layer(SPECIAL, special))
         return separate_private(compose(layers, "by chance")).with_custom_lines(
             {code: [cidr(network) for network in networks] for code, networks in self.client_networks.own.items()}
@@ -64,7 +69,8 @@ class World:
         """As an operator writes them."""
         made: list[Document] = [zone(), monitor()]
         made += [
-            CustomLine(name=code, networks=tuple(map(cidr, own))) for code, own in self.client_networks.own.items()
+            CustomLine(name=code, networks=tuple(map(cidr, networks)))
+            for code, networks in self.client_networks.own.items()
         ]
         for steering in self.steered:
             for each in steering.pools:
@@ -89,8 +95,8 @@ def client_networks(chance: Random) -> ClientNetworks:
     """Two sources, special networks, and custom lines, which are prefixes."""
     sources = [_rows(chance, chance.randint(0, 20)) for _ in range(2)]
     special = [_network(chance, []) for _ in range(chance.choice((0, 0, 1, 2)))]
-    own = {code: [_written(_network(chance, [])) for _ in range(chance.randint(1, 3))] for code in OWN}
-    return ClientNetworks(sources, special, own)
+    custom_networks = {code: [_written(_network(chance, [])) for _ in range(chance.randint(1, 3))] for code in OWN}
+    return ClientNetworks(sources, special, custom_networks)
 
 
 def cidr(network: Network) -> str:
@@ -110,7 +116,7 @@ def _rows(chance: Random, count: int) -> Rows:
 def _network(chance: Random, before: Sequence[Network]) -> Network:
     """A prefix at a random address, or next to or within an existing one."""
     bits = chance.choice((32, 128))
-    existing = [one for one in before if one.bits == bits]
+    existing = [network for network in before if network.bits == bits]
     if existing and chance.random() < 0.4:
         choice = chance.choice(existing)
         around = chance.choice(
@@ -161,7 +167,7 @@ def _steering(number: int, chance: Random) -> Steering:
 
 def _pool(name: str, number: int, chance: Random) -> Member:
     count = chance.randint(1, 3)
-    members = tuple(Member(f"192.0.2.{4 * number + one + 1}", _lines(chance)) for one in range(count))
+    members = tuple(Member(f"192.0.2.{4 * number + offset + 1}", _lines(chance)) for offset in range(count))
     policy = chance.choice(("sequence", "sequence", "source_nearest"))
     return Member(name, _lines(chance), chance.randint(1, 9), policy, members)
 

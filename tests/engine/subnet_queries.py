@@ -53,11 +53,11 @@ def query_over_udp(port: int, questions: Sequence[Question]) -> Iterator[Reply]:
         client.settimeout(10)
         client.connect(("127.0.0.1", port))
         for first in range(0, len(questions), AT_ONCE):
-            some = questions[first : first + AT_ONCE]
-            for id, question in enumerate(some):
+            batch = questions[first : first + AT_ONCE]
+            for id, question in enumerate(batch):
                 client.send(question.message(id))
-            messages = {message[1]: message for message in (client.recv(1232) for _ in some)}
-            for id, question in enumerate(some):
+            messages = {message[1]: message for message in (client.recv(1232) for _ in batch)}
+            for id, question in enumerate(batch):
                 yield read(messages[id], question)
 
 
@@ -76,19 +76,19 @@ def read(message: bytes, question: Question) -> Reply:
     _, flags, questions, answers, authority, additional = struct.unpack_from(">6H", message)
     assert (flags & 0xFA0F, questions, authority) == (0x8000, 1, 0), message
     at = 12 + len(_question(question.name))
-    found = []
+    replies = []
     for _ in range(answers):
         assert struct.unpack_from(">HHHIH", message, at) == (0xC00C, 1, 1, 60, 4), message
-        found.append(message[at + 12 : at + 16])
+        replies.append(message[at + 12 : at + 16])
         at += 16
     if not additional:
-        return Reply(tuple(found))
+        return Reply(tuple(replies))
     assert message[at : at + 3] == b"\0\0\x29", message
     code, length, family, source, scope = struct.unpack_from(">HHHBB", message, at + 11)
     address = message[at + 19 : at + 15 + length]
     bits = {1: 32, 2: 128}[family]
     assert (code, at + 15 + length) == (8, len(message)), message
-    return Reply(tuple(found), scope, (bits, source, int.from_bytes(address.ljust(bits // 8, b"\0"), "big")))
+    return Reply(tuple(replies), scope, (bits, source, int.from_bytes(address.ljust(bits // 8, b"\0"), "big")))
 
 
 @cache

@@ -71,7 +71,7 @@ def allowed(made: Choice) -> Iterator[Response]:
     for pools in chosen:
         for taken in product(*map(selections, pools)):
             data = frozenset().union(*taken)
-            names = {one for one in data if one.endswith(".net")}
+            names = {text for text in data if text.endswith(".net")}
             yield from (("CNAME", frozenset([name])) for name in names) if names else [("A", data)]
 
 

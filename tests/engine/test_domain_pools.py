@@ -49,9 +49,9 @@ def query(engine: Engine, type: str = "A") -> dns.message.Message:
 
 def targets(engine: Engine, times: int) -> list[str]:
     """The one CNAME of each of so many answers."""
-    found = [data(query(engine), "CNAME") for _ in range(times)]
-    assert {len(one) for one in found} == {1}
-    return [target for (target,) in found]
+    answers = [data(query(engine), "CNAME") for _ in range(times)]
+    assert {len(answer) for answer in answers} == {1}
+    return [target for (target,) in answers]
 
 
 def many(engine: Engine) -> Counter[tuple[str, ...]]:
@@ -133,8 +133,8 @@ def test_the_cname_is_followed_for_the_queried_type(engine: Engine) -> None:
 
 def test_an_access_domain_of_the_queried_type_comes_before_the_cname_of_another(engine: Engine) -> None:
     publish(engine, "A", answer(domain_pool(A)))
-    own = steered("www.example.com", answer(group("2001:db8::1")), plan=(0,), type="AAAA")
-    engine.publish(change(None, [], [own]))
+    ipv6_name = steered("www.example.com", answer(group("2001:db8::1")), plan=(0,), type="AAAA")
+    engine.publish(change(None, [], [ipv6_name]))
     assert texts(query(engine, "AAAA")) == ["www.example.com. 60 IN AAAA 2001:db8::1"]
 
 

@@ -60,19 +60,19 @@ def test_queued_datagrams_are_answered_before_the_stop(engine: Engine, client: s
 def test_queued_connections_are_answered_and_closed_before_the_stop(engine: Engine) -> None:
     (address,) = ready(engine).bind([("127.0.0.1", 0)])
     client_table = [socket.create_connection(address, TIMEOUT) for _ in range(100)]
-    for number, one in enumerate(client_table):
-        one.sendall(framed(query(number)) + framed(query(number + 1000)))
+    for number, connection in enumerate(client_table):
+        connection.sendall(framed(query(number)) + framed(query(number + 1000)))
     engine.start()
     engine.stop()
-    for number, one in enumerate(client_table):
-        with one, one.makefile("rb") as stream:
+    for number, connection in enumerate(client_table):
+        with connection, connection.makefile("rb") as stream:
             received_bytes = stream.read()
         first = int.from_bytes(received_bytes[:2], "big")
-        found = [
+        connections = [
             dns.message.from_wire(received_bytes[2 : 2 + first]).id,
             dns.message.from_wire(received_bytes[4 + first :]).id,
         ]
-        assert found == [number, number + 1000]
+        assert connections == [number, number + 1000]
 
 
 def test_an_incomplete_query_does_not_delay_the_stop(engine: Engine) -> None:

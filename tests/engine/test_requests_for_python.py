@@ -50,23 +50,23 @@ def taken(engine: Engine, limits: Limits, *messages: bytes) -> list[Request]:
 
 def test_signed_queries_displace_no_requests(engine: Engine) -> None:
     flood = [signed("www.example.com")] * (MOST + 50)
-    found = taken(engine, Limits(), *flood, *[notify()] * 3)
-    assert [bool(one.answer) for one in found] == [False] * 3 + [True] * MOST
+    requests = taken(engine, Limits(), *flood, *[notify()] * 3)
+    assert [bool(request.answer) for request in requests] == [False] * 3 + [True] * MOST
     assert engine.counters().requests_lost == 50
 
 
 @pytest.mark.parametrize("slip", [0, 1])
 def test_the_rate_limit_applies_to_signed_queries(engine: Engine, slip: int) -> None:
     """A recorded query could be sent again from a forged address."""
-    found = taken(engine, Limits(identical=3, slip=slip), *[signed("www.example.com")] * 10)
-    truncated = [bool(one.answer[2] & 0x02) for one in found]
+    requests = taken(engine, Limits(identical=3, slip=slip), *[signed("www.example.com")] * 10)
+    truncated = [bool(request.answer[2] & 0x02) for request in requests]
     assert truncated == [False] * 3 + [True] * 7 * slip
     assert engine.counters().limited_dropped == (0 if slip else 7)
 
 
 def test_the_rate_limit_applies_to_transfers_over_udp(engine: Engine) -> None:
     queries = [dns.message.make_query("example.com", "IXFR").to_wire(), notify()]
-    found = taken(engine, Limits(identical=3), *queries * 10)
-    assert [one.message for one in found].count(queries[0]) == 3
-    assert [one.message for one in found].count(queries[1]) == 10
+    requests = taken(engine, Limits(identical=3), *queries * 10)
+    assert [request.message for request in requests].count(queries[0]) == 3
+    assert [request.message for request in requests].count(queries[1]) == 10
     assert engine.counters().limited_dropped == 7

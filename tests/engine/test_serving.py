@@ -63,12 +63,12 @@ def test_the_response_comes_from_the_queried_address(engine: Engine, listen: str
 )
 def test_a_forged_path_mtu_does_not_fragment_responses(engine: Engine, listen: str, level: int, option: int) -> None:
     address = serve(engine, listen).address
-    found = []
+    responses = []
     for descriptor in [int(path.name) for path in Path("/proc/self/fd").iterdir()]:
         with contextlib.suppress(OSError), socket.socket(fileno=os.dup(descriptor)) as known:
             if known.type == socket.SOCK_DGRAM and known.getsockname()[:2] == address:
-                found.append(known.getsockopt(level, option))
-    assert found == [5]  # IP_PMTUDISC_OMIT
+                responses.append(known.getsockopt(level, option))
+    assert responses == [5]  # IP_PMTUDISC_OMIT
 
 
 def test_all_addresses_of_both_families_share_one_port(engine: Engine) -> None:

@@ -69,18 +69,23 @@ class Known:
     def of(cls, steering: Steering, made: World) -> Iterator[Known]:
         """Both families."""
         borders = {bits: made.client_networks.borders(bits) for bits in (32, 128)}
-        got = {bits: [Expected.of(steering, made, bits, border) for border in borders[bits]] for bits in borders}
-        all_alike = len({one.group for one in (*got[32], *got[128])}) == 1
+        expectations = {
+            bits: [Expected.of(steering, made, bits, border) for border in borders[bits]] for bits in borders
+        }
+        all_alike = len({expectation.group for expectation in (*expectations[32], *expectations[128])}) == 1
         sender = Expected.of(steering, made, 32, LOOPBACK)
         for bits, here in borders.items():
             ignored = [made.client_networks.ignored(bits, border) for border in here]
-            yield cls(bits, here, got[bits], ignored, sender, all_alike)
+            yield cls(bits, here, expectations[bits], ignored, sender, all_alike)
 
     @cached_property
     def answers(self) -> list[object]:
         """The answer and the group by client subnet; None if it is ignored and this makes a difference."""
         pairs = zip(self.got, self.ignored, strict=True)
-        return [None if ignored and not self.all_alike else (got.answer, got.group) for got, ignored in pairs]
+        return [
+            None if ignored and not self.all_alike else (expectation.answer, expectation.group)
+            for expectation, ignored in pairs
+        ]
 
     @cached_property
     def changes(self) -> list[int]:
@@ -118,27 +123,27 @@ def test_answer_line_and_scope_are_correct_and_no_shorter_scope_is(engine: Engin
     count = 0
     for number in range(WORLDS):
         chance = Random(f"{SEED} {number}")
-        made = world(chance)
-        configuration = config(*made.documents())
-        status = availability(configuration, made.down)
-        compiler = Compiler(made.table())
+        case = world(chance)
+        configuration = config(*case.documents())
+        status = availability(configuration, case.down)
+        compiler = Compiler(case.table())
         compiled = compiler.compile(configuration, status)
         engine.publish(whole(compiled.snapshot), whole=True)
-        count += check_queries(engine, port, made, chance)
+        count += check_queries(engine, port, case, chance)
         # The same names by another table, which replaces the one before.
-        made = World(client_networks(chance), made.steered, made.down)
-        own = [document for document in made.documents() if document.kind == "line"]
+        case = World(client_networks(chance), case.steered, case.down)
+        own = [document for document in case.documents() if document.kind == "line"]
         configuration = configuration.changed(own, [], 2)
-        compiler = compiler.with_table(made.table())
+        compiler = compiler.with_table(case.table())
         again = compiler.recompile(compiled, configuration, status, configuration.access_domains)
         engine.publish(difference(compiled.snapshot, again.snapshot))
-        count += check_queries(engine, port, made, chance)
+        count += check_queries(engine, port, case, chance)
     assert count == 2 * QUERIES * WORLDS
 
 
 def check_queries(engine: Engine, port: int, made: World, chance: Random) -> int:
     """Sends queries and compares each reply with the expected one; returns their number."""
-    known = {(name.name, each.bits): each for name in made.steered for each in Known.of(name, made)}
+    known = {(name.name, known.bits): known for name in made.steered for known in Known.of(name, made)}
     questions = [question(made, known, chance) for _ in range(QUERIES)]
     over_udp = [question for question in questions if question.source]
     counts = {name.name: queries_by_first_line(engine, name.name) for name in made.steered}
@@ -162,10 +167,10 @@ def queries_by_first_line(engine: Engine, name: str) -> Counter[str]:
 
 def judge(query: Question, reply: Reply, known: Known, made: World) -> None:
     how, members = known.by(query).answer
-    found = [str(ip_address(data)) for data in reply.answers]
+    addresses = [str(ip_address(data)) for data in reply.answers]
     may = sorted(name for name, _ in members)
-    right = len(found) == 1 and found[0] in may if how == WEIGHTED else sorted(found) == may
-    assert right, f"{query} got {found}, not {may}, in {made}"
+    right = len(addresses) == 1 and addresses[0] in may if how == WEIGHTED else sorted(addresses) == may
+    assert right, f"{query} got {addresses}, not {may}, in {made}"
     if not query.source:
         assert reply.scope == query.source, f"{query} got scope {reply.scope}"
         return

@@ -131,7 +131,7 @@ def wire(request: pytest.FixtureRequest) -> Iterator[Wire]:
             index = socket.if_nametoindex(SERVER.interface)
             engine.attach_xdp(SERVER.interface, index, 1, native=request.param == "native")
         ways = [(vlan, host) for vlan in (0, TAG) for host in (SERVER.ipv4, SERVER.ipv6)]
-        engine.select_xdp(SERVER.interface, [XdpDestination(packed(SERVER.hardware), *one, 53) for one in ways], 1500)
+        engine.select_xdp(SERVER.interface, [XdpDestination(packed(SERVER.hardware), *way, 53) for way in ways], 1500)
         engine.start()
         through_xdp.wait_until_served(engine)
         assert engine.xdp_states()[0].mode == request.param
@@ -157,8 +157,8 @@ NOT_TAKEN = {
     "IP options": Frame(options=b"\x01\x01\x01\x00"),
     "from a group": Frame(hardware=("03:00:00:00:00:02", SERVER.hardware)),
     "from port 0": Frame(ports=(0, 53)),
-    **{f"from {one}": Frame(source=one) for one in ("0.0.0.0", "127.0.0.1", "224.0.0.1", "255.255.255.255")},
-    **{f"from {one}": replace(IPV6, source=one) for one in ("::1", "::ffff:127.0.0.1", "fe80::2", "ff02::1")},
+    **{f"from {source}": Frame(source=source) for source in ("0.0.0.0", "127.0.0.1", "224.0.0.1", "255.255.255.255")},
+    **{f"from {source}": replace(IPV6, source=source) for source in ("::1", "::ffff:127.0.0.1", "fe80::2", "ff02::1")},
     "NOTIFY": Frame(message=QUERY[:2] + b"\x20" + QUERY[3:]),
     "no DNS header": Frame(message=QUERY[:11]),
     "longer than a frame of the queue": Frame(message=QUERY + bytes(1800)),
@@ -171,12 +171,12 @@ class TestFrames:
     def test_a_response_returns_the_way_of_its_query(self, wire: Wire, query: Frame, tags: tuple[int, ...]) -> None:
         before = taken(wire.engine)
         wire.raw.send(bytes(replace(query, tags=tags, ports=(4055, 53))) + b"padding")
-        found = wire.response(4055)
+        response = wire.response(4055)
         message = wire.engine.answer(QUERY, query.source) or b""
         assert data(dns.message.from_wire(message)) == ["192.0.2.2"]
-        id = int.from_bytes(found[18 + 4 * len(tags) :][:2])
+        id = int.from_bytes(response[18 + 4 * len(tags) :][:2])
         back = Frame(query.destination, query.source, (53, 4055), query.hardware[::-1], tags, id=id, message=message)
-        assert (found, taken(wire.engine)) == (bytes(back), before + 1)
+        assert (response, taken(wire.engine)) == (bytes(back), before + 1)
 
     def test_all_other_frames_are_left_to_the_kernel(self, wire: Wire) -> None:
         assert wire.takes(bytes(Frame())) == 1
@@ -187,7 +187,7 @@ class TestFrames:
         frame = bytes(Frame())
         damaged = [frame[:-1], frame[:-1] + b"\x02", frame[:22] + b"\x01" + frame[23:], bytes(IPV6)[:-1] + b"\x02"]
         before = wire.engine.xdp_states()[0].damaged
-        assert [wire.takes(one) for one in damaged] == [0] * 4
+        assert [wire.takes(frame) for frame in damaged] == [0] * 4
         assert wire.engine.xdp_states()[0].damaged == before + 4
 
     def test_frames_are_used_again_whether_they_are_answered_or_not(self, wire: Wire) -> None:
@@ -295,17 +295,19 @@ def test_rate_limits_and_the_query_log_apply(engine: Engine, pair: Pair) -> None
     truncated = [is_truncated(Host(engine, (SERVER.ipv4, 53)).ask("www.example.com")) for _ in range(10)]
     assert not truncated[0]
     assert engine.counters().limited_slipped == sum(truncated) > 0
-    assert [(one.client, one.transport) for one in engine.take_samples()] == [(CLIENT.ipv4, "udp")] * taken(engine)
+    assert [(sample.client, sample.transport) for sample in engine.take_samples()] == [(CLIENT.ipv4, "udp")] * taken(
+        engine
+    )
     assert taken(engine) == 10
 
 
 def test_an_overloaded_queue_drops_responses_for_random_names_first(engine: Engine, pair: Pair) -> None:
     names = ["www", "random", "random.wild"]
-    frames = [bytes(Frame(message=dns.message.make_query(f"{one}.example.com", "A").to_wire())) for one in names]
+    frames = [bytes(Frame(message=dns.message.make_query(f"{name}.example.com", "A").to_wire())) for name in names]
     let_wait(engine, pair, frames * 1400)
     overflowed = eventually(lambda: engine.xdp_states()[0].overflowed, lambda count: count == 3 * 1400 - WAITING)
     engine.start()
-    counters = eventually(engine.counters, lambda found: found.queries["udp"] + overflowed == 3 * 1400)
+    counters = eventually(engine.counters, lambda counters: counters.queries["udp"] + overflowed == 3 * 1400)
     assert counters.steered == WAITING // 3 + 1
     assert counters.shed == pytest.approx(WAITING / 2 * 2 / 3, abs=64)
 
@@ -349,10 +351,12 @@ def waiting_successor(sockets: XdpSockets) -> Iterator[None]:
 
 def test_an_interface_of_another_version_is_left_to_the_sockets(engine: Engine, pair: Pair) -> None:
     through_xdp.start(published(engine), pair, EVERYWHERE)
-    (own,) = engine.xdp_sockets()
+    (socket,) = engine.xdp_sockets()
     other = Engine()
-    given = own._replace(layout=own.layout + 1, filter=[os.dup(one) for one in own.filter], queues=[])
+    later_layout = socket._replace(
+        layout=socket.layout + 1, filter=[os.dup(descriptor) for descriptor in socket.filter], queues=[]
+    )
     xdp = XdpInterfaces(other, {SERVER.interface: XdpMode.FASTEST}, EVERYWHERE)
-    xdp.open([given])
+    xdp.open([later_layout])
     assert "the filter of another version (restart the node" in str(xdp.update())
     assert other.xdp_states() == []

@@ -62,7 +62,7 @@ class Page:
         return [command for language, text in self.blocks if language in SHELL for command in _commands(language, text)]
 
     def files(self, language: str = "yaml") -> list[str]:
-        return [text for one, text in self.blocks if one == language]
+        return [text for block_language, text in self.blocks if block_language == language]
 
 
 def _commands(language: str, block: str) -> list[Command]:

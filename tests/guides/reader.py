@@ -69,7 +69,9 @@ class Reader:
         )
 
     def paste_before(self, beginning: str) -> None:
-        assert any(one.text.startswith(beginning) for one in self._left), f"no further command begins with {beginning}"
+        assert any(command.text.startswith(beginning) for command in self._left), (
+            f"no further command begins with {beginning}"
+        )
         while not self._left[0].text.startswith(beginning):
             self._execute(self._left.pop(0))
 
@@ -115,7 +117,7 @@ class Reader:
             time.sleep(pause := min(2 * pause, 2))
         print(f"$ {text}\n{process.output}", end="")
         if code == 0:
-            self.environment = dict(one.split("=", 1) for one in saved.read_text().split("\0") if one)
+            self.environment = dict(variable.split("=", 1) for variable in saved.read_text().split("\0") if variable)
         return process
 
     def _start_server(self, command: Command, started: str) -> Process:

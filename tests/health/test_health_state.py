@@ -167,7 +167,7 @@ def test_the_report_of_a_former_location_is_listed_but_does_not_count() -> None:
     health_state.expect({LEFT: run_at("here", "beijing")}, 1.0)
     health_state.add_reports([report(LEFT, TaskState.OK), report(LEFT, TaskState.ALERT, location="beijing")], 2.0)
     health_state.expect({LEFT: run_at("here")}, 3.0)
-    assert [(one.place, counts) for one, counts in health_state.reports_on(LEFT, 3.0)] == [
+    assert [(report.place, counts) for report, counts in health_state.reports_on(LEFT, 3.0)] == [
         ("beijing", False),
         ("here", True),
     ]
@@ -203,7 +203,9 @@ def test_verdicts_follow_the_endpoint_and_the_check_when_names_change() -> None:
 def test_reports_expire_at_the_same_moment_when_the_clock_is_set_back() -> None:
     health_state = HealthState()
     health_state.expect({LEFT: run_at("here", "there", "elsewhere")}, 1.0)
-    health_state.add_reports([report(LEFT, TaskState.OK, location=one) for one in ("there", "elsewhere")], 2.0)
+    health_state.add_reports(
+        [report(LEFT, TaskState.OK, location=location) for location in ("there", "elsewhere")], 2.0
+    )
     health_state.follow_clock(-1000.0)
     assert health_state.reporting_locations(8.0 - 1000) == {"there", "elsewhere"}
     assert health_state.reporting_locations(10.0 - 1000) == set()

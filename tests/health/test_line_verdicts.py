@@ -43,8 +43,8 @@ class Reports:
         """Returns the addresses whose status has to be determined again."""
         self.now += after
         report = Report(TASK, "", UP, text("seen"), 0.0, self.now + VALID, checked=self.now)
-        own = replace(report, unable=True, checked=0.0) if unable else report
-        reports = [replace(own, place=place, state=state) for place, state in states.items()]
+        local_report = replace(report, unable=True, checked=0.0) if unable else report
+        reports = [replace(local_report, place=place, state=state) for place, state in states.items()]
         reports += [replace(report, place=place, state=others) for place in OTHERS if others]
         return self.health.add_reports(reports, self.now)
 
@@ -160,7 +160,7 @@ def test_each_monitor_is_decided_by_the_carrier_then_the_region_then_all(seed):
     config = given.config(
         Settings(by_line=True),
         (Location(name=name, lines=lines[:-1]) for name, lines in places.items()),
-        (given.monitor(name, port=80, places=some) for name, some in runs_at.items()),
+        (given.monitor(name, port=80, places=locations) for name, locations in runs_at.items()),
         (
             given.address(name, f"192.0.2.{number}", monitors=monitors[name], judgement=of_monitors)
             for number, name in enumerate("abc", 1)

@@ -22,8 +22,8 @@ def test_the_last_checks_are_kept_in_order_up_to_the_limit(count: int, last: int
     recent = Recent()
     for second in range(1, count + 1):
         recent.note(checked(float(second)))
-    found = recent.of(TASK, last).get("here", ())
-    assert [one.at for one in found] == [float(second) for second in range(1, count + 1)][-last:]
+    checks = recent.of(TASK, last).get("here", ())
+    assert [check.at for check in checks] == [float(second) for second in range(1, count + 1)][-last:]
 
 
 def test_each_location_has_its_own_checks() -> None:
@@ -40,7 +40,7 @@ def test_repeated_reports_and_reports_without_a_check_are_ignored() -> None:
     recent = Recent()
     for at in (10.0, 10.001, 0.0):
         recent.note(checked(at))
-    assert [one.at for one in recent.of(TASK, KEPT)["here"]] == [10.0]
+    assert [check.at for check in recent.of(TASK, KEPT)["here"]] == [10.0]
 
 
 def test_counts_include_all_checks_of_an_address() -> None:

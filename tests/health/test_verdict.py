@@ -72,9 +72,9 @@ def test_the_detail_is_of_an_agreeing_location_with_the_number_of_failures(fresh
 
 
 def test_only_locations_that_run_the_task_count() -> None:
-    found = reports("oaa")
-    assert judge(found, 50, NOW, {"location 0"}) == Verdict(TaskState.OK, text("o0"))
-    assert judge(found, 50, NOW, {"location 0", "location 2"}).state is TaskState.ALERT
+    location_reports = reports("oaa")
+    assert judge(location_reports, 50, NOW, {"location 0"}) == Verdict(TaskState.OK, text("o0"))
+    assert judge(location_reports, 50, NOW, {"location 0", "location 2"}).state is TaskState.ALERT
 
 
 def test_without_reports_of_current_locations_those_of_former_ones_count_as_stale() -> None:
@@ -98,10 +98,10 @@ def test_when_all_reports_expired_the_last_ones_count_as_stale() -> None:
 
 @given(st.text("oa-", max_size=6), st.text("oa-", max_size=6), st.integers(1, 100), st.randoms())
 def test_the_order_of_reports_does_not_matter(fresh: str, expired: str, rate: int, chance: object) -> None:
-    found = reports(fresh, expired)
-    shuffled = list(found)
+    location_reports = reports(fresh, expired)
+    shuffled = list(location_reports)
     chance.shuffle(shuffled)  # type: ignore[attr-defined]
-    assert judge(shuffled, rate, NOW, EVERYWHERE) == judge(found, rate, NOW, EVERYWHERE)
+    assert judge(shuffled, rate, NOW, EVERYWHERE) == judge(location_reports, rate, NOW, EVERYWHERE)
 
 
 @given(st.text("oa", min_size=1, max_size=12), st.integers(1, 100))

@@ -59,13 +59,13 @@ NO_NUMBERS = [
 @unhurried
 @given(NETWORKS)
 def test_networks_equal_those_of_the_standard_library(network: IPv4Network | IPv6Network) -> None:
-    found = parse_network(str(network))
+    parsed = parse_network(str(network))
     mapped = isinstance(network, IPv6Network) and network.subnet_of(ip_network("::ffff:0:0/96"))  # type: ignore[arg-type]
-    assert found[0] == (32 if mapped else network.max_prefixlen)
-    assert found[1:] == tuple(
-        int(address) & (1 << found[0]) - 1 for address in (network.network_address, network.broadcast_address)
+    assert parsed[0] == (32 if mapped else network.max_prefixlen)
+    assert parsed[1:] == tuple(
+        int(address) & (1 << parsed[0]) - 1 for address in (network.network_address, network.broadcast_address)
     )
-    assert parse_range(str(network.network_address), str(network.broadcast_address)) == found
+    assert parse_range(str(network.network_address), str(network.broadcast_address)) == parsed
 
 
 @pytest.mark.parametrize("text", NO_NETWORKS, ids=lambda text: ascii(text)[:40])

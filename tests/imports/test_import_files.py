@@ -181,8 +181,8 @@ def test_damaged_files_give_rows_or_an_error(name: str, tmp_path: Path) -> None:
     content = bytearray(MADE[name](tmp_path / "given").read_bytes())
     chance = random.Random(5)
     positions = [at for at in range(len(content)) if content[at] or at < 64]
-    some = 800 if len(content) < LARGE else 100
-    for at in positions if len(positions) < some else chance.sample(positions, some):
+    sample_size = 800 if len(content) < LARGE else 100
+    for at in positions if len(positions) < sample_size else chance.sample(positions, sample_size):
         before = content[at]
         content[at] = chance.choice((0, 0xFF, content[at] ^ 1 << chance.randrange(8)))
         (tmp_path / "given").write_bytes(content)

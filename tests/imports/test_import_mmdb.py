@@ -78,7 +78,7 @@ RECORDS: list[tuple[str, dict[str, Any], Facts]] = [
 NETWORKS = st.dictionaries(
     st.one_of(
         st.tuples(st.integers(0, 7), st.integers(2, 4)).map(
-            lambda one: f"{one[0] >> (4 - one[1]) << 4}.0.0.0/{one[1] + 4}"
+            lambda pair: f"{pair[0] >> (4 - pair[1]) << 4}.0.0.0/{pair[1] + 4}"
         ),
         st.sampled_from(("1.2.3.4/32", "255.255.255.255/32", "2001:200::/32", "2400::/12", "ffff::/16", "2400::1/128")),
     ),
@@ -145,8 +145,8 @@ def test_rows_equal_lookups_of_the_library(records: dict[str, dict[str, str]]) -
                     record = library.get(address)
                     expected = facts_of_record(record) if isinstance(record, dict) else NO_FACTS
                     bits = 32 if isinstance(network, IPv4Network) else 128
-                    here = [row for row in imported if row[0] == bits and row[1] <= int(address) <= row[2]]
-                    assert [row[3] for row in here] == [expected] * (expected != NO_FACTS), to_address(
+                    covering = [row for row in imported if row[0] == bits and row[1] <= int(address) <= row[2]]
+                    assert [row[3] for row in covering] == [expected] * (expected != NO_FACTS), to_address(
                         bits, int(address)
                     )
 
@@ -177,9 +177,9 @@ def tree(nodes: Sequence[tuple[int, int]], record_size: int, bits: int = 32) -> 
 
 @pytest.mark.parametrize(("record_size", "far"), [(24, 0xFFFFFF), (28, 0xFEDCBA9), (32, 0xFEDCBA98)])
 def test_records_of_each_size_are_read(record_size: int, far: int) -> None:
-    found = leaves(tree([(1, far), (2, far - 1)], record_size), lambda done, size: None)
+    result = leaves(tree([(1, far), (2, far - 1)], record_size), lambda done, size: None)
     offset = record_size // 4 * 2 - 2
-    assert [*found] == [(32, 1 << 30, (1 << 31) - 1, far - 1 + offset), (32, 1 << 31, (1 << 32) - 1, far + offset)]
+    assert [*result] == [(32, 1 << 30, (1 << 31) - 1, far - 1 + offset), (32, 1 << 31, (1 << 32) - 1, far + offset)]
 
 
 HOSTILE = {

@@ -119,8 +119,8 @@ def test_regions_by_code_and_name(given: tuple[str, str]) -> None:
 
 def test_every_spelling_of_a_region_is_found() -> None:
     for row in read_rows("places.csv", "trunkline.imports"):
-        found = (country_code if row["kind"] == "country" else province_code)(row["text"])
-        assert found == row["iso"]
+        code = (country_code if row["kind"] == "country" else province_code)(row["text"])
+        assert code == row["iso"]
 
 
 @pytest.mark.parametrize("owner", OWNERS, ids=str)

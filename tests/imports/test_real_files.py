@@ -86,7 +86,7 @@ def test_province_lines_work_with_ip2region(address: str, with_ip2region: LineTa
 
 
 def test_known_resolvers_are_right_with_ip2region(with_ip2region: LineTable) -> None:
-    assert [str(one) for one in check_resolvers(with_ip2region, known_resolvers()) if not one.right] == []
+    assert [str(result) for result in check_resolvers(with_ip2region, known_resolvers()) if not result.right] == []
 
 
 def test_real_trees_equal_the_library(countries: Path) -> None:

@@ -44,7 +44,7 @@ def layer(name: str, network: str = "192.0.2.0/24") -> Layer:
 def write(
     folder: Folder, number: int, *layers: Layer, before: int | None = None, made_of: LineTable = TABLE
 ) -> TableInfo:
-    info = TableInfo("import", "a test", "", 0.0, "now", made_of.version, tuple(one.name for one in layers))
+    info = TableInfo("import", "a test", "", 0.0, "now", made_of.version, tuple(layer.name for layer in layers))
     write_generation(folder.of(number), info, made_of, layers, folder.of(before) if before else None)
     return info
 
@@ -60,7 +60,7 @@ def test_a_table_is_read_as_it_was_written(folder: Folder) -> None:
     info = write(folder, 1, layer("a"), layer("b"))
     assert read_info(folder.of(1)) == info
     assert read_table(folder.of(1)) == READ
-    assert [one.name for one in read_layers(folder.of(1))] == ["a", "b"]
+    assert [layer.name for layer in read_layers(folder.of(1))] == ["a", "b"]
     assert read_layers(folder.of(1))[0].facts == layer("a").facts
 
 
@@ -85,9 +85,9 @@ def test_an_unused_table_is_deleted(folder: Folder) -> None:
 def test_a_node_starts_with_the_table_in_use(folder: Folder) -> None:
     info = write(folder, 1, layer("a"))
     folder.use(InUse(1, 0))
-    here = LineTables(folder.path)
-    assert (here.current.table, here.current.info, here.previous) == (READ, info, 0)
-    assert [one.name for one in here.current.layers] == ["country", "asn", "supernets", "a", "special"]
+    tables = LineTables(folder.path)
+    assert (tables.current.table, tables.current.info, tables.previous) == (READ, info, 0)
+    assert [layer.name for layer in tables.current.layers] == ["country", "asn", "supernets", "a", "special"]
 
 
 @pytest.mark.parametrize("damage", ["table", "made.json", "a.layer"])
@@ -111,10 +111,10 @@ async def test_jobs_run_after_a_start_with_damaged_files(folder: Folder, tmp_pat
     (folder.path / damage).write_bytes(b"{")
     if damage == "2/table":
         (folder.of(2) / "made.json").unlink()
-    here = LineTables(folder.path)
+    tables = LineTables(folder.path)
     expected = InUse(1, None, (2,)) if damage == "2/table" else InUse(0, 2, (1, 2))
-    assert (here.current.number, here.previous) == (expected.current, expected.previous)
-    result = await here.run(JobRequest("compose", dry_run=True), here.new_job_folder(), lambda progress: None)
+    assert (tables.current.number, tables.previous) == (expected.current, expected.previous)
+    result = await tables.run(JobRequest("compose", dry_run=True), tables.new_job_folder(), lambda progress: None)
     assert result.generation is None
     assert folder.in_use() == expected
 
@@ -127,15 +127,15 @@ async def test_no_table_is_deleted_after_in_use_was_lost(folder: Folder, note: b
     (folder.path / "in_use.json").unlink()
     if note:
         (folder.path / "in_use.json").write_bytes(note)
-    here = LineTables(folder.path, given.carriers)
-    here.use(await here.load(2))
+    tables = LineTables(folder.path, given.carriers)
+    tables.use(await tables.load(2))
     assert folder.in_use() == InUse(2, 0, (1, 3))
     for number in (4, 5):
         write(folder, number, layer("a"))
-        here.use(await here.load(number))
+        tables.use(await tables.load(number))
     again = LineTables(folder.path, given.carriers)
     assert (again.current.number, again.previous) == (5, 4)
-    assert sorted(one.name for one in folder.path.iterdir() if one.is_dir()) == ["1", "3", "4", "5"]
+    assert sorted(path.name for path in folder.path.iterdir() if path.is_dir()) == ["1", "3", "4", "5"]
     (folder.of(3)).rmdir()
     assert LineTables(folder.path, given.carriers)._in_use == InUse(5, 4, (1,))
 
@@ -146,10 +146,10 @@ async def test_the_last_table_survives_jobs_after_in_use_was_lost(
     for number in (1, 2):
         write(folder, number, layer("a"))
     (folder.path / "in_use.json").write_bytes(b"")
-    here = LineTables(folder.path, given.carriers)
+    tables = LineTables(folder.path, given.carriers)
     for number in (3, 4):
         write(folder, number, layer("a"))
-        here.use(await here.load(number))
+        tables.use(await tables.load(number))
     assert folder.in_use() == InUse(4, 3, (1, 2))
     assert read_table(folder.of(2)) == READ
 
@@ -157,10 +157,10 @@ async def test_the_last_table_survives_jobs_after_in_use_was_lost(
 async def test_a_job_has_a_time_limit(folder: Folder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(tables, "JOB_TIMEOUT", 0.5)
     os.mkfifo(tmp_path / "list.txt")
-    here = LineTables(folder.path, given.carriers)
+    line_tables = LineTables(folder.path, given.carriers)
     with pytest.raises(LayerRefused, match="took more than"):
-        await here.run(
-            JobRequest("import", "a", str(tmp_path / "list.txt")), here.new_job_folder(), lambda progress: None
+        await line_tables.run(
+            JobRequest("import", "a", str(tmp_path / "list.txt")), line_tables.new_job_folder(), lambda progress: None
         )
 
 
@@ -204,16 +204,16 @@ def test_order_of_layers() -> None:
 
 def test_a_layer_imported_again_keeps_its_position() -> None:
     brought = with_layer(with_layer(with_layer((), layer("a")), layer("b")), layer("a", "198.51.100.0/24"))
-    assert [one.name for one in brought] == ["a", "b"]
+    assert [layer.name for layer in brought] == ["a", "b"]
     assert brought[0].v4 == layer("a", "198.51.100.0/24").v4
-    assert [one.name for one in without_layer(brought, "a")] == ["b"]
+    assert [layer.name for layer in without_layer(brought, "a")] == ["b"]
 
 
 def test_a_node_with_provinces_keeps_no_other_table_in_memory(tmp_path: Path) -> None:
     embedded.cache_clear()
-    here = LineTables(tmp_path)
-    first = weakref.ref(here.current.table)
-    here.begin_with_provinces()
+    tables = LineTables(tmp_path)
+    first = weakref.ref(tables.current.table)
+    tables.begin_with_provinces()
     assert first() is None
     assert LineTables(tmp_path).current.table.sources.keys() == {"asn", "country", "province"}
     assert embedded.cache_info().currsize == 0

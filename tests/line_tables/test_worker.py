@@ -84,12 +84,12 @@ def test_the_diff_lists_lines_before_and_after(folder: Folder) -> None:
 def test_the_diff_includes_custom_lines_by_as_number(folder: Folder) -> None:
     path = folder.path.parent / "asn.csv"
     path.write_text("8.8.8.0,8.8.8.255,64500,x\n")
-    own = (CustomLine(name="partner", asns=(64500,)),)
+    custom_lines = (CustomLine(name="partner", asns=(64500,)),)
     request = JobRequest(
-        "import", "numbers", str(path), "asn.csv", dry_run=True, custom_lines=own, used_lines=("partner",)
+        "import", "numbers", str(path), "asn.csv", dry_run=True, custom_lines=custom_lines, used_lines=("partner",)
     )
     moved = changes(run(REQUEST_JSON.validate_json(REQUEST_JSON.dump_json(request)), folder, folder.path.parent))
-    assert [(one.after[0], one.v4) for one in moved if "partner" in one.after] == [("partner", 256)]
+    assert [(change.after[0], change.v4) for change in moved if "partner" in change.after] == [("partner", 256)]
 
 
 def test_a_layer_limited_to_carriers_keeps_as_numbers(folder: Folder) -> None:
@@ -108,8 +108,8 @@ def test_networks_of_custom_lines_do_not_change(folder: Folder) -> None:
         custom_lines=[{"name": "office", "networks": ["8.8.8.0/25"]}],
         used_lines=[*catalogue(), "office"],
     )
-    found = {change.before[0]: change.after[0] for change in changes(result)}
-    assert found == {"office": "office", "os_namerica_us": "unicom"}
+    moves = {change.before[0]: change.after[0] for change in changes(result)}
+    assert moves == {"office": "office", "os_namerica_us": "unicom"}
 
 
 def test_a_dry_run_writes_nothing(folder: Folder) -> None:

@@ -55,8 +55,8 @@ def build(sources: tuple[Path, Path], output: Path, monkeypatch: pytest.MonkeyPa
 def test_a_table_is_built_from_two_packages(
     sources: tuple[Path, Path], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    made = map(unpack_layer, build(sources, tmp_path / "out", monkeypatch))
-    lines = compose((*made, supernets(), special()), "by hand")
+    layers = map(unpack_layer, build(sources, tmp_path / "out", monkeypatch))
+    lines = compose((*layers, supernets(), special()), "by hand")
     assert lines.find("1.0.0.9").lines == ("telecom", "internal", "default")
     assert lines.find("1.0.1.0").lines == ("cloudflare", "internal", "default")
     assert lines.find("1.0.1.200").lines[:2] == ("cloudflare", "os_asia_jp")

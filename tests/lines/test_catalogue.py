@@ -65,26 +65,26 @@ OUR_CLOUDS = """tencentcloud huaweicloud baiducloud volcengine jdcloud kingsoftc
 
 def published() -> dict[str, tuple[str | None, Category]]:
     """Parent and category of every code, spelled out or by rule."""
-    found: dict[str, tuple[str | None, Category]] = {
+    expected: dict[str, tuple[str | None, Category]] = {
         code: (None if code == "default" else "default", category)
         for category, codes in LEVEL_1.items()
         for code in codes.split()
     }
     for root, stem in (("telecom",) * 2, ("unicom",) * 2, ("mobile",) * 2, ("internal", "region")):
-        category = found[root][1]
+        category = expected[root][1]
         for area, provinces in PROVINCES.items():
-            found[f"cn_{stem}_{area}"] = root, category
-            found |= {f"cn_{stem}_{province}": (f"cn_{stem}_{area}", category) for province in provinces.split()}
+            expected[f"cn_{stem}_{area}"] = root, category
+            expected |= {f"cn_{stem}_{province}": (f"cn_{stem}_{area}", category) for province in provinces.split()}
     for stem in ("edu", "drpeng", "btvn"):
         names = " ".join(PROVINCES.values()).split()
-        found |= {f"cn_{stem}_{province}": (stem, Category.ISP) for province in names}
+        expected |= {f"cn_{stem}_{province}": (stem, Category.ISP) for province in names}
     for continent, countries in COUNTRIES.items():
-        found[f"os_{continent}"] = "oversea", Category.REGION
+        expected[f"os_{continent}"] = "oversea", Category.REGION
         later = [name.split()[-1] for name in COUNTRIES_BY_NAME[continent].split(",")]
         for country in (*countries.split(), *later):
-            found[f"os_{continent}_{country}"] = f"os_{continent}", Category.REGION
-    found |= dict.fromkeys(ENGINES.split(), ("search", Category.SEARCH))
-    return found | {f"aliyun_r_{region}": ("aliyun", Category.CLOUD) for region in REGIONS.split()}
+            expected[f"os_{continent}_{country}"] = f"os_{continent}", Category.REGION
+    expected |= dict.fromkeys(ENGINES.split(), ("search", Category.SEARCH))
+    return expected | {f"aliyun_r_{region}": ("aliyun", Category.CLOUD) for region in REGIONS.split()}
 
 
 def test_all_published_lines_are_in_the_catalogue() -> None:

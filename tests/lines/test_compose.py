@@ -72,7 +72,7 @@ LAYERS = st.lists(
         st.dictionaries(st.sampled_from(NETWORKS), LAYER_FACTS, max_size=4),
     ),
     max_size=4,
-    unique_by=lambda one: one.name,
+    unique_by=lambda layer: layer.name,
 )
 
 
@@ -105,7 +105,7 @@ def test_one_layer_decides_each_field(layers: list[Layer]) -> None:
             holders = [match for match in matches if field in match.fields]
             assert len(holders) == bool(getattr(known, field))
             # Where a carrier's own block is, the country follows from the carrier.
-            values = [getattr(one.found.facts, field) for one in holders if one.layer != SUPERNETS]
+            values = [getattr(holder.found.facts, field) for holder in holders if holder.layer != SUPERNETS]
             assert values in ([], [getattr(known, field)])
 
 

@@ -44,8 +44,8 @@ def test_a_line_without_addresses_has_no_coverage() -> None:
 def test_unknown_addresses_are_public_and_match_only_default() -> None:
     covered = coverage(table({"0.0.0.0/1": ["telecom"], "2000::/4": ["unicom"], "4000::/3": ["unicom"]}))
     special = [ip_network(network) for network in SPECIAL_V4]
-    upper = sum(one.num_addresses for one in special if int(one.network_address) >> 31)
-    assert covered.v4 == (1 << 32) - sum(one.num_addresses for one in special)
+    upper = sum(network.num_addresses for network in special if int(network.network_address) >> 31)
+    assert covered.v4 == (1 << 32) - sum(network.num_addresses for network in special)
     assert covered.unknown_v4 == (1 << 31) - upper
     assert covered.v6 < 1 << 45
     # Of the upper half of 2000::/3 only 3fff::/20 is special-purpose.

@@ -30,14 +30,14 @@ def labels_at(given_pieces: list[Piece], address: int) -> tuple[str, ...]:
 def test_an_interval_has_the_labels_of_all_ranges_around_it(given_pieces: list[Piece]) -> None:
     spans = flatten(given_pieces)
     for address in range(32):
-        found = [span.labels for span in spans if span.first <= address <= span.last]
-        assert found == ([labels_at(given_pieces, address)] if labels_at(given_pieces, address) else [])
+        covering_labels = [span.labels for span in spans if span.first <= address <= span.last]
+        assert covering_labels == ([labels_at(given_pieces, address)] if labels_at(given_pieces, address) else [])
 
 
 @unhurried
 @given(pieces())
 def test_intervals_are_ascending_and_joined(given_pieces: list[Piece]) -> None:
     spans = flatten(given_pieces)
-    for one, next_one in pairwise(spans):
-        assert one.first <= one.last < next_one.first
-        assert one.last + 1 < next_one.first or one.labels != next_one.labels
+    for span, next_one in pairwise(spans):
+        assert span.first <= span.last < next_one.first
+        assert span.last + 1 < next_one.first or span.labels != next_one.labels

@@ -31,7 +31,7 @@ def expected_facts(given_rows: list[Row], bits: int, address: int) -> Facts:
         for index, (family, first, last, facts) in enumerate(given_rows)
         if family == bits and first <= address <= last
     ]
-    return min(covering, key=lambda one: one[:2])[2] if covering else NO_FACTS
+    return min(covering, key=lambda row: row[:2])[2] if covering else NO_FACTS
 
 
 def facts_at(layer: Layer, bits: int, address: int) -> Facts:
@@ -55,13 +55,13 @@ def test_ranges_are_ascending_without_gaps(given_rows: list[Row]) -> None:
         starts = list(half.numbers())
         assert starts[0] == 0
         assert starts == sorted(set(starts))
-        assert all(one != two for one, two in zip(half.classes, half.classes[1:], strict=False))
+        assert all(class_ != two for class_, two in zip(half.classes, half.classes[1:], strict=False))
 
 
 def test_a_layer_returns_the_range_of_its_facts() -> None:
     layer = build_layer("a", [(32, 0x0A000000, 0x0AFFFFFF, COUNTRIES[0])])
-    found = layer.find(ip_address("10.1.2.3"))
-    assert (str(found.first), str(found.last), found.facts.country) == ("10.0.0.0", "10.255.255.255", "CN")
+    match = layer.find(ip_address("10.1.2.3"))
+    assert (str(match.first), str(match.last), match.facts.country) == ("10.0.0.0", "10.255.255.255", "CN")
     assert layer.find(ip_address("2001:db8::1")).facts == NO_FACTS
 
 

@@ -33,14 +33,16 @@ from trunkline.lines.table import separate_private
     ],
 )
 def test_private_addresses_are_set_apart_unless_an_own_line_contains_them(address: str, private: bool) -> None:
-    found = embedded().with_custom_lines({"office": ["10.1.0.0/16", "fd12::/16"]})
-    assert (found.find(address).client_class == found.client_classes.private) is private
-    assert found.find("10.2.0.0").lines == ("default",)
+    table = embedded().with_custom_lines({"office": ["10.1.0.0/16", "fd12::/16"]})
+    assert (table.find(address).client_class == table.client_classes.private) is private
+    assert table.find("10.2.0.0").lines == ("default",)
 
 
 def test_a_line_of_the_table_counts_too() -> None:
-    found = separate_private(table({"192.168.0.0/24": ["telecom"]}))
-    assert found.find("192.168.0.1").lines[0] == "telecom"
+    line_table = separate_private(table({"192.168.0.0/24": ["telecom"]}))
+    assert line_table.find("192.168.0.1").lines[0] == "telecom"
     assert (
-        found.find("192.168.0.1").client_class != found.client_classes.private == found.find("192.168.1.1").client_class
+        line_table.find("192.168.0.1").client_class
+        != line_table.client_classes.private
+        == line_table.find("192.168.1.1").client_class
     )

@@ -34,21 +34,21 @@ def test_carriers_and_countries_are_the_same_with_provinces():
 
 
 def test_resolvers_that_are_right_stay_right():
-    for one, other in zip(
+    for half, other in zip(
         check_resolvers(embedded(), known_resolvers()),
         check_resolvers(with_provinces(), known_resolvers()),
         strict=True,
     ):
-        assert other.right or not one.right
+        assert other.right or not half.right
 
 
 def test_cities_with_the_seat_of_a_carrier_say_nothing():
     carriers = table(
         {"1.0.0.0/24": ["telecom", "internal"], "1.0.1.0/24": ["mobile", "internal"], "1.0.2.0/24": ["edu"]}
     )
-    found = [*rows_of_provinces(_rows(), carriers)]
+    province_rows = [*rows_of_provinces(_rows(), carriers)]
     first = 1 << 24
-    assert [(start - first, end - first, facts.province) for _, start, end, facts in found] == [(0, 255, "GD")]
+    assert [(start - first, end - first, facts.province) for _, start, end, facts in province_rows] == [(0, 255, "GD")]
 
 
 def _rows():

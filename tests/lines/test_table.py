@@ -68,8 +68,13 @@ def test_invalid_addresses_are_refused(text: str) -> None:
     ],
 )
 def test_custom_lines_take_precedence_the_narrowest_first(address: str, lines: str) -> None:
-    own = {"house": ["1.0.0.0/8"], "floor": ["1.1.1.0/24", "240e:1::/32"], "desk": ["1.1.1.1"], "also": ["240e:1::/32"]}
-    assert SMALL.with_custom_lines(own).find(address).lines == tuple(lines.split())
+    custom_lines = {
+        "house": ["1.0.0.0/8"],
+        "floor": ["1.1.1.0/24", "240e:1::/32"],
+        "desk": ["1.1.1.1"],
+        "also": ["240e:1::/32"],
+    }
+    assert SMALL.with_custom_lines(custom_lines).find(address).lines == tuple(lines.split())
 
 
 def test_without_custom_lines_the_table_is_unchanged() -> None:

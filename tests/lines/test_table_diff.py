@@ -34,7 +34,7 @@ TABLES = st.dictionaries(
 
 def brute_force(before: LineTable, after: LineTable) -> dict[str, Counter[tuple[tuple[str, ...], ...]]]:
     """The addresses (IPv4) and /48s (IPv6) of each change, by a lookup between any two borders of NETWORKS."""
-    found: dict[str, Counter[tuple[tuple[str, ...], ...]]] = {"v4": Counter(), "v6": Counter()}
+    sizes: dict[str, Counter[tuple[tuple[str, ...], ...]]] = {"v4": Counter(), "v6": Counter()}
     for family, bits, whole in (("v4", 32, 1), ("v6", 128, 1 << 80)):
         cuts = {0, 1 << bits}
         for network in map(ip_network, NETWORKS):
@@ -43,8 +43,8 @@ def brute_force(before: LineTable, after: LineTable) -> dict[str, Counter[tuple[
         edges = sorted(cuts)
         for first, end in pairwise(edges):
             client = str(ip_network((first, bits)).network_address)
-            found[family][before.find(client).lines, after.find(client).lines] += (end - first) // whole
-    return found
+            sizes[family][before.find(client).lines, after.find(client).lines] += (end - first) // whole
+    return sizes
 
 
 @unhurried
@@ -64,17 +64,17 @@ def test_every_address_with_other_lines_is_in_one_change(before: LineTable, afte
 @unhurried
 @given(TABLES, TABLES, st.integers(1, 5))
 def test_differing_ranges_are_complete(before: LineTable, after: LineTable, stretch: int) -> None:
-    for one, other in zip(before.client_classes.halves, after.client_classes.halves, strict=True):
+    for half, other in zip(before.client_classes.halves, after.client_classes.halves, strict=True):
         whole = Counter[tuple[int, int]]()
         differing = Counter[tuple[int, int]]()
-        alike = one.sizes(len(before.classes))
-        for _, size, was, now in pairwise_ranges(one, other):
+        alike = half.sizes(len(before.classes))
+        for _, size, was, now in pairwise_ranges(half, other):
             whole[was, now] += size
-        for _, size, was, now in differing_ranges(one, other, stretch):
+        for _, size, was, now in differing_ranges(half, other, stretch):
             differing[was, now] += size
             alike[was] -= size
         assert whole == differing + Counter({(number, number): size for number, size in enumerate(alike)})
-        assert [*differing_ranges(one, one, stretch)] == []
+        assert [*differing_ranges(half, half, stretch)] == []
 
 
 @unhurried

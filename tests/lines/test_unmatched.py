@@ -10,21 +10,21 @@ from trunkline.lines.unmatched import MIN_ADDRESSES, warn_of_unmatched
 
 
 def test_the_manifest_lists_unmatched_lines() -> None:
-    found = with_provinces().unmatched
-    assert found == manifest()["unmatched_lines"]
-    assert found["baidu"] is None
-    assert 0 < (found["cn_mobile_yunnan"] or 0) < MIN_ADDRESSES
-    assert not {"telecom", "default", "cn_btvn_henan", "os_asia_jp", "cn_telecom_guangdong"} & found.keys()
+    unmatched = with_provinces().unmatched
+    assert unmatched == manifest()["unmatched_lines"]
+    assert unmatched["baidu"] is None
+    assert 0 < (unmatched["cn_mobile_yunnan"] or 0) < MIN_ADDRESSES
+    assert not {"telecom", "default", "cn_btvn_henan", "os_asia_jp", "cn_telecom_guangdong"} & unmatched.keys()
 
 
 def test_a_line_with_ipv6_addresses_only_is_matched() -> None:
     known = table(
         {"2001:db8::/32": ["jdcloud"], "10.0.0.0/8": ["cn_mobile_hubei"], "2001:db9::/32": ["cn_mobile_hainan"]}
     )
-    found = known.unmatched
-    assert "jdcloud" not in found
-    assert "cn_mobile_hubei" not in found
-    assert (found["cn_mobile_hainan"], found["wasu"]) == (0, None)
+    unmatched = known.unmatched
+    assert "jdcloud" not in unmatched
+    assert "cn_mobile_hubei" not in unmatched
+    assert (unmatched["cn_mobile_hainan"], unmatched["wasu"]) == (0, None)
 
 
 def test_using_an_unmatched_line_causes_a_warning() -> None:
@@ -32,7 +32,7 @@ def test_using_an_unmatched_line_causes_a_warning() -> None:
     served = pool("P", [{"address": "a", "lines": ["telecom"]}, {"address": "b", "lines": ["cn_mobile_yunnan"]}])
     config = Config.of([steered, served])
     warnings = warn_of_unmatched(config, manifest()["unmatched_lines"])
-    assert [(one.place, one.field) for one in warnings] == [
+    assert [(warning.place, warning.field) for warning in warnings] == [
         ("access_domain gtm.example.com/A", "pools.0.lines"),
         ("pool P", "addresses.1.lines"),
     ]

@@ -47,8 +47,8 @@ async def cut_mobile(harness):
 
 
 async def alerts(harness, count, kind="address"):
-    found = []
-    while len(found) < count:
+    titles = []
+    while len(titles) < count:
         await harness.node.wait_for_change(harness.node.changes, 0.05)
-        found = [entry.body["title"] for entry in await harness.store.read_log(ALERT, limit=100) if entry.kind == kind]
-    return found[::-1]
+        titles = [entry.body["title"] for entry in await harness.store.read_log(ALERT, limit=100) if entry.kind == kind]
+    return titles[::-1]

@@ -148,7 +148,9 @@ async def test_last_available_addresses_are_answered_when_all_are_down(tmp_path:
         harness.prober.set_result(P1, DOWN)
         harness.prober.set_result(P3, DOWN)
         await wait_for_answer(harness, P2)
-        await wait_until(lambda: [one.addresses for one in harness.node.config.last_good.values()] == [("a2",)])
+        await wait_until(
+            lambda: [last_good.addresses for last_good in harness.node.config.last_good.values()] == [("a2",)]
+        )
         harness.prober.set_result(P2, DOWN)
         await wait_until(lambda: not harness.node.publisher.published.availability.pools["P2"].available)
         assert harness.query("one.example.com") == {P2}

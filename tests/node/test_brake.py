@@ -46,7 +46,7 @@ async def test_frozen_changes_are_published_when_an_operator_releases_them(tmp_p
         assert harness.query("one.example.com") == {"192.0.2.2"}
         assert harness.node.publisher.held is None
         changed = [harness.node.changed_since(harness.node.changes - back) or set() for back in range(1, 5)]
-        assert any({("address", "left"), ("pool", "Left")} <= one for one in changed)
+        assert any({("address", "left"), ("pool", "Left")} <= subjects for subjects in changed)
 
 
 async def test_recovered_addresses_are_no_longer_frozen(tmp_path: Path) -> None:

@@ -30,10 +30,10 @@ async def test_plan_excludes_changes_written_by_others_meanwhile(tmp_path: Path)
 
     async with healthy(NodeHarness(tmp_path)) as harness:
         revision = harness.node.config.revision
-        found = await planning.plan(harness.node, Change(derive_slowly), given.ANN)
+        plan = await planning.plan(harness.node, Change(derive_slowly), given.ANN)
         assert "example.net" in harness.node.config.zones
-    assert found.revision == revision
-    assert found.documents == (DocumentChange("zone", "example.org", ChangeKind.CREATED),)
+    assert plan.revision == revision
+    assert plan.documents == (DocumentChange("zone", "example.org", ChangeKind.CREATED),)
 
 
 async def test_write_is_checked_against_what_others_have_written_before(tmp_path: Path) -> None:

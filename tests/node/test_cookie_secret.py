@@ -94,17 +94,17 @@ async def test_old_secret_is_rotated_automatically(tmp_path: Path) -> None:
     await harness.put(old)
     async with healthy(harness):
         await wait_until(
-            lambda: (found := harness.node.config.cookie_secret) is not None and found.former == old.present
+            lambda: (secret := harness.node.config.cookie_secret) is not None and secret.former == old.present
         )
 
 
 async def test_previous_secret_is_deleted_when_its_cookies_have_expired(tmp_path: Path) -> None:
     harness = NodeHarness(tmp_path)
-    made = time.time() - COOKIE_LIFETIME
-    rolled = CookieSecret(present="ab" * 16, former="cd" * 16, made=made)
+    created_at = time.time() - COOKIE_LIFETIME
+    rolled = CookieSecret(present="ab" * 16, former="cd" * 16, made=created_at)
     await harness.put(rolled)
     async with healthy(harness):
-        await wait_until(lambda: harness.node.config.cookie_secret == CookieSecret(present="ab" * 16, made=made))
+        await wait_until(lambda: harness.node.config.cookie_secret == CookieSecret(present="ab" * 16, made=created_at))
 
 
 async def test_previous_secret_is_kept_while_its_cookies_are_valid(tmp_path: Path) -> None:

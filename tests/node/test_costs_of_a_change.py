@@ -51,25 +51,25 @@ PASSED: dict[str, tuple[Any, str]] = {
 @pytest.fixture
 def counts(monkeypatch: pytest.MonkeyPatch) -> Counter[str]:
     calls: Counter[str] = Counter()
-    for what, (module, name) in COUNTED.items():
-        monkeypatch.setattr(module, name, _counting_calls(getattr(module, name), calls, what))
-    for what, (module, name) in PASSED.items():
-        monkeypatch.setattr(module, name, _counting_items(getattr(module, name), calls, what))
+    for label, (module, name) in COUNTED.items():
+        monkeypatch.setattr(module, name, _counting_calls(getattr(module, name), calls, label))
+    for label, (module, name) in PASSED.items():
+        monkeypatch.setattr(module, name, _counting_items(getattr(module, name), calls, label))
     return calls
 
 
-def _counting_calls(work: Callable[..., Any], calls: Counter[str], what: str) -> Callable[..., Any]:
-    def counted(*given: Any, **named: Any) -> Any:
-        calls[what] += 1
-        return work(*given, **named)
+def _counting_calls(work: Callable[..., Any], calls: Counter[str], label: str) -> Callable[..., Any]:
+    def counted(*arguments: Any, **named: Any) -> Any:
+        calls[label] += 1
+        return work(*arguments, **named)
 
     return counted
 
 
-def _counting_items(work: Callable[..., Any], calls: Counter[str], what: str) -> Callable[..., Any]:
-    def counted(*given: Any, **named: Any) -> Any:
-        all_of_it = [*work(*given, **named)]
-        calls[what] += len(all_of_it)
+def _counting_items(work: Callable[..., Any], calls: Counter[str], label: str) -> Callable[..., Any]:
+    def counted(*arguments: Any, **named: Any) -> Any:
+        all_of_it = [*work(*arguments, **named)]
+        calls[label] += len(all_of_it)
         return all_of_it
 
     return counted

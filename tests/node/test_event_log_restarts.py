@@ -27,7 +27,7 @@ from trunkline.store.contract import ALERT, DELIVERY, STATUS, SWITCH, LogEntry
 pytestmark = pytest.mark.anyio
 
 OPS, NIGHT = (ContactGroup(name=name, channels=(Channel(title="chat", url="json://127.0.0.1"),)) for name in "on")
-TWICE = ContactGroup(name="t", channels=tuple(Channel(title=one, url=f"json://127.0.0.1/{one}") for one in "ab"))
+TWICE = ContactGroup(name="t", channels=tuple(Channel(title=name, url=f"json://127.0.0.1/{name}") for name in "ab"))
 CONFIG = given.config(OPS, NIGHT, TWICE, given.monitor(), given.address("a", monitors=["web"]))
 
 

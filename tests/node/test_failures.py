@@ -182,8 +182,10 @@ async def test_unpublished_write_is_saved_at_shutdown(tmp_path: Path, monkeypatc
 
     async with healthy(harness := NodeHarness(tmp_path)):
         monkeypatch.setattr(harness.engine, "publish", slowly)
-        one, two = (given.domain(f"{name}.example.com", ["Left"], policy="sequence", ttl=61) for name in ("one", "two"))
-        await harness.store.write([edit_of(one)], by="a test", why="", at=0.0)
+        first, two = (
+            given.domain(f"{name}.example.com", ["Left"], policy="sequence", ttl=61) for name in ("one", "two")
+        )
+        await harness.store.write([edit_of(first)], by="a test", why="", at=0.0)
         await wait_until(begun.is_set)
         revision = await harness.store.write([edit_of(two)], by="a test", why="", at=0.0)
         assert await harness.node.wait_for_revision(revision, published=False, within=TIMEOUT)
@@ -237,7 +239,7 @@ DAMAGES = [
 ]
 
 
-@pytest.mark.parametrize("damage", DAMAGES, ids=[one[:20] for one in DAMAGES])
+@pytest.mark.parametrize("damage", DAMAGES, ids=[damage[:20] for damage in DAMAGES])
 def test_damaged_check_state_does_not_prevent_the_start(
     tmp_path: Path, damage: str, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.anyio
 async def test_a_failure_is_an_incident_since_its_check_failed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     searches = []
     find = status.find_incidents
-    monkeypatch.setattr(status, "find_incidents", lambda *given: searches.append(given) or find(*given))
+    monkeypatch.setattr(status, "find_incidents", lambda *arguments: searches.append(arguments) or find(*arguments))
     reader = IncidentReader()
     before = time.time()
     async with healthy(NodeHarness(tmp_path)) as harness:

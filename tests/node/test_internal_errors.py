@@ -39,10 +39,10 @@ async def wait_for_alerts(harness: NodeHarness, event: str) -> None:
 def failing_once(work: Any) -> Any:
     waiting = [KeyError("an internal error")]
 
-    def fail(*given: Any, **named: Any) -> Any:
+    def fail(*arguments: Any, **named: Any) -> Any:
         if waiting:
             raise waiting.pop()
-        return work(*given, **named)
+        return work(*arguments, **named)
 
     return fail
 
@@ -144,10 +144,10 @@ async def test_node_without_a_snapshot_reports_why_it_does_not_answer(tmp_path: 
 
 
 def failing_for(work: Any, broken: set[str], name_of: Callable[..., str]) -> Any:
-    def fail(*given: Any) -> Any:
-        if name_of(*given) in broken:
+    def fail(*arguments: Any) -> Any:
+        if name_of(*arguments) in broken:
             raise KeyError("an internal error")
-        return work(*given)
+        return work(*arguments)
 
     return fail
 

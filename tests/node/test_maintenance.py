@@ -67,8 +67,8 @@ async def test_a_webhook_learns_what_clients_get(tmp_path: Path) -> None:
         await harness.put(group, Settings(alert_groups=("ops",), alerts=alerts))
         harness.prober.set_result("192.0.2.1", DOWN)
         await wait_until(hook.got.qsize)
-    got = hook.got.get_nowait()
-    first, *_, when, link = got["message"].splitlines()
-    assert (got["title"], got["type"]) == ("trunkline: left is down", "warning")
+    posted = hook.got.get_nowait()
+    first, *_, when, link = posted["message"].splitlines()
+    assert (posted["title"], posted["type"]) == ("trunkline: left is down", "warning")
     assert first == "1 access domain affected: all clients now get 192.0.2.2"
     assert (when[:9], when[-9:], link) == ("Warning, ", "UTC+08:00", "https://gtm.example.com/addresses/left")

@@ -39,11 +39,11 @@ async def test_of_many_access_domains_only_those_that_are_down_have_series(
 
     async with harness.running():
         await harness.first_checks()
-        every = {*names, "off.example.com"}
+        all_names = {*names, "off.example.com"}
         counts = {"available": "1.0", "unavailable": "1.0", "disabled": "1.0"}
-        assert found() == (every, counts)
+        assert found() == (all_names, counts)
         monkeypatch.setattr(metrics, "MAX_DOMAINS", 2)
         assert found() == ({"down.example.com"}, counts)
-        assert found(all_domains=True) == (every, counts)
+        assert found(all_domains=True) == (all_names, counts)
         await harness.put(given.address("b", "192.0.2.2"))
         assert found()[1] == {"available": "2.0", "unavailable": "0.0", "disabled": "1.0"}

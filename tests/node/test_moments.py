@@ -23,15 +23,15 @@ async def test_each_moment_is_listed_once_with_all_its_access_domains_counted(tm
     async with healthy(NodeHarness(tmp_path)) as harness:
         await harness.store.record([switch_entry(at, change) for at in (1.0, 2.0) for change in changes(int(at) * 60)])
         await harness.store.record(entries_of([PendingEvents(at, switches=changes(70)) for at in (3.0, 4.0)], {})[0])
-        found = []
+        moments = []
         before = None
         while page := await read_moments(harness.node, first="N59/", limit=size, until=5.0, before=before):
-            found = [*found, *page]
+            moments = [*moments, *page]
             before = page[-1].number
-    assert [(one.at, [change.count for change in one.changes]) for one in found] == [
+    assert [(moment.at, [change.count for change in moment.changes]) for moment in moments] == [
         (4.0, [70, 70]),
         (3.0, [70, 70]),
         (2.0, [120, 120]),
         (1.0, [60, 60]),
     ]
-    assert {one.changes[0].access_domains[0] for one in found} == {"n59/A"}
+    assert {moment.changes[0].access_domains[0] for moment in moments} == {"n59/A"}

@@ -38,8 +38,11 @@ def test_checks_missed_while_the_process_was_paused_are_skipped() -> None:
 
 def test_tasks_are_spread_evenly_and_differently_at_each_location() -> None:
     tasks = [Task(f"server-{number}", "web", 80) for number in range(2000)]
-    here, there = ([phase(task, location) for task in tasks] for location in ("here", "beijing"))
-    counts = [sum(tenth <= 10 * at < tenth + 1 for at in here) for tenth in range(10)]
+    first_phases, second_phases = ([phase(task, location) for task in tasks] for location in ("here", "beijing"))
+    counts = [sum(tenth <= 10 * at < tenth + 1 for at in first_phases) for tenth in range(10)]
     assert min(counts) > 130
     assert max(counts) < 270
-    assert sum(abs(one - other) < 0.01 for one, other in zip(here, there, strict=True)) < 100
+    assert (
+        sum(abs(first_phase - other) < 0.01 for first_phase, other in zip(first_phases, second_phases, strict=True))
+        < 100
+    )

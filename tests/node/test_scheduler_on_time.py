@@ -93,8 +93,8 @@ async def test_each_report_says_how_late_its_check_started() -> None:
     monitor = web().model_copy(update={"interval": 0.05})
     async with rounds.running(), asyncio.timeout(5):
         rounds.assign({Task("left", "web", 80): Assignment(monitor, HERE)})
-        found = [await lags.get() for _ in range(3)]
-    assert all(lag >= 0 for lag in found)
+        delays = [await lags.get() for _ in range(3)]
+    assert all(lag >= 0 for lag in delays)
 
 
 async def test_server_recovers_however_rarely_a_busy_node_checks_it(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -90,7 +90,7 @@ async def test_fallback_rule_is_returned_when_everything_fails(tmp_path: Path) -
     async with harness.running():
         await harness.first_checks()
         result = await simulate(harness.node, Failing(pools=["Global"]))
-        assert [one.rule for one in result.fallen_back] == ["F2"]
+        assert [fallback.rule for fallback in result.fallen_back] == ["F2"]
         assert len(result.fallen_back[0].after) == 3
 
 
@@ -113,7 +113,7 @@ def test_a_line_that_is_lost_within_a_pool_is_reported() -> None:
     )
     availability = given.availability(config)
     result = _simulate(EngineState(compiler, availability, compiler.compile(config, availability)), {}, ["near"])
-    assert [(one.line, one.rule_name) for one in result.own_lines_lost] == [("mobile", "default_line")]
+    assert [(loss.line, loss.rule_name) for loss in result.own_lines_lost] == [("mobile", "default_line")]
 
 
 def test_manually_enabled_server_stays_in_the_answers() -> None:

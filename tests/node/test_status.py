@@ -121,7 +121,7 @@ def test_lines_locations_and_contact_groups_have_referrers() -> None:
     )
     documents = {("line", "lab"): world.settings, ("contact_group", "ops"): world.settings, **world.documents}
     world = type(world)(1, documents, {})
-    found = {kind: references(world, kind, key).referrers for kind, key in documents}
-    assert found["line"] == (Referrer("pool", "P"),)
-    assert found["place"] == (Referrer("monitor", "web"),)
-    assert found["contact_group"] == (Referrer("settings", "global"),)
+    referrers = {kind: references(world, kind, key).referrers for kind, key in documents}
+    assert referrers["line"] == (Referrer("pool", "P"),)
+    assert referrers["place"] == (Referrer("monitor", "web"),)
+    assert referrers["contact_group"] == (Referrer("settings", "global"),)

@@ -56,7 +56,7 @@ def memcached(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]
 def test_new_protocol_is_parsed_checked_and_described() -> None:
     address = {"name": "a", "endpoint": "192.0.2.1", "monitors": ["m"]}
     written = read_data({"monitors": [{"name": "m", "protocol": "memcached"}], "addresses": [address]})
-    config = Config.of(one.document for one in written)
+    config = Config.of(entry.document for entry in written)
     assert check(config, ()) == []
     assert config.monitors["m"].port_for(None) == 11211
     text = TypeAdapter(list[Monitor]).json_schema()["$defs"]

@@ -40,13 +40,13 @@ async def check(endpoint: str, port: int, protocol: str = "http", **fields: Any)
 @pytest.fixture
 def addresses(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """The addresses that lookups of names return, one after the other."""
-    given: list[str] = []
+    received: list[str] = []
 
     def lookup(host: str, port: Any, family: int = 0, type: int = 0, *rest: Any) -> list[Any]:
-        return [(socket.AF_INET, type, 0, "", (given.pop(0), port or 0))]
+        return [(socket.AF_INET, type, 0, "", (received.pop(0), port or 0))]
 
     monkeypatch.setattr(socket, "getaddrinfo", lookup)
-    return given
+    return received
 
 
 @pytest.mark.parametrize("protocol", PROTOCOLS)

@@ -35,7 +35,7 @@ def certificate(folder: Path, bits: int = 2048) -> Path:
     chain = signed(AUTHORITY, authority, authority, ca=True), signed(NAME, key, authority, ca=False)
     private = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
     path = folder / f"{bits}.pem"
-    path.write_bytes(private + b"".join(one.public_bytes(Encoding.PEM) for one in reversed(chain)))
+    path.write_bytes(private + b"".join(issued.public_bytes(Encoding.PEM) for issued in reversed(chain)))
     return path
 
 

@@ -35,7 +35,7 @@ class Recorder:
     def header(self, name: str, number: int = 0) -> str | None:
         """The value of a header in one of the requests."""
         lines = [line.partition(": ") for line in self.requests[number].split("\r\n")]
-        return next((value for given, _, value in lines if given.lower() == name), None)
+        return next((value for header_name, _, value in lines if header_name.lower() == name), None)
 
 
 async def check(server: Recorder, **fields: Any) -> None:

@@ -38,8 +38,8 @@ SENTENCE = re.compile(r"(is|answers|gives|moves|keeps|lets) ")
 
 def quoted_commands() -> list[tuple[str, str]]:
     """Every command line in the prose, with the name of its file."""
-    found = [(path.name, command.strip()) for path in PROSE for command in COMMAND.findall(path.read_text())]
-    return [(name, command) for name, command in found if not SENTENCE.match(command)]
+    commands = [(path.name, command.strip()) for path in PROSE for command in COMMAND.findall(path.read_text())]
+    return [(name, command) for name, command in commands if not SENTENCE.match(command)]
 
 
 def current_names(names: list[str]) -> list[str]:
@@ -70,7 +70,7 @@ def test_every_command_in_the_docs_exists() -> None:
     quoted = quoted_commands()
     assert len(quoted) > 10
     unknown = {(file, typed): unknown_parts(shlex.split(typed), tree) for file, typed in quoted}
-    assert {one: wrong for one, wrong in unknown.items() if wrong} == {}
+    assert {command: wrong for command, wrong in unknown.items() if wrong} == {}
 
 
 def test_every_make_target_in_the_docs_exists() -> None:

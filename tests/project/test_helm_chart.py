@@ -100,16 +100,16 @@ def environment(container: Mapping[str, Any], state: Path) -> dict[str, str]:
     """That of the image, of this pod's container, and the folders of this test. Secrets have no values yet."""
     image = re.search(r"TRUNKLINE_DNS=(\S+)", (PACKAGING / "container" / "Containerfile").read_text())
     assert image
-    own = {one["name"]: one["value"] for one in container["env"] if "value" in one}
+    variables = {variable["name"]: variable["value"] for variable in container["env"] if "value" in variable}
     path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     found = {"PATH": path, "HOME": str(state), "TRUNKLINE_STATE": str(state), "TRUNKLINE_DNS": image[1]}
-    return found | own | {"POD_NAME": "gtm-trunkline-0"}
+    return found | variables | {"POD_NAME": "gtm-trunkline-0"}
 
 
 def command(container: Mapping[str, Any], variables: Mapping[str, str]) -> list[str]:
     """With variables replaced as Kubernetes does it."""
     words = [*container["command"], *container.get("args", ())]
-    return [re.sub(r"\$\((\w+)\)", lambda found: variables.get(found[1], found[0]), word) for word in words]
+    return [re.sub(r"\$\((\w+)\)", lambda match: variables.get(match[1], match[0]), word) for word in words]
 
 
 class Cluster(BaseHTTPRequestHandler):

@@ -16,13 +16,13 @@ SOURCES = ROOT / "src" / "trunkline"
 
 def imports_of(file: Path) -> set[str]:
     """The full names of modules, and of what is taken from them, that a file imports anywhere in it."""
-    found: set[str] = set()
+    names: set[str] = set()
     for node in ast.walk(ast.parse(file.read_text())):
         if isinstance(node, ast.Import):
-            found.update(alias.name for alias in node.names)
+            names.update(alias.name for alias in node.names)
         elif isinstance(node, ast.ImportFrom):
-            found.update(f"{node.module}.{alias.name}" for alias in node.names)
-    return found
+            names.update(f"{node.module}.{alias.name}" for alias in node.names)
+    return names
 
 
 def test_one_module_imports_the_compiled_code() -> None:

@@ -122,12 +122,12 @@ def history(tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[str]]:
     clone = make_clone(tmp_path_factory.mktemp("clone"))
     output(clone, "git", "commit", "--allow-empty", "--message=Next", GIT_COMMITTER_DATE="2026-03-04T05:06:08Z")
     assert release(clone, "0.2.0").returncode == 0
-    found = {form: ["0.1.0"] for form in ("python", "native", "helm")}
+    expected = {form: ["0.1.0"] for form in ("python", "native", "helm")}
     for commit in output(clone, "git", "rev-list", "--reverse", "HEAD").split():
         output(clone, "git", "checkout", commit)
-        for form, earlier in found.items():
+        for form, earlier in expected.items():
             earlier.append(versions(clone, form))
-    return found
+    return expected
 
 
 def pip_upgrades(old: str, new: str, folder: Path) -> bool:

@@ -24,7 +24,7 @@ def listed(name: str) -> dict[str, str]:
 def needed(requirements: list[str]) -> list[Requirement]:
     """Those that apply here, without extras."""
     read = [Requirement(requirement) for requirement in requirements]
-    return [one for one in read if not one.marker or one.marker.evaluate({"extra": ""})]
+    return [requirement for requirement in read if not requirement.marker or requirement.marker.evaluate({"extra": ""})]
 
 
 @pytest.mark.parametrize(

@@ -39,15 +39,15 @@ def test_its_command_line_is_valid() -> None:
 
 
 def test_systemd_is_notified_and_reloads_with_sighup() -> None:
-    found = service()
-    assert (found["Type"], found["NotifyAccess"]) == ("notify", "main")
-    assert found["ExecReload"].endswith(" -HUP $MAINPID")
+    unit = service()
+    assert (unit["Type"], unit["NotifyAccess"]) == ("notify", "main")
+    assert unit["ExecReload"].endswith(" -HUP $MAINPID")
 
 
 def test_it_has_only_the_privilege_for_low_ports() -> None:
-    found = service()
-    assert found["AmbientCapabilities"] == found["CapabilityBoundingSet"] == "CAP_NET_BIND_SERVICE"
-    assert (found["NoNewPrivileges"], found["User"]) == ("yes", "trunkline")
+    unit = service()
+    assert unit["AmbientCapabilities"] == unit["CapabilityBoundingSet"] == "CAP_NET_BIND_SERVICE"
+    assert (unit["NoNewPrivileges"], unit["User"]) == ("yes", "trunkline")
 
 
 @pytest.mark.slow

@@ -21,8 +21,10 @@ CASES = {
 
 
 def run(*arguments):
-    given = [str(EXPORTS / argument) if (EXPORTS / argument).is_file() else argument for argument in arguments]
-    return CliRunner().invoke(command_line(), ["import", *given])
+    resolved_arguments = [
+        str(EXPORTS / argument) if (EXPORTS / argument).is_file() else argument for argument in arguments
+    ]
+    return CliRunner().invoke(command_line(), ["import", *resolved_arguments])
 
 
 @pytest.mark.parametrize("case", CASES)
@@ -30,9 +32,9 @@ def test_an_export_becomes_the_expected_configuration(case):
     source, arguments = CASES[case]
     result = run(source, *arguments)
     assert result.exit_code == 0, result.output
-    found = f"{result.stdout}\n# Messages:\n{''.join(f'# {line}' for line in result.stderr.splitlines(True))}"
+    printed = f"{result.stdout}\n# Messages:\n{''.join(f'# {line}' for line in result.stderr.splitlines(True))}"
     expected = FOLDER / "expected" / f"{case}.yaml"
-    assert found == expected.read_text()
+    assert printed == expected.read_text()
 
 
 @pytest.mark.parametrize(

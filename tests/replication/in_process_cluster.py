@@ -85,14 +85,14 @@ class Cluster:
     @asynccontextmanager
     async def running(self, *documents: Document) -> AsyncIterator[Sequence[Member]]:
         """All nodes answer by these documents."""
-        joined = [ClusterNode(name=one.node.place, joined=float(at)) for at, one in enumerate(self.nodes, 1)]
+        joined = [ClusterNode(name=node.node.place, joined=float(at)) for at, node in enumerate(self.nodes, 1)]
         revision = await self.write(*joined, *documents)
         async with AsyncExitStack() as stack:
             talking = asyncio.create_task(self._talk())
             stack.callback(talking.cancel)
             for node in self.nodes:
                 await stack.enter_async_context(node.taking_part())
-            await wait_until(lambda: all(one.node.answers_by(revision) for one in self.nodes))
+            await wait_until(lambda: all(node.node.answers_by(revision) for node in self.nodes))
             yield self.nodes
 
     async def _talk(self) -> None:

@@ -29,29 +29,29 @@ class Connections:
         """Called before its answer is."""
         self._cut: dict[frozenset[str], asyncio.Event] = {}
 
-    def cut(self, one: str, other: str) -> None:
+    def cut(self, source: str, other: str) -> None:
         """These two do not reach each other any more; requests under way fail."""
-        self._event(one, other).set()
+        self._event(source, other).set()
 
     def repair(self) -> None:
         """All reach each other, and `before` and `after` do nothing."""
-        for one in (self._cut, self.before, self.after):
-            one.clear()
+        for collection in (self._cut, self.before, self.after):
+            collection.clear()
 
-    def _event(self, one: str, other: str) -> asyncio.Event:
-        return self._cut.setdefault(frozenset((one, other)), asyncio.Event())
+    def _event(self, source: str, other: str) -> asyncio.Event:
+        return self._cut.setdefault(frozenset((source, other)), asyncio.Event())
 
-    async def call(self, one: str, other: str, method: str, *arguments: Any) -> Any:
+    async def call(self, source: str, other: str, method: str, *arguments: Any) -> Any:
         """What the other node returns."""
-        cut = self._event(one, other)
-        self.before.get(method, _nothing)(one, other)
+        cut = self._event(source, other)
+        self.before.get(method, _nothing)(source, other)
         if cut.is_set() or other not in self.running:
             raise Unreachable(f"no node answers at {other}")
         answer = asyncio.ensure_future(getattr(StorePrimary(self.running[other]), method)(*arguments))
         broken = asyncio.ensure_future(cut.wait())
         try:
             await asyncio.wait({answer, broken}, return_when=asyncio.FIRST_COMPLETED)
-            self.after.get(method, _nothing)(one, other)
+            self.after.get(method, _nothing)(source, other)
             if cut.is_set():
                 raise Unreachable(f"no node answers at {other}")
             return answer.result()
@@ -67,9 +67,9 @@ def _nothing(*_: object) -> None:
 class Line:
     """The other node, as one of them reaches it."""
 
-    def __init__(self, connections: Connections, one: str, other: str) -> None:
+    def __init__(self, connections: Connections, source: str, other: str) -> None:
         self.name = other
-        self._call = partial(connections.call, one, other)
+        self._call = partial(connections.call, source, other)
 
     async def refusal(self) -> None:
         """It can be followed, or it cannot."""

@@ -16,9 +16,9 @@ def test_order_of_names_does_not_matter() -> None:
 
 def test_different_address_plan_or_name_changes_the_digest() -> None:
     digest = AnswersDigest()
-    found = {
-        digest.of(one)
-        for one in (
+    digests = {
+        digest.of(variant)
+        for variant in (
             snapshot(b"\1a\0"),
             snapshot(b"\1b\0"),
             snapshot(b"\1a\0", b"\1b\0"),
@@ -26,7 +26,7 @@ def test_different_address_plan_or_name_changes_the_digest() -> None:
             snapshot(b"\1a\0", plan=(0, 1)),
         )
     }
-    assert len(found) == 5
+    assert len(digests) == 5
 
 
 def test_previously_computed_answers_do_not_matter() -> None:
@@ -51,4 +51,4 @@ def test_recent_digests_include_those_of_a_server_that_fails_again_and_again() -
     recent.add("changed", 20)
     assert "down" in recent
     recent.add("changed", 24)
-    assert [one in recent for one in ("up", "down", "changed", "never seen")] == [False, False, True, False]
+    assert [digest in recent for digest in ("up", "down", "changed", "never seen")] == [False, False, True, False]

@@ -35,8 +35,8 @@ def member(name: str, last_contact: float) -> Member:
 
 @pytest.mark.parametrize("ahead", [-DAY, 0.0, DAY])
 def test_node_whose_clock_is_wrong_does_not_change_who_is_reachable(members: Members, ahead: float) -> None:
-    there = time.time() + ahead
-    members.note(member("ns2", there), [member("ns3", there - SILENT_AFTER - 1)])
+    remote_time = time.time() + ahead
+    members.note(member("ns2", remote_time), [member("ns3", remote_time - SILENT_AFTER - 1)])
     assert {member.name: member.reachable for member in members.others()} == {"ns2": True, "ns3": False}
 
 

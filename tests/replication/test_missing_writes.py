@@ -18,7 +18,7 @@ pytestmark = pytest.mark.anyio
 
 async def replace_primary(store: ReplicatedStore, name: str, *others: str, force: bool = False) -> set[str]:
     """Promotes the node as `trunkline promote` does; returns who could not be reached."""
-    nodes = OtherNodes(store.roles, {one: store.roles.node_at(one) for one in others}, force=force)
+    nodes = OtherNodes(store.roles, {name: store.roles.node_at(name) for name in others}, force=force)
     last = await nodes.newest_promotion()
     wanted = promotion(name, last.term + 1 if last else 1)
     await nodes.take_writes(wanted)
@@ -32,8 +32,8 @@ async def lagging(join: Callable[..., Any], connections: Connections) -> tuple[R
     first = await join("ns1")
     second, third, fourth = [await join(name, "ns1") for name in ("ns2", "ns3", "ns4")]
     await write(first, 1)
-    for one in (second, third, fourth):
-        await one.catch_up()
+    for replica in (second, third, fourth):
+        await replica.catch_up()
     connections.cut("ns1", "ns2")
     await write(first, 2)
     await fourth.catch_up()
@@ -51,10 +51,10 @@ async def test_promoted_node_takes_the_writes_that_others_have(
     assert await pools(second) == [1]
     assert await replace_primary(second, "ns2", "ns1", "ns3", "ns4") == {"ns1"}
     await write(second, 5)
-    for one in (second, third, fourth):
-        await one.catch_up()
-        assert await pools(one) == [1, 2, 3, 4, 5]
-        assert not saved_writes(one.local.path.parent)
+    for replica in (second, third, fourth):
+        await replica.catch_up()
+        assert await pools(replica) == [1, 2, 3, 4, 5]
+        assert not saved_writes(replica.local.path.parent)
 
 
 async def test_others_get_no_more_writes_from_a_primary_that_only_they_reach(

@@ -81,10 +81,10 @@ def test_messages_of_other_releases_are_read(kind: TypeAdapter[Any], message: di
 def with_new_fields(message: Any) -> Any:
     """As a newer release may send it. Documents are left out: their fields are checked."""
     if isinstance(message, list):
-        return [with_new_fields(one) for one in message]
+        return [with_new_fields(item) for item in message]
     if isinstance(message, dict):
         free = {"body", "after", "before"}
-        return {name: one if name in free else with_new_fields(one) for name, one in message.items()} | {"new": 1}
+        return {name: value if name in free else with_new_fields(value) for name, value in message.items()} | {"new": 1}
     return message
 
 

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.anyio
 
 async def test_aws_2025_delayed_worker_replaces_nothing_newer_and_clean_up_empties_no_name(tmp_path: Path) -> None:
     harness = NodeHarness(tmp_path)
-    (one, two, three) = SERVERS
+    (first, two, three) = SERVERS
     domain = given.domain("www.example.com", ["P1", "P2", "P3"], policy="sequence", sequence_mode="non_preemptive")
     pools = [given.pool(f"P{number}", [f"a{number}"]) for number in (1, 2, 3)]
     for server in SERVERS:
@@ -31,7 +31,7 @@ async def test_aws_2025_delayed_worker_replaces_nothing_newer_and_clean_up_empti
     async with harness.running():
         await wait_until(lambda: active() == ["P1"])
         async with harness.node.writing:  # what the node decides now is written late
-            harness.prober.set_result(one, DOWN)
+            harness.prober.set_result(first, DOWN)
             await wait_until(lambda: harness.query("www.example.com") == {two})
             await wait_until(lambda: harness.node.writing._waiters)
             await harness.put(given.active_member(domain, "P3"))
@@ -62,5 +62,5 @@ async def test_cloudflare_2025_snapshot_that_one_node_cannot_load_never_reaches_
         assert not ns1.query("large.example.com")
 
         corrected = await cluster.write(gone=[large])
-        await wait_until(lambda: all(one.node.answers_by(corrected) for one in nodes))
-        assert {*map(frozenset, (one.query("two.example.com") for one in nodes))} == {frozenset({"192.0.2.1"})}
+        await wait_until(lambda: all(node.node.answers_by(corrected) for node in nodes))
+        assert {*map(frozenset, (node.query("two.example.com") for node in nodes))} == {frozenset({"192.0.2.1"})}

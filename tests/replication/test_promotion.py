@@ -82,11 +82,11 @@ async def test_one_node_is_the_primary_when_the_connection_breaks_during_a_switc
         await write(first, 2)
         connections.repair()
         await wait_until(lambda: second.roles.promotion == promotion("ns1", 2))
-    for one in (first, second, third):
+    for store in (first, second, third):
         await third.roles.learn(first.roles.promotion)
-        await write(one, 3)
-        await one.catch_up()
-        assert one.roles.is_primary == (one.roles.promotion.node == one.roles.node)
+        await write(store, 3)
+        await store.catch_up()
+        assert store.roles.is_primary == (store.roles.promotion.node == store.roles.node)
     assert [one.roles.is_primary for one in (first, second, third)].count(True) == 1
 
 

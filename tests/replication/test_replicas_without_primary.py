@@ -43,21 +43,21 @@ async def test_one_of_two_replicas_sends_the_alerts_when_the_primary_is_gone(
     async with cluster.running() as nodes, AsyncExitStack() as stack:
         first, second, third = nodes
         by_url = {f"http://{node.node.place}": node for node in nodes}
-        for url, one in by_url.items():
-            one.members.role = NodeRole.PRIMARY if one is first else NodeRole.REPLICA
-            one.members.url = url
+        for url, member in by_url.items():
+            member.members.role = NodeRole.PRIMARY if member is first else NodeRole.REPLICA
+            member.members.url = url
         await wait_until(lambda: {one.role for one in second.members.others()} == {"primary", "replica"})
-        for one in nodes:
-            one.is_silent = True  # from now on only what they send directly counts
+        for member in nodes:
+            member.is_silent = True  # from now on only what they send directly counts
         documents = [ClusterNode(name=node.node.place, url=url, joined=1.0) for url, node in by_url.items()]
         await cluster.write(*documents)
-        for one in (second, third):
+        for member in (second, third):
             arguments: Any = (tmp_path, lambda: "secret", lambda url: Direct(url, by_url))
-            replicas = ReplicaSet(one.node, one.members, "http://ns1", one.members.url, *arguments)
+            replicas = ReplicaSet(member.node, member.members, "http://ns1", member.members.url, *arguments)
             running = asyncio.create_task(replicas._exchange_with_replicas())
             stack.callback(running.cancel)
         monkeypatch.setattr(members, "SILENT_AFTER", 7.0)  # longer than two messages take
         await wait_until(lambda: not any(one.reachable for one in second.members.others() if one.name == "ns1"))
-        for one in (second, third):
-            assert {problem.name for problem in one.members.present() if problem.reachable} == {"ns2", "ns3"}
-            assert one.members.is_alerting() == (one is second)
+        for member in (second, third):
+            assert {problem.name for problem in member.members.present() if problem.reachable} == {"ns2", "ns3"}
+            assert member.members.is_alerting() == (member is second)

@@ -83,11 +83,11 @@ def _client(server: trustme.CA, authority: trustme.CA) -> ssl.SSLContext:
 
 def _accepts(certificate: Certificate, client: ssl.SSLContext) -> bool:
     """Whether the server accepts a connection of that client."""
-    there = ssl.MemoryBIO()
+    incoming = ssl.MemoryBIO()
     back = ssl.MemoryBIO()
     sides = [
-        client.wrap_bio(back, there, server_hostname="ns1.example.com"),
-        certificate.context.wrap_bio(there, back, server_side=True),
+        client.wrap_bio(back, incoming, server_hostname="ns1.example.com"),
+        certificate.context.wrap_bio(incoming, back, server_side=True),
     ]
     try:
         while sides:

@@ -160,9 +160,11 @@ def test_clients_get_the_answers_of_the_scenario(code: str, line: str, down: str
     """Servers by their numbers: 1 is 127.1.1.1."""
     config = set_up(code, enable=True)
     endpoints = {address.endpoint: name for name, address in config.addresses.items()}
-    chosen = choice(config, *dict.fromkeys([line, "default"]), down=[endpoints[server(one)] for one in down.split()])
+    chosen = choice(
+        config, *dict.fromkeys([line, "default"]), down=[endpoints[server(number)] for number in down.split()]
+    )
     assert chosen
-    assert set(chosen.endpoints) == {server(one) for one in answered.split()}
+    assert set(chosen.endpoints) == {server(number) for number in answered.split()}
 
 
 def server(number: str) -> str:

@@ -19,8 +19,8 @@ _spec.loader.exec_module(write_scenarios)
 
 @pytest.mark.parametrize("code", SCENARIOS)
 def test_examples_are_up_to_date(code: str) -> None:
-    kept = (ROOT / "examples" / "scenarios" / f"{code}.yaml").read_text()
-    assert kept == write_scenarios.text_of(code), "run `make docs`"
+    committed = (ROOT / "examples" / "scenarios" / f"{code}.yaml").read_text()
+    assert committed == write_scenarios.text_of(code), "run `make docs`"
 
 
 def test_every_scenario_has_an_example_and_is_documented() -> None:

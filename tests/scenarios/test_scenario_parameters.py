@@ -73,8 +73,8 @@ def test_own_addresses_are_not_mixed_with_example_addresses(code: str) -> None:
     if not model.needs_all:
         first = model.servers[0]
         nested = isinstance(model.model_fields[first].default[0], tuple)
-        given = {"name": "www.example.com", first: [["127.9.9.9"]] if nested else ["127.9.9.9"]}
-        documents = [document for document in read_scenario(code, given).documents() if document.kind == "address"]
+        parameters = {"name": "www.example.com", first: [["127.9.9.9"]] if nested else ["127.9.9.9"]}
+        documents = [document for document in read_scenario(code, parameters).documents() if document.kind == "address"]
         assert [document.model_dump()["endpoint"] for document in documents] == ["127.9.9.9"]
 
 
@@ -90,15 +90,15 @@ def test_own_addresses_are_not_mixed_with_example_addresses(code: str) -> None:
     ],
 )
 def test_names_of_documents(parameters: dict[str, Any], first: str) -> None:
-    found = read_scenario("active_standby", TWO | parameters).documents()
-    assert next(one.name for one in found if one.kind == "pool") == first
+    documents = read_scenario("active_standby", TWO | parameters).documents()
+    assert next(document.name for document in documents if document.kind == "pool") == first
 
 
 def test_pools_can_have_other_names() -> None:
-    given = {"mobile": ["127.1.1.1"], "unicom": ["127.3.3.3"], "pool_names": ["移动", "Unicom", "Everyone"]}
-    found = [document.model_dump() for document in read_scenario("multi_isp", WWW | given).documents()]
-    assert [one["name"] for one in found if "addresses" in one] == given["pool_names"]
-    assert [(pool["pool"], pool["lines"]) for pool in found[-1]["pools"]] == [
+    parameters = {"mobile": ["127.1.1.1"], "unicom": ["127.3.3.3"], "pool_names": ["移动", "Unicom", "Everyone"]}
+    documents = [document.model_dump() for document in read_scenario("multi_isp", WWW | parameters).documents()]
+    assert [document["name"] for document in documents if "addresses" in document] == parameters["pool_names"]
+    assert [(pool["pool"], pool["lines"]) for pool in documents[-1]["pools"]] == [
         ("移动", ("mobile",)),
         ("Unicom", ("unicom",)),
         ("Everyone", ("default",)),
@@ -107,9 +107,9 @@ def test_pools_can_have_other_names() -> None:
 
 def test_a_zone_is_created_only_if_it_is_given() -> None:
     assert zones(read_scenario("custom", WWW)) == []
-    made = read_scenario("custom", WWW | {"zone": "Example.com."})
+    scenario = read_scenario("custom", WWW | {"zone": "Example.com."})
     other = read_scenario("custom", WWW | {"zone": "example.com", "nameservers": ["ns.example.net", "ns.example.org"]})
-    assert zones(made) == [("example.com", ("ns1.example.com.",))]
+    assert zones(scenario) == [("example.com", ("ns1.example.com.",))]
     assert zones(other) == [("example.com", ("ns.example.net.", "ns.example.org."))]
 
 
@@ -149,5 +149,5 @@ def test_next_steps_explain_the_cname() -> None:
 
 
 def zones(scenario: Scenario) -> list[tuple[str, tuple[str, ...]]]:
-    found = [document.model_dump() for document in scenario.documents() if document.kind == "zone"]
-    return [(one["name"], one["records"][0]["data"]) for one in found]
+    documents = [document.model_dump() for document in scenario.documents() if document.kind == "zone"]
+    return [(document["name"], document["records"][0]["data"]) for document in documents]

@@ -31,10 +31,10 @@ def main() -> None:
     with TemporaryDirectory(prefix="trunkline-secondaries-") as folder:
         report = run(seed, options.changes, Path(folder))
         if report.differences:
-            kept = KEPT / str(seed)
-            shutil.rmtree(kept, ignore_errors=True)
-            shutil.copytree(folder, kept, ignore=shutil.ignore_patterns("*socket", "*.sock"))
-            print(f"logs: {kept}/; repeat it: make secondaries SEED={seed}")
+            saved_folder = KEPT / str(seed)
+            shutil.rmtree(saved_folder, ignore_errors=True)
+            shutil.copytree(folder, saved_folder, ignore=shutil.ignore_patterns("*socket", "*.sock"))
+            print(f"logs: {saved_folder}/; repeat it: make secondaries SEED={seed}")
     print(report)
     sys.exit(bool(report.differences))
 

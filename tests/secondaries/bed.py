@@ -187,9 +187,9 @@ class Bed:
     def _copied_zones(self) -> dict[str, Any]:
         return {document["name"]: document for document in self._client.list("zone").body if document["secondaries"]}
 
-    def _note(self, what: str) -> None:
+    def _note(self, message: str) -> None:
         done = self.report.changes
-        self.report.differences.append(f"change {len(done)} ({done[-1] if done else 'the first documents'}): {what}")
+        self.report.differences.append(f"change {len(done)} ({done[-1] if done else 'the first documents'}): {message}")
         self._log(f"seed {self.report.seed}, {self.report.differences[-1]}")
 
     def _note_errors(self) -> None:

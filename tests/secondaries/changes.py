@@ -120,9 +120,9 @@ class Operator:
 
     def delete_record(self) -> str:
         name, fields = self._zone()
-        one = fields["records"].pop(self._chance.randrange(len(fields["records"])))
+        record_set = fields["records"].pop(self._chance.randrange(len(fields["records"])))
         self._put_records(name, fields)
-        return f"delete {one['name']} {one['type']} from {name}"
+        return f"delete {record_set['name']} {record_set['type']} from {name}"
 
     def change_ttl(self) -> str:
         name, fields = self._zone()
@@ -232,9 +232,9 @@ class Operator:
         name, fields = self._zone()
         if len(fields["secondaries"]) < len(self._secondaries):
             return self._copy(name)
-        kept = self._chance.sample(self._secondaries, self._chance.randrange(len(self._secondaries)))
-        self._client.patch("zone", name, {"secondaries": kept} | ({} if kept else {"tsig": None}))
-        return f"let {len(kept)} servers copy {name}"
+        remaining = self._chance.sample(self._secondaries, self._chance.randrange(len(self._secondaries)))
+        self._client.patch("zone", name, {"secondaries": remaining} | ({} if remaining else {"tsig": None}))
+        return f"let {len(remaining)} servers copy {name}"
 
     def switch_key(self) -> str:
         name, fields = self._zone()

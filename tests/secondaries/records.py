@@ -58,7 +58,7 @@ def is_newer(serial: int, than: int) -> bool:
 def difference(expected: Records, records: Records) -> str:
     """The first records that are missing and that are too many."""
     parts = {"lacks": expected - records, "has too many": records - expected}
-    return "; ".join(f"{what} {len(part)}: {_text(part)}" for what, part in parts.items() if part)
+    return "; ".join(f"{label} {len(part)}: {_text(part)}" for label, part in parts.items() if part)
 
 
 def _text(records: Records) -> str:

@@ -83,7 +83,7 @@ def test_equal_access_domains_with_different_active_members_have_different_answe
     twins = [domain(name, ["P", "Q"], **stay) for name in ("x.example.com", "y.example.com")]
     configuration = config(members, twins, active_member(twins[1], "Q"))
     compiled_choices = Compiler(carriers()).compile(configuration, availability(configuration)).choices
-    assert [one[()].endpoints for one in compiled_choices.values()] == [("192.0.2.1",), ("192.0.2.2",)]
+    assert [choice[()].endpoints for choice in compiled_choices.values()] == [("192.0.2.1",), ("192.0.2.2",)]
 
 
 def test_equal_access_domains_with_different_last_good_addresses_have_different_answers() -> None:
@@ -91,7 +91,7 @@ def test_equal_access_domains_with_different_last_good_addresses_have_different_
     twins = [domain(name, ["P"], all_down="last_good") for name in ("x.example.com", "y.example.com")]
     configuration = config(members, twins, last_good("b", key=twins[1].key))
     compiled_choices = Compiler(carriers()).compile(configuration, availability(configuration, ["a", "b"])).choices
-    assert [one[()].rule for one in compiled_choices.values()] == ["F3", "last_good"]
+    assert [choice[()].rule for choice in compiled_choices.values()] == ["F3", "last_good"]
 
 
 @pytest.mark.parametrize(

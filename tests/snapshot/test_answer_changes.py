@@ -14,8 +14,8 @@ GTM = "gtm.example.com"
 
 
 def side(config: Config, *down: str) -> tuple[Compiler, Compiled]:
-    own = {line.name: line.networks for line in config.lines.values()}
-    compiler = Compiler(carriers().with_custom_lines(own))
+    custom_lines = {line.name: line.networks for line in config.lines.values()}
+    compiler = Compiler(carriers().with_custom_lines(custom_lines))
     return compiler, compiler.compile(config, availability(config, set(down)))
 
 
@@ -28,7 +28,7 @@ def near(*lines: list[str], own: CustomLine | None = None) -> Config:
     """Pool P1 on the first lines, P2 on the second, and so on; Pn answers with one address, 192.0.2.n."""
     names = [f"a{number}" for number in range(1, len(lines) + 1)]
     pools = [pool(f"P{number}", [name]) for number, name in enumerate(names, 1)]
-    refs = [{"pool": one.name, "lines": on} for one, on in zip(pools, lines, strict=True)]
+    refs = [{"pool": pool_document.name, "lines": on} for pool_document, on in zip(pools, lines, strict=True)]
     steered = domain(GTM, refs, policy="source_nearest")
     return config(addresses(*names), *pools, steered, *([own] if own else []))
 
@@ -68,7 +68,7 @@ def test_a_changed_ttl_is_listed_on_request() -> None:
     after = config(*before.changed([steered.model_copy(update={"ttl": 5})], [], 1).documents.values())
     assert answer_changes(side(before), side(after), [f"{GTM}/A"]) == ()
     changes = answer_changes(side(before), side(after), [f"{GTM}/A"], with_ttl=True)
-    assert [(one.line, one.after, one.ttl_before, one.ttl_after) for one in changes] == [
+    assert [(change.line, change.after, change.ttl_before, change.ttl_after) for change in changes] == [
         ("mobile", ("192.0.2.1",), 60, 5),
         ("default", ("192.0.2.2",), 60, 5),
     ]
@@ -76,8 +76,8 @@ def test_a_changed_ttl_is_listed_on_request() -> None:
 
 def test_without_steering_the_answer_is_that_of_the_zone() -> None:
     before = near(["default"])
-    for own in (("gtm", "A", "192.0.2.9"), ("*", "A", "192.0.2.9")):
-        hosted = config(*before.documents.values(), zone("example.com", records(*own)))
+    for record in (("gtm", "A", "192.0.2.9"), ("*", "A", "192.0.2.9")):
+        hosted = config(*before.documents.values(), zone("example.com", records(*record)))
         gone = config(*[document for key, document in hosted.documents.items() if key[0] != "access_domain"])
         assert rows(gone, hosted) == [("default", ("192.0.2.9",), ("192.0.2.1",))]
         assert rows(hosted, gone) == [("default", ("192.0.2.1",), ("192.0.2.9",))]

@@ -65,7 +65,7 @@ def test_changes_in_a_row_give_the_same_zone_and_answers(keys: ZoneKeys | None) 
         anew.publish(whole(after), whole=True)
         for name in NAMES:
             query = dns.message.make_query(dns.name.from_text(name, changed.own_contents.origin), "TXT").to_wire()
-            answers = [one.answer(query, "192.0.2.1", tcp=True) for one in (engine, anew)]
+            answers = [responder.answer(query, "192.0.2.1", tcp=True) for responder in (engine, anew)]
             assert answers[0] == answers[1], (revision, name)
         zone = changed
         known = compiled
@@ -88,7 +88,7 @@ def test_an_update_costs_what_it_changes(monkeypatch: pytest.MonkeyPatch) -> Non
     changed = with_dynamic_sets(zone, {owner: {RdataType.A: added}})
     after = compile_zone(changed, 2, None, (zone, known))
     assert compiled == {"A": 1, "NS": 1}
-    change = difference(*(Snapshot(TABLE.client_classes, {one.origin: one}) for one in (known, after)))
+    change = difference(*(Snapshot(TABLE.client_classes, {records.origin: records}) for records in (known, after)))
     assert len(encode(change)) < 500
     compiled.clear()
     document = changed.model_dump(exclude={"dynamic_records"})

@@ -47,7 +47,11 @@ def incidents(config: Config, down: Iterable[str] = (), held: Iterable[str] = ()
 
 def servers() -> list[Document]:
     """t, u and d with endpoints 192.0.2.1 to 192.0.2.3, each in a pool of its own; s is in no pool."""
-    return [monitor(), *addresses("t", "u", "d", "s", monitors=["web"]), *(pool(one.upper(), [one]) for one in "tud")]
+    return [
+        monitor(),
+        *addresses("t", "u", "d", "s", monitors=["web"]),
+        *(pool(name.upper(), [name]) for name in "tud"),
+    ]
 
 
 def names(count: int, *pools: Any, **fields: Any) -> list[Document]:
@@ -108,7 +112,8 @@ def test_incidents_are_listed_by_cause_the_worst_first(
 ) -> None:
     present = incidents(config(servers(), documents), down)
     lines = [
-        f"{one.name} {one.state}: {one.because}: {one.effect}".replace(" connection refused:", "", 1) for one in present
+        f"{problem.name} {problem.state}: {problem.because}: {problem.effect}".replace(" connection refused:", "", 1)
+        for problem in present
     ]
     assert [line[: len(wanted)] for line, wanted in zip(lines, expected, strict=True)] == expected
 
@@ -161,5 +166,5 @@ def test_every_address_that_is_down_is_one_incident(situation: Situation) -> Non
     assert sorted(one.name for one in incidents if one.kind == "address" and one.state != "degraded") == sorted(
         down & enabled
     )
-    for one in incidents:
-        assert one.unavailable <= one.access_domains <= len(compiled.choices)
+    for incident in incidents:
+        assert incident.unavailable <= incident.access_domains <= len(compiled.choices)

@@ -20,8 +20,8 @@ TXT = 16
 
 
 def of_type(zone: Zone, wanted: int, name: bytes = ORIGIN, serial: int = 1) -> RecordSet:
-    (one,) = (record_set for record_set in compile_zone(zone, serial).names[name] if record_set.type == wanted)
-    return one
+    (soa,) = (record_set for record_set in compile_zone(zone, serial).names[name] if record_set.type == wanted)
+    return soa
 
 
 def soa_text(zone: Zone, serial: int) -> str:
@@ -50,9 +50,9 @@ def test_a_zone_without_a_soa_record_gets_one() -> None:
 
 
 def test_of_a_soa_record_only_the_serial_changes() -> None:
-    own = "ns1.example.com. admin.example.com. {} 1 2 3 4"
-    parsed_zone = zone("example.com", records("@", "SOA", own.format(2026060100), ttl=9))
-    assert (soa_text(parsed_zone, 2**32 - 1), of_type(parsed_zone, SOA).ttl) == (own.format(2**32 - 1), 9)
+    soa = "ns1.example.com. admin.example.com. {} 1 2 3 4"
+    parsed_zone = zone("example.com", records("@", "SOA", soa.format(2026060100), ttl=9))
+    assert (soa_text(parsed_zone, 2**32 - 1), of_type(parsed_zone, SOA).ttl) == (soa.format(2**32 - 1), 9)
     assert with_serial(compile_zone(parsed_zone, 41), 42) == compile_zone(parsed_zone, 42)
 
 

@@ -42,16 +42,16 @@ def copied(config: Config, name: str = "example.com") -> ZoneCopy:
 def contents(copy: ZoneCopy, name: str = "example.com") -> Found:
     """TTL and data by name and type."""
     question = text_to_wire(name) + b"\0\xfc\0\1"
-    found: Found = {}
+    records: Found = {}
     for record in (copy.soa, *copy.records):
         message = dns.message.from_wire(b"\0\0\x84\0\0\1\0\1\0\0\0\0" + question + record)
         (rrset,) = message.answer
-        ttl, data = found.setdefault(
+        ttl, data = records.setdefault(
             (rrset.name.to_text()[:-1], dns.rdatatype.to_text(rrset.rdtype)), (rrset.ttl, set())
         )
         assert ttl == rrset.ttl
         data.add(rrset[0].to_text())
-    return found
+    return records
 
 
 AB = addresses("a", "b", monitors=["web"])
@@ -129,7 +129,7 @@ def test_copies_have_what_clients_on_no_line_get_while_all_is_up(situation: Situ
         answer = steered.answers[steered.plan.answer_of_class[elsewhere]]
         possible = {_text(rdata) for group in answer.groups for rdata in group.rdatas}
         name = _text(steered.name)[:-1]
-        sets = [zone_contents.get((name, one)) for one in (dns.rdatatype.to_text(steered.type), "CNAME")]
+        sets = [zone_contents.get((name, type_)) for type_ in (dns.rdatatype.to_text(steered.type), "CNAME")]
         data = next((record_set[1] for record_set in sets if record_set), set())
         assert data <= possible
         assert bool(data) == bool(possible)

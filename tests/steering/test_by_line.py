@@ -71,15 +71,18 @@ def responses(config, broken):
         for client in CLIENTS.values()
     )
     answers = (read_response("gtm.example.com", dns.message.from_wire(wire)) for wire in wires)
-    return {line: ({SERVERS[ip] for ip in one.answer}, one.scope) for line, one in zip(CLIENTS, answers, strict=True)}
+    return {
+        line: ({SERVERS[ip] for ip in answer.answer}, answer.scope)
+        for line, answer in zip(CLIENTS, answers, strict=True)
+    }
 
 
 @pytest.mark.slow
 def test_all_512_combinations_of_broken_paths():
     config = tutorial()
     for broken in map(broken_paths, range(512)):
-        found = responses(config, broken)
-        assert {carrier: found[carrier][0] for carrier in CARRIERS} == {
+        answers = responses(config, broken)
+        assert {carrier: answers[carrier][0] for carrier in CARRIERS} == {
             carrier: expected(carrier, broken) for carrier in CARRIERS
         }, broken
 
@@ -109,9 +112,9 @@ def test_scopes_stay_the_same_in_every_failure():
 def test_every_policy_depends_on_the_line_and_has_the_scope_for_it(policy):
     config = tutorial(given.domain(pools=["Mobile", "Telecom"], policy=policy))
     assert [responses(config, set())[carrier][1] for carrier in CARRIERS] == [16, 16, 16]
-    found = responses(config, {("unicom", "mobile"), ("telecom", "telecom")})
-    assert (found["unicom"][0], found["telecom"][0]) == ({"telecom"}, {"mobile"})
-    assert found["unicom"][1] == found["telecom"][1] == 16
+    answers = responses(config, {("unicom", "mobile"), ("telecom", "telecom")})
+    assert (answers["unicom"][0], answers["telecom"][0]) == ({"telecom"}, {"mobile"})
+    assert answers["unicom"][1] == answers["telecom"][1] == 16
 
 
 def test_what_an_address_its_pool_and_its_access_domain_say():
@@ -128,8 +131,8 @@ def test_what_an_address_its_pool_and_its_access_domain_say():
 
 @pytest.mark.parametrize(("state", "answer"), [("up", "mobile"), ("down", "telecom")])
 def test_an_override_applies_to_all_lines(state, answer):
-    found = responses(tutorial(given.override("server-mobile", state)), {("mobile", "mobile")})
-    assert found["mobile"][0] == found["default"][0] == {answer}
+    answers = responses(tutorial(given.override("server-mobile", state)), {("mobile", "mobile")})
+    assert answers["mobile"][0] == answers["default"][0] == {answer}
 
 
 def test_an_active_member_stays_for_the_lines_that_reach_it():
@@ -213,7 +216,7 @@ def test_a_change_on_one_line_computes_only_its_answers_that_depend_on_the_serve
     keys = config.domains_of_pool["a3"]
     computed = []
     original = choose._choose
-    monkeypatch.setattr(choose, "_choose", lambda *given: computed.append(given[2][0]) or original(*given))
+    monkeypatch.setattr(choose, "_choose", lambda *arguments: computed.append(arguments[2][0]) or original(*arguments))
 
     for broken in ({(lines[3], "a3")}, set()):
         after = compiler.recompile(before, config, judged(config, broken), keys)

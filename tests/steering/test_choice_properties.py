@@ -27,7 +27,7 @@ def views(situation: Situation, line: str) -> Iterator[tuple[AccessDomain, tuple
     """Each access domain, with the lines of the client that it has configured."""
     for domain in situation.config.access_domains.values():
         configured = configured_lines(domain, situation.config)
-        yield domain, tuple(one for one in chain(line) if one in configured)
+        yield domain, tuple(code for code in chain(line) if code in configured)
 
 
 def choices(situation: Situation, line: str) -> Iterator[tuple[AccessDomain, Choice | None]]:
@@ -44,9 +44,9 @@ def test_generated_documents_are_valid(situation: Situation) -> None:
 @given(situations(), client_lines)
 def test_a_choice_never_has_a_disabled_address_or_pool(situation: Situation, line: str) -> None:
     for _, choice in choices(situation, line):
-        for one in choice.pools if choice and choice.rule != "given_records" else ():
-            assert situation.config.pools[one.name].enabled
-            assert all(situation.config.addresses[address.name].enabled for address in one.addresses)
+        for pool_choice in choice.pools if choice and choice.rule != "given_records" else ():
+            assert situation.config.pools[pool_choice.name].enabled
+            assert all(situation.config.addresses[address.name].enabled for address in pool_choice.addresses)
 
 
 @given(situations(), client_lines)
@@ -136,7 +136,7 @@ def test_stored_state_is_written_only_once(situation: Situation) -> None:
     assert not {(document.kind, document.key) for document in put} & set(gone)
     for domain in before.access_domains.values():
         if domain.enabled and domain.all_down != "last_good":
-            answers = [choose(domain, (), one.config, one.availability) for one in (situation, after)]
+            answers = [choose(domain, (), case.config, case.availability) for case in (situation, after)]
             assert answers[0] is None or answers[1] is None or answers[0].endpoints == answers[1].endpoints
 
 

@@ -41,15 +41,15 @@ A, B, C = (f"192.0.2.{number}" for number in (1, 2, 3))
 
 def chosen(config: Config, *lines: str, down: str = "", key: str = "gtm.example.com/A") -> Choice:
     """The choice for clients on these lines (best first), while the checks of the addresses `down` fail."""
-    one = choice(config, *lines, down=down.split(), key=key)
-    assert one is not None
-    return one
+    pool_choice = choice(config, *lines, down=down.split(), key=key)
+    assert pool_choice is not None
+    return pool_choice
 
 
 def one_each(policy: str, *more: Document, lines: tuple[str, ...] = (), **fields: Any) -> Config:
     """Pools A, B and C of one monitored address each; `lines` has the line of each."""
     served = [[line] for line in lines] or [[], [], []]
-    refs = [{"pool": name.upper(), "lines": own} for name, own in zip(ABC, served, strict=True)]
+    refs = [{"pool": name.upper(), "lines": lines} for name, lines in zip(ABC, served, strict=True)]
     pools = [pool(name.upper(), [name]) for name in ABC]
     members = addresses(*ABC, monitors=["web"])
     return config(monitor("web"), members, pools, domain(pools=refs, policy=policy, **fields), more)
@@ -69,10 +69,10 @@ TUTORIAL = [
 
 @pytest.mark.parametrize(("down", "answers"), TUTORIAL, ids=range(len(TUTORIAL)))
 def test_the_tutorial_from_normal_operation_to_all_down_and_recovery(down: str, answers: str) -> None:
-    found = tutorial_config()
+    config = tutorial_config()
     for line, who in zip(("mobile", "telecom", "unicom", "default"), answers.split(), strict=True):
         expected = tuple([*SERVERS.values()][int(number) - 1] for number in who)
-        assert chosen(found, *dict.fromkeys((line, "default")), down=down).endpoints == expected
+        assert chosen(config, *dict.fromkeys((line, "default")), down=down).endpoints == expected
 
 
 STORY = ["", "a", "a b", "", "c", ""]
@@ -83,28 +83,28 @@ STORY = ["", "a", "a b", "", "c", ""]
     ("mode", "serving"), [("preemptive", [A, B, C, A, A, A]), ("non_preemptive", [A, B, C, C, A, A])]
 )
 def test_a_sequence_returns_or_stays_according_to_its_mode_also_after_a_restart(mode: str, serving: list[str]) -> None:
-    found = one_each("sequence", sequence_mode=mode)
+    config = one_each("sequence", sequence_mode=mode)
     for down, expected in zip(STORY, serving, strict=True):
-        assert chosen(found, down=down).endpoints == (expected,)
-        put, gone = documents_to_store(found, availability(found, down.split()), found.access_domains)
-        after = found.changed(put, gone, found.revision + 1)
-        found = Config.of(after.documents.values(), after.revision)  # as a node reads it from the store when it begins
+        assert chosen(config, down=down).endpoints == (expected,)
+        put, gone = documents_to_store(config, availability(config, down.split()), config.access_domains)
+        after = config.changed(put, gone, config.revision + 1)
+        config = Config.of(after.documents.values(), after.revision)  # as a node reads it from the store when it begins
 
 
 @pytest.mark.parametrize(("weights", "down", "left"), [((1, 1, 1), "", 3), ((3, 1, 1), "", 3), ((3, 1, 2), "a", 2)])
 def test_only_available_members_have_weights(weights: tuple[int, ...], down: str, left: int) -> None:
     refs = [{"pool": name.upper(), "weight": weight} for name, weight in zip(ABC, weights, strict=True)]
-    found = one_each("weight", domain(pools=refs, policy="weight"))
-    one = chosen(found, down=down)
-    assert one.draw is Draw.WEIGHT
-    assert [each.weight for each in one.pools] == list(weights[-left:])
+    config = one_each("weight", domain(pools=refs, policy="weight"))
+    choice = chosen(config, down=down)
+    assert choice.draw is Draw.WEIGHT
+    assert [pool.weight for pool in choice.pools] == list(weights[-left:])
 
 
 def test_round_robin_rotates_all_addresses_and_refuses_mixed_types() -> None:
-    found = one_each("round_robin")
-    assert (chosen(found).draw, chosen(found).endpoints) == (Draw.ROTATE, (A, B, C))
+    config = one_each("round_robin")
+    assert (chosen(config).draw, chosen(config).endpoints) == (Draw.ROTATE, (A, B, C))
     name = [address("n", "www.example.net"), pool("N", ["n"], type="domain"), zone("example.com")]
-    mixed = [*found.documents.values(), *name, domain(pools=["A", "N"])]
+    mixed = [*config.documents.values(), *name, domain(pools=["A", "N"])]
     (message,) = problems(mixed)
     assert "round_robin would answer with addresses of A and a CNAME of N at once" in message
     assert problems([*mixed, domain(pools=["A", "N"], policy="sequence")]) == []
@@ -115,39 +115,39 @@ def test_round_robin_rotates_all_addresses_and_refuses_mixed_types() -> None:
 def test_a_pool_answers_with_its_available_addresses_while_its_judgement_is_met(judgement: str, total: int) -> None:
     names = [f"s{number}" for number in range(1, total + 1)]
     last = [address("z", "192.0.2.99"), pool("Z", ["z"])]
-    found = config(
+    configuration = config(
         monitor("web"), addresses(*names, monitors=["web"]), pool("P", names, judgement=judgement), last,
         domain(pools=["P", "Z"], policy="sequence"),
     )  # fmt: skip
     for down in range(total + 1):
         left = tuple(f"192.0.2.{number}" for number in range(down + 1, total + 1))
         enough = len(left) >= NEEDED[judgement][total - 1]
-        assert chosen(found, down=" ".join(names[:down])).endpoints == (left if enough else ("192.0.2.99",))
+        assert chosen(configuration, down=" ".join(names[:down])).endpoints == (left if enough else ("192.0.2.99",))
 
 
 @pytest.mark.parametrize("failing", [False, True])
 @pytest.mark.parametrize("status", ["available", "unavailable"])
 def test_an_address_in_manual_mode_ignores_its_checks_but_shows_its_health(status: str, failing: bool) -> None:
     by_hand = address("a", A, mode="manual", manual_status=status, monitors=["web"])
-    found = one_each("sequence", by_hand)
+    config = one_each("sequence", by_hand)
     down = "a" if failing else ""
-    assert chosen(found, down=down).endpoints == ((A,) if status == "available" else (B,))
-    judged = availability(found, down.split()).addresses["a"]
+    assert chosen(config, down=down).endpoints == ((A,) if status == "available" else (B,))
+    judged = availability(config, down.split()).addresses["a"]
     assert judged.health is (Health.EXCEPTIONAL if failing else Health.OK)
 
 
 def test_of_two_default_pools_the_first_available_one_is_the_fallback() -> None:
-    found = one_each("source_nearest", lines=("mobile", "default", "default"))
+    config = one_each("source_nearest", lines=("mobile", "default", "default"))
     for down, expected in (("a", B), ("a b", C)):
-        one = chosen(found, "mobile", "default", down=down)
-        assert (one.rule, one.endpoints) == ("F1", (expected,))
+        choice = chosen(config, "mobile", "default", down=down)
+        assert (choice.rule, choice.endpoints) == ("F1", (expected,))
 
 
 def test_when_all_is_down_an_empty_default_pool_is_skipped() -> None:
     lines = ("mobile", "default", "default")
     empty: list[Document] = [pool("B"), pool("B", ["b"], enabled=False), address("b", B, enabled=False)]
-    for one in empty:
-        fallen = chosen(one_each("source_nearest", one, lines=lines), "mobile", "default", down="a c")
+    for variant in empty:
+        fallen = chosen(one_each("source_nearest", variant, lines=lines), "mobile", "default", down="a c")
         assert (fallen.rule, fallen.endpoints) == ("F2", (C,))
 
 
@@ -169,35 +169,37 @@ def test_a_carrier_line_precedes_a_region_line_and_a_narrow_line_a_wide_one(
     lines: tuple[str, ...], endpoint: str
 ) -> None:
     """The client is in Beijing, on China Unicom."""
-    found = one_each("source_nearest", lines=lines)
-    known = configured_lines(found.access_domains["gtm.example.com/A"], found)
+    config = one_each("source_nearest", lines=lines)
+    known = configured_lines(config.access_domains["gtm.example.com/A"], config)
     client = [line for line in chain("cn_unicom_beijing", "cn_region_beijing") if line in known]
-    assert chosen(found, *client).endpoints == (endpoint,)
+    assert chosen(config, *client).endpoints == (endpoint,)
 
 
 def test_a_client_subnet_has_the_same_lines_as_a_resolver_there() -> None:
     """The engine prefers the subnet; the same line table applies to both."""
     lines = table({"10.1.0.0/16": ["cn_unicom_beijing"], "10.2.0.0/16": ["telecom"]})
-    found = one_each("source_nearest", lines=("unicom", "telecom", "default"))
-    choices = Compiler(lines).compile(found, availability(found)).choices["gtm.example.com/A"]
-    known = configured_lines(found.access_domains["gtm.example.com/A"], found)
+    config = one_each("source_nearest", lines=("unicom", "telecom", "default"))
+    choices = Compiler(lines).compile(config, availability(config)).choices["gtm.example.com/A"]
+    known = configured_lines(config.access_domains["gtm.example.com/A"], config)
     for client, expected in (("10.1.2.3", A), ("10.2.2.3", B), ("10.3.2.3", C)):
         view = tuple(line for line in lines.find(client).lines if line in known)
         assert choices[view].endpoints == (expected,)
 
 
 def test_the_zone_answers_for_disabled_and_deleted_access_domains_and_for_other_types() -> None:
-    found = one_each("sequence")
-    steered = found.access_domains["gtm.example.com/A"]
-    off = found.changed([steered.model_copy(update={"enabled": False})], [], 2)
-    gone = found.changed([], [(steered.kind, steered.key)], 3)
-    sides = [Compiler(table({})).compile(one, availability(one)).snapshot.steered for one in (found, off, gone)]
+    config = one_each("sequence")
+    steered = config.access_domains["gtm.example.com/A"]
+    off = config.changed([steered.model_copy(update={"enabled": False})], [], 2)
+    gone = config.changed([], [(steered.kind, steered.key)], 3)
+    sides = [
+        Compiler(table({})).compile(variant, availability(variant)).snapshot.steered for variant in (config, off, gone)
+    ]
     assert [[type_ for _, type_ in side] for side in sides] == [[1], [], []]
 
 
 def test_disabled_addresses_are_never_answered_even_if_active_or_forced_up() -> None:
     off = address("a", A, enabled=False)
     stay = {"sequence_mode": "non_preemptive"}
-    found = one_each("sequence", off, override("a", "up"), active_member(domain(), "A"), **stay)
-    assert chosen(found).endpoints == (B,)
-    assert chosen(found, down="b c").endpoints == (B,)
+    config = one_each("sequence", off, override("a", "up"), active_member(domain(), "A"), **stay)
+    assert chosen(config).endpoints == (B,)
+    assert chosen(config, down="b c").endpoints == (B,)

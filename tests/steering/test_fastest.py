@@ -24,7 +24,7 @@ class Network:
         if level == "addresses":
             lists = given.pool("P", "abc", policy="fastest"), given.domain(pools=["P"])
         else:
-            lists = *(given.pool(one, [one]) for one in "abc"), given.domain(pools="abc", policy="fastest")
+            lists = *(given.pool(name, [name]) for name in "abc"), given.domain(pools="abc", policy="fastest")
         places = (Location(name=name, lines=(line,)) for name, line in PLACES.items())
         self.config = given.config(given.monitor(port=80), given.addresses(*"abc", monitors=["web"]), places, lists)
         self.milliseconds = {}

@@ -164,7 +164,7 @@ def test_clients_with_the_same_best_line_in_every_list_share_a_choice() -> None:
         configuration.access_domains["gtm.example.com/A"], views, configuration, availability(configuration)
     )
     assert choices[views[0]] is choices[views[1]]
-    assert [one.endpoints for one in choices.values()] == [
+    assert [choice.endpoints for choice in choices.values()] == [
         ("192.0.2.2",),
         ("192.0.2.2",),
         ("192.0.2.1",),

@@ -33,19 +33,19 @@ def inside_a_pool(*more: Document, **fields: Any) -> Config:
     return config(monitor("web"), members, pool("P", NAMES, **{**STAY, **fields}), domain(pools=["P"]), more)
 
 
-def to_write(found: Config, *down: str) -> tuple[list[Document], list[Key]]:
-    return documents_to_store(found, availability(found, down), found.access_domains)
+def to_write(config: Config, *down: str) -> tuple[list[Document], list[Key]]:
+    return documents_to_store(config, availability(config, down), config.access_domains)
 
 
-def written(found: Config, *down: str) -> Config:
-    put, gone = to_write(found, *down)
-    return found.changed(put, gone, found.revision + 1)
+def written(config: Config, *down: str) -> Config:
+    put, gone = to_write(config, *down)
+    return config.changed(put, gone, config.revision + 1)
 
 
-def serving(found: Config, *down: str) -> str:
-    made = choice(found, down=down)
-    assert made is not None
-    return " ".join(made.endpoints)
+def serving(config: Config, *down: str) -> str:
+    chosen = choice(config, down=down)
+    assert chosen is not None
+    return " ".join(chosen.endpoints)
 
 
 STORY = [
@@ -62,33 +62,33 @@ STORY = [
 
 @pytest.mark.parametrize("made", [between_pools, inside_a_pool])
 def test_the_active_member_stays_when_others_recover_at_both_levels(made: Any) -> None:
-    found = made()
+    config = made()
     for down, serves in STORY:
-        assert serving(found, *down.split()) == serves
-        found = written(found, *down.split())
-        assert serving(found, *down.split()) == serves
+        assert serving(config, *down.split()) == serves
+        config = written(config, *down.split())
+        assert serving(config, *down.split()) == serves
 
 
 @pytest.mark.parametrize("made", [between_pools, inside_a_pool])
 def test_a_preemptive_sequence_has_no_active_member(made: Any) -> None:
-    found = made(sequence_mode="preemptive")
-    assert to_write(found) == ([], [])
-    assert serving(found.changed([ActiveMember(name=ACTIVE_ADDRESS[1], member="a3")], [], 2)) == "192.0.2.1"
+    config = made(sequence_mode="preemptive")
+    assert to_write(config) == ([], [])
+    assert serving(config.changed([ActiveMember(name=ACTIVE_ADDRESS[1], member="a3")], [], 2)) == "192.0.2.1"
 
 
 def test_the_active_member_is_written_once() -> None:
-    found = between_pools()
-    assert to_write(found) == ([active_member(found.access_domains[GTM], "P1")], [])
-    assert to_write(written(found)) == ([], [])
-    assert to_write(written(written(found), "a2", "a3")) == ([], [])
+    config = between_pools()
+    assert to_write(config) == ([active_member(config.access_domains[GTM], "P1")], [])
+    assert to_write(written(config)) == ([], [])
+    assert to_write(written(written(config), "a2", "a3")) == ([], [])
 
 
 @pytest.mark.parametrize("down", ["a1", "a2", "a3", "a1 a2 a3"])
 def test_the_active_member_is_kept_while_none_is_available(down: str) -> None:
-    found = between_pools(active_member(domain(), "P2"))
-    put, gone = to_write(found, "a1", "a2", "a3")
+    config = between_pools(active_member(domain(), "P2"))
+    put, gone = to_write(config, "a1", "a2", "a3")
     assert (put, gone) == ([], [])
-    assert serving(found) == "192.0.2.2"
+    assert serving(config) == "192.0.2.2"
 
 
 WITHOUT_ACTIVE_MEMBER: list[tuple[str, dict[str, Any]]] = [
@@ -116,14 +116,14 @@ def test_a_removed_active_member_is_replaced() -> None:
 @pytest.mark.parametrize("key", [ACTIVE_POOL, ACTIVE_ADDRESS, ("incumbent", "moon x"), GOOD], ids=str)
 def test_the_state_of_deleted_documents_is_deleted_without_access_domains_too(key: Key) -> None:
     memory = last_good("a1") if key is GOOD else ActiveMember(name=key[1], member="a1")
-    found = config(memory)
-    assert documents_to_store(found, availability(found), []) == ([], [key])
+    configuration = config(memory)
+    assert documents_to_store(configuration, availability(configuration), []) == ([], [key])
 
 
 def test_only_the_given_access_domains_are_updated() -> None:
-    found = between_pools(domain("other.example.com", POOLS, **STAY))
-    put, _ = documents_to_store(found, availability(found), ["other.example.com/A", "gone.example.com/A"])
-    assert [one.key for one in put] == ["access_domain other.example.com/A"]
+    config = between_pools(domain("other.example.com", POOLS, **STAY))
+    put, _ = documents_to_store(config, availability(config), ["other.example.com/A", "gone.example.com/A"])
+    assert [document.key for document in put] == ["access_domain other.example.com/A"]
 
 
 def test_a_shared_pool_has_one_active_member() -> None:
@@ -132,21 +132,21 @@ def test_a_shared_pool_has_one_active_member() -> None:
 
 
 def test_the_last_good_addresses_are_kept_while_none_is_available() -> None:
-    found = between_pools(all_down="last_good", policy="weight")
-    assert to_write(found, "a2") == ([last_good("a1", "a3")], [])
-    found = written(found, "a2")
-    assert to_write(found, "a2") == ([], [])
-    assert to_write(found, "a1", "a2", "a3") == ([], [])
+    config = between_pools(all_down="last_good", policy="weight")
+    assert to_write(config, "a2") == ([last_good("a1", "a3")], [])
+    config = written(config, "a2")
+    assert to_write(config, "a2") == ([], [])
+    assert to_write(config, "a1", "a2", "a3") == ([], [])
 
 
 @pytest.mark.parametrize("fields", [{"all_down": "servfail"}, {"enabled": False}], ids=str)
 def test_last_good_addresses_are_deleted_when_they_are_not_used(fields: dict[str, Any]) -> None:
-    found = between_pools(last_good("a1"), **{"policy": "weight", "all_down": "last_good", **fields})
-    assert to_write(found) == ([], [GOOD])
+    config = between_pools(last_good("a1"), **{"policy": "weight", "all_down": "last_good", **fields})
+    assert to_write(config) == ([], [GOOD])
 
 
 def test_available_addresses_of_an_unavailable_pool_are_not_stored_as_last_good() -> None:
     strict = pool("P", ["a1", "a2"], judgement="all_ok")
     members = addresses("a1", "a2", monitors=["web"])
-    found = config(monitor("web"), members, strict, domain(pools=["P"], all_down="last_good"))
-    assert to_write(found, "a1") == ([], [])
+    configuration = config(monitor("web"), members, strict, domain(pools=["P"], all_down="last_good"))
+    assert to_write(configuration, "a1") == ([], [])

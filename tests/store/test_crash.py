@@ -47,9 +47,9 @@ def write_until_killed(path: Path, first: int, acknowledgements: int, delay: flo
 
 async def look(path: Path) -> tuple[Contents, tuple[Write, ...]]:
     store = SqliteStore.open(path)
-    found = await store.read(), await store.history(limit=1_000_000)
+    stored = await store.read(), await store.history(limit=1_000_000)
     await store.close()
-    return found
+    return stored
 
 
 @pytest.mark.slow

@@ -112,12 +112,12 @@ async def test_equal_changes_of_many_names_are_stored_once(store: SqliteStore, t
 async def test_a_page_can_end_inside_a_group(store: SqliteStore, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sqlite_groups, "MAX_MEMBERS", 7)
     await store.record(switches(1, 20))
-    found = []
+    results = []
     before = None
     while page := await store.read_log(SWITCH, limit=3, before=before):
-        found += [entry.number for entry in page]
+        results += [entry.number for entry in page]
         before = page[-1].number
-    assert found == list(range(20, 0, -1))
+    assert results == list(range(20, 0, -1))
 
 
 async def test_a_name_is_found_with_few_and_with_many_groups(
@@ -125,11 +125,11 @@ async def test_a_name_is_found_with_few_and_with_many_groups(
 ) -> None:
     for at in range(20):
         await store.record(switches(at, 3))
-    found = []
+    results = []
     for few in (100, 1):
         monkeypatch.setattr(sqlite_groups, "MAX_SORTED_GROUPS", few)
-        found.append([entry.number for entry in await store.read_log(SWITCH, key="n1.example.com/A", limit=3)])
-    assert found == [[59, 56, 53]] * 2
+        results.append([entry.number for entry in await store.read_log(SWITCH, key="n1.example.com/A", limit=3)])
+    assert results == [[59, 56, 53]] * 2
 
 
 async def test_entries_of_the_first_release_are_found_too(store: SqliteStore, tmp_path: Path) -> None:

@@ -138,7 +138,7 @@ async def test_a_closed_store_refuses_to_read_its_history(store: Store) -> None:
 async def test_a_search_keeps_only_the_changes_that_it_returns_in_memory(tmp_path: Path) -> None:
     store = SqliteStore.open(tmp_path / "gtm.db")
     await write(store, 1.0, other=0, **{f"name{number}": 0 for number in range(50)})
-    with patch.object(sqlite_history, "stored_change", wraps=sqlite_history.stored_change) as made:
+    with patch.object(sqlite_history, "stored_change", wraps=sqlite_history.stored_change) as spy:
         (found,) = await store.history(contains="NAME", changes=2)
     await store.close()
-    assert ([change.key for change in found.changes], found.left_out, made.call_count) == (["name0", "name1"], 48, 2)
+    assert ([change.key for change in found.changes], found.left_out, spy.call_count) == (["name0", "name1"], 48, 2)

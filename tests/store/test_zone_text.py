@@ -58,10 +58,10 @@ def test_reading_beside_an_earlier_version_gives_the_same_zone_and_keeps_its_obj
     before = Config.of([known])
     updated = given.zone("example.com", *many, dynamic_records=[{"type": "TXT", "data": "x"}])
     edited = given.zone("example.com", given.records("h0", "A", "192.0.2.1", ttl=5), *many[1:], remark="edited")
-    found = [document_of(Zone.kind, known.key, body_of(one), before) for one in (updated, edited)]
-    assert found == [updated, edited]
-    assert found[0].own_contents is parsed
-    assert [len(side) for side in changed_records(known.records, found[1].records)] == [1, 1]
+    documents = [document_of(Zone.kind, known.key, body_of(version), before) for version in (updated, edited)]
+    assert documents == [updated, edited]
+    assert documents[0].own_contents is parsed
+    assert [len(side) for side in changed_records(known.records, documents[1].records)] == [1, 1]
 
 
 def test_an_unknown_field_of_a_known_record_is_refused() -> None:

@@ -30,20 +30,20 @@ class OldProvider:
         self._random = random.Random(7)
         self._table = with_provinces().with_custom_lines({"17": ["10.0.0.0/22"]})
         for path in exports:
-            for one in json.loads(path.read_text())["DomainRecords"]["Record"]:
-                if one["Status"] == "ENABLE" and one["Type"] != "REDIRECT_URL":
-                    self._add(one)
+            for record in json.loads(path.read_text())["DomainRecords"]["Record"]:
+                if record["Status"] == "ENABLE" and record["Type"] != "REDIRECT_URL":
+                    self._add(record)
         for (name, type, line), data in changes.items():
             self._records[name, type][line] = [(value, 1) for value in data]
 
-    def _add(self, one: dict[str, Any]) -> None:
-        zone = one["DomainName"]
-        relative = one["RR"]
+    def _add(self, record: dict[str, Any]) -> None:
+        zone = record["DomainName"]
+        relative = record["RR"]
         name = zone if relative == "@" else f"{relative}.{zone}"
-        data = one["Value"] if one["Type"] in ("A", "AAAA") else f"{one['Value']}."
-        data = {"MX": f"{one.get('Priority')} {data}", "TXT": f'"{one["Value"]}"'}.get(one["Type"], data)
-        lines = self._records.setdefault((name, one["Type"]), {})
-        lines.setdefault(one["Line"], []).append((data, one.get("Weight", 1)))
+        data = record["Value"] if record["Type"] in ("A", "AAAA") else f"{record['Value']}."
+        data = {"MX": f"{record.get('Priority')} {data}", "TXT": f'"{record["Value"]}"'}.get(record["Type"], data)
+        lines = self._records.setdefault((name, record["Type"]), {})
+        lines.setdefault(record["Line"], []).append((data, record.get("Weight", 1)))
 
     def respond(self, query: dns.message.Message) -> dns.message.Message:
         question = query.question[0]

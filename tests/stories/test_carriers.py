@@ -37,8 +37,8 @@ def test_cname_to_the_access_domain_leads_to_the_same_address(tutorial: Tutorial
 @pytest.mark.parametrize("name", [GTM, "www.example.com"])
 def test_dig_shows_the_same_answers(tutorial: Tutorial, line: str, name: str) -> None:
     command = ["dig", "@127.0.0.1", "-p", f"{tutorial.node.dns}", name, "+short", f"+subnet={CLIENTS[line]}/32"]
-    found = subprocess.run(command, capture_output=True, text=True, check=True).stdout.split()
-    assert {line for line in found if not line.endswith(".")} == OWN[line]
+    printed = subprocess.run(command, capture_output=True, text=True, check=True).stdout.split()
+    assert {line for line in printed if not line.endswith(".")} == OWN[line]
 
 
 @CARRIERS
@@ -54,8 +54,8 @@ def test_explain_has_the_same_answer_as_dns(tutorial: Tutorial, line: str) -> No
 
 def test_probe_command_shows_the_address_of_each_carrier(tutorial: Tutorial) -> None:
     rows = json.loads(tutorial.node.run("probe", GTM, "--json").stdout)
-    found = {row["line"]: set(row["answer"]) for row in rows}
-    assert {line: found[line] for line in OWN} == OWN
+    answers = {row["line"]: set(row["answer"]) for row in rows}
+    assert {line: answers[line] for line in OWN} == OWN
 
 
 def test_scope_of_an_answer_covers_no_address_with_a_different_answer(tutorial: Tutorial) -> None:

@@ -75,7 +75,7 @@ def test_kill_during_writes_loses_no_acknowledged_write_and_keeps_no_partial_one
                 storm.join()
         with running_node(tmp_path) as node:
             eventually(node.is_fresh)
-            found = number_in_documents(node)
-            assert storm.acknowledged <= found <= storm.sent
-            assert number_of(node.ask("8.8.8.8", STEERED)) == number_of(node.ask("8.8.8.8", PLAIN)) == found
-            first = found + 1
+            number = number_in_documents(node)
+            assert storm.acknowledged <= number <= storm.sent
+            assert number_of(node.ask("8.8.8.8", STEERED)) == number_of(node.ask("8.8.8.8", PLAIN)) == number
+            first = number + 1

@@ -12,15 +12,15 @@ from tests.support.waiting import eventually
 
 
 def test_metrics_have_an_address_of_their_own_also_after_a_replacement(tmp_path: Path) -> None:
-    own = f"127.0.0.1:{free_port()}"
-    with running_program(tmp_path / "state", "--metrics", own) as node:
+    metrics_address = f"127.0.0.1:{free_port()}"
+    with running_program(tmp_path / "state", "--metrics", metrics_address) as node:
         eventually(node.is_ready)
         for is_replaced in (False, True):
             if is_replaced:
                 node.replace()
             for path in ("healthz", "readyz", "metrics"):
-                assert httpx.get(f"http://{own}/{path}", timeout=60).status_code == 200
-            assert httpx.get(f"http://{own}/v1/status").status_code == 404
+                assert httpx.get(f"http://{metrics_address}/{path}", timeout=60).status_code == 200
+            assert httpx.get(f"http://{metrics_address}/v1/status").status_code == 404
             api = f"http://127.0.0.1:{node.http}"
             assert httpx.get(f"{api}/healthz").status_code == 200
             assert httpx.get(f"{api}/metrics").status_code == 401

@@ -44,6 +44,6 @@ def test_exactly_the_planted_differences_are_found(node):
         done = node.run("compare", "example.com", "--with", f"127.0.0.1:{port}", "--rate", "1000", "--json")
     assert done.returncode == 11
     differences = json.loads(done.stdout)["differences"]
-    lines = {(one["name"], tuple(one["lines"])) for one in differences}
+    lines = {(difference["name"], tuple(difference["lines"])) for difference in differences}
     assert ("www.example.com", ("unicom",)) in lines
     assert {name for name, _ in lines} == {"www.example.com", "api.example.com", "static.example.com"}

@@ -110,7 +110,7 @@ def test_process_with_a_running_line_table_job_is_replaced_after_it(node: Progra
         (message,) = eventually(lambda: node.log_lines("this process keeps running"))
         assert "another line table job is running" in message
         where = f"/v1/line_table/acts/{act['id']}"
-        assert eventually(lambda: client.json("GET", where), lambda one: one["state"] != "running")["state"] == "done"
+        assert eventually(lambda: client.json("GET", where), lambda job: job["state"] != "running")["state"] == "done"
     assert node.replace() == 0
     with node.client() as client:
         assert "mine" in client.line_table().version

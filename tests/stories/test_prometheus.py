@@ -84,8 +84,8 @@ def test_every_query_of_the_dashboard_returns_data_and_every_alert_rule_works(tm
 
                 def unanswered() -> list[str]:
                     primary.ask(CLIENTS["mobile"])
-                    found = {query: read(prometheus, "/query", query=query) for query in dashboard_queries()}
-                    return [query for query, data in found.items() if not (data and data["result"])]
+                    results = {query: read(prometheus, "/query", query=query) for query in dashboard_queries()}
+                    return [query for query, data in results.items() if not (data and data["result"])]
 
                 assert dashboard_queries()
                 eventually(unanswered, lambda queries: queries == [])

@@ -52,4 +52,4 @@ def test_each_query_is_logged_on_its_own_line_while_enabled(node: Node) -> None:
     apply(node, "1")
     node.ask(CLIENTS["default"], name="ns1.example.com")
     last = eventually(lambda: node.queries[2:])
-    assert [(one["name"], one["steered"], one["line"]) for one in last] == [("ns1.example.com", False, None)]
+    assert [(query["name"], query["steered"], query["line"]) for query in last] == [("ns1.example.com", False, None)]

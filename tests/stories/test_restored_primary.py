@@ -38,7 +38,7 @@ def test_operator_decides_which_documents_count(tmp_path: Path, option: tuple[st
             backup.rename(primary.state / "store.sqlite")
 
             with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as restored:
-                because = eventually(lambda: restored.readiness()[1], lambda found: "old backup" in found)
+                because = eventually(lambda: restored.readiness()[1], lambda reason: "old backup" in reason)
                 assert "`trunkline promote`" in because
                 eventually(restored.is_ready)
                 refused = restored.run("delete", "zone", "old.example")

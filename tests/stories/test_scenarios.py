@@ -46,16 +46,16 @@ class Setup:
         self.wait_for(numbers, "ok")
 
     def up(self, numbers: str) -> None:
-        for one in numbers.split():
-            self.servers[one] = Server(endpoint(one), self.port)
+        for number in numbers.split():
+            self.servers[number] = Server(endpoint(number), self.port)
 
     def down(self, numbers: str) -> None:
-        for one in numbers.split():
-            self.servers[one].kill()
+        for number in numbers.split():
+            self.servers[number].kill()
 
     def wait_for(self, numbers: str, state: str) -> None:
         """Waits until the checks of these servers have this state, and the available ones are in the answers."""
-        wanted = {endpoint(one): (state, True) for one in numbers.split()}
+        wanted = {endpoint(number): (state, True) for number in numbers.split()}
         eventually(self.states, lambda states: states.items() >= wanted.items())
 
     def states(self) -> dict[str, tuple[str, bool]]:
@@ -168,11 +168,11 @@ def test_active_active_distributes_by_weight_without_failed_servers(staged: Stag
     assert setup.probe() in {"1", "2", "3"}
     assert abs(setup.drawn(times=DRAWS)["1"] - DRAWS / 2) < 60
     setup.down("1")
-    eventually(setup.drawn, lambda found: found.keys() == {"2", "3"})
+    eventually(setup.drawn, lambda counts: counts.keys() == {"2", "3"})
     assert setup.probe() in {"2", "3"}
     assert abs(setup.drawn(times=DRAWS)["2"] - DRAWS / 2) < 60
     setup.up("1")
-    eventually(setup.drawn, lambda found: found.keys() == {"1", "2", "3"})
+    eventually(setup.drawn, lambda counts: counts.keys() == {"1", "2", "3"})
 
 
 OWN = {"mobile": "1", "telecom": "2", "unicom": "3", "default": "1"}
@@ -208,16 +208,16 @@ def test_active_standby_multi_isp_keeps_clients_on_their_carrier_when_its_primar
 
 def test_active_active_multi_isp_distributes_on_each_line_independently(staged: Staged) -> None:
     egresses = [("mobile", ONE, FOUR), ("telecom", TWO, FIVE), ("unicom", THREE, SIX)]
-    options = [option for line, *two in egresses for one in two for option in (f"--{line}", one)]
+    options = [option for line, *two in egresses for option_value in two for option in (f"--{line}", option_value)]
     setup = staged("active-active-multi-isp", "1 2 3 4 5 6", *options, "--weights", "1,1")
-    own = {"mobile": {"1", "4"}, "telecom": {"2", "5"}, "unicom": {"3", "6"}}
-    eventually(setup.seen, lambda found: found.items() >= own.items())
+    expected = {"mobile": {"1", "4"}, "telecom": {"2", "5"}, "unicom": {"3", "6"}}
+    eventually(setup.seen, lambda answers: answers.items() >= expected.items())
     assert setup.probe("unicom") in {"3", "6"}
     setup.down("1")
-    eventually(setup.seen, lambda found: found.items() >= (own | {"mobile": {"4"}}).items())
+    eventually(setup.seen, lambda answers: answers.items() >= (expected | {"mobile": {"4"}}).items())
     assert setup.probe("mobile") == "4"
     setup.up("1")
-    eventually(setup.seen, lambda found: found.items() >= own.items())
+    eventually(setup.seen, lambda answers: answers.items() >= expected.items())
 
 
 CANVAS = """

@@ -102,9 +102,9 @@ def places_of(secret: str | bytes, folder: Path) -> set[str]:
 
 def private_key(state: Path) -> str:
     """The key that signs the zone, in hexadecimal."""
-    found = re.search(r'"private":"([0-9a-f]{64})"', (state / "documents.jsonl").read_text())
-    assert found
-    return found[1]
+    match = re.search(r'"private":"([0-9a-f]{64})"', (state / "documents.jsonl").read_text())
+    assert match
+    return match[1]
 
 
 def processes_with(secret: str) -> list[Path]:
@@ -122,12 +122,12 @@ def _content(file: Path) -> bytes:
 def read_as_viewer(node: Program, secret: str) -> str:
     """All that a viewer's token can read of documents, checks and events, and the metrics."""
     paths = ["documents", "monitors", "monitors/web", "history", "status/addresses", "incidents", "checks?address=a"]
-    logs = [f"logs/{one}" for one in ("alerts", "deliveries", "switches", "standings")]
+    logs = [f"logs/{log}" for log in ("alerts", "deliveries", "switches", "standings")]
     headers = {"Authorization": f"Bearer {secret}"}
     with httpx.Client(base_url=f"http://127.0.0.1:{node.http}", headers=headers, timeout=60) as viewer:
-        found = [viewer.get(path) for path in ["/metrics", *(f"/v1/{one}" for one in [*paths, *logs])]]
-    assert [one.status_code for one in found] == [200] * len(found)
-    return "\n".join(one.text for one in found)
+        responses = [viewer.get(path) for path in ["/metrics", *(f"/v1/{route}" for route in [*paths, *logs])]]
+    assert [response.status_code for response in responses] == [200] * len(responses)
+    return "\n".join(response.text for response in responses)
 
 
 def use_everything(node: Program, client: Client, site: Site) -> dict[str, str]:

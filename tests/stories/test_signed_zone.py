@@ -42,8 +42,8 @@ def query(node: Node, name: dns.name.Name, type_: str) -> tuple[dns.message.Mess
     response = dns.query.tcp(
         dns.message.make_query(name, type_, want_dnssec=True), node.host, port=node.dns, timeout=60
     )
-    found = [*response.answer, *response.authority]
-    return response, [one for one in found if one.rdtype != dns.rdatatype.RRSIG]
+    rrsets = [*response.answer, *response.authority]
+    return response, [rrset for rrset in rrsets if rrset.rdtype != dns.rdatatype.RRSIG]
 
 
 def validate(node: Node, ds: str) -> None:
@@ -78,8 +78,8 @@ def test_a_zone_is_signed_and_its_key_is_replaced(tmp_path: Path) -> None:
 
             def wait_for(code: str) -> list[str]:
                 """The DS records when that is the next step."""
-                found = eventually(lambda: client.dnssec(SHOP), lambda status: status.reason.code == code)
-                return [key.ds for key in found.keys]
+                status_now = eventually(lambda: client.dnssec(SHOP), lambda status: status.reason.code == code)
+                return [key.ds for key in status_now.keys]
 
             (first,) = wait_for("publish_ds")
             publish_at_parent(parent, first)

@@ -59,7 +59,7 @@ def test_renewed_certificate_is_used_and_no_request_is_lost(tmp_path: Path, auth
             api = monitor("api", protocol="tcp", port=ports[0], interval=1, timeout=1, places=["beijing"])
             client.apply([Location(name="beijing"), api, address("server", "127.0.0.1", monitors=["api"])])
             with running_agent(tmp_path, token, first, second) as log, requests_under_way(client, first, tmp_path):
-                eventually(lambda: [task.state for task in tasks(client)], lambda found: found == ["ok"])
+                eventually(lambda: [task.state for task in tasks(client)], lambda states: states == ["ok"])
                 before = served(first, tmp_path)
                 renew(authority, tmp_path)
                 for url in (first, second):

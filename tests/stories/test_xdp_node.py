@@ -105,8 +105,8 @@ def test_as_a_service_it_gives_up_capabilities_and_answers_what_waits_at_its_end
     with running(folder / "state", under=under) as node:
         assert answers_through_xdp(node, pair)
         for thread in Path(f"/proc/{node.pid}/task").iterdir():
-            found = {int(rights(int(thread.name))[kind], 16) for kind in ("CapPrm", "CapEff", "CapAmb")}
-            assert found == {1 << CAP_NET_BIND_SERVICE | 1 << CAP_NET_RAW}
+            capabilities = {int(rights(int(thread.name))[kind], 16) for kind in ("CapPrm", "CapEff", "CapAmb")}
+            assert capabilities == {1 << CAP_NET_BIND_SERVICE | 1 << CAP_NET_RAW}
 
         pair.server.ip(f"address delete {SERVER.ipv4}/24 dev {SERVER.interface}")
         eventually(lambda: metric(node, 'problem{code="xdp"}') == 1 and metric(node, "dns_xdp_queues") == 0)
