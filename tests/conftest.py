@@ -14,6 +14,7 @@ from hypothesis import settings
 
 from tests.support.forked_worker import fork_workers
 from tests.support.normal_priority import keep_priority
+from trunkline.runtime import supervise
 
 SLOW_FOLDERS = ("guides", "stories", "secondaries", "bench")
 """All tests of these folders have the marker `slow`."""
@@ -52,6 +53,12 @@ def pytest_collection_finish() -> None:
 def anyio_backend() -> str:
     """Tests with the marker `anyio` run on asyncio."""
     return "asyncio"
+
+
+@pytest.fixture
+def quick_restarts(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A task that has failed starts again almost at once."""
+    monkeypatch.setattr(supervise, "RESTART_DELAY", 0.01)
 
 
 @pytest.fixture(autouse=True)

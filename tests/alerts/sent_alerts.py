@@ -46,7 +46,7 @@ class Results:
 
 @asynccontextmanager
 async def running(delivery: Delivery) -> AsyncIterator[None]:
-    """It delivers for as long as the block lasts, and has not ended by itself."""
+    """Runs the delivery during the block, and checks that it does not end by itself."""
     loop = asyncio.create_task(delivery.run())
     try:
         yield

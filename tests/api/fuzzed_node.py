@@ -37,7 +37,7 @@ class ContentProber:
 
 @contextmanager
 def fuzzed_node(folder: Path) -> Iterator[str]:
-    """Its URL, while it runs."""
+    """Runs a node during the block and yields its URL."""
     started = threading.Event()
     port: list[int] = []
     loop = asyncio.new_event_loop()

@@ -31,7 +31,7 @@ async def answer(scope: Any, receive: Any, send: Any) -> None:
 
 @pytest.fixture
 def state() -> uvicorn.server.ServerState:
-    """It knows the connections that there are."""
+    """The server's state, which lists its open connections."""
     return uvicorn.server.ServerState()
 
 

@@ -257,7 +257,7 @@ def random_names(chance: random.Random) -> list[str]:
 
 @pytest.mark.slow
 def test_signed_responses_have_the_records_of_unsigned_ones() -> None:
-    """The same random queries to both, so that rotated answers are the same too."""
+    """Both engines get the same random queries, so that they rotate their answers alike."""
     chance = random.Random(SEED)
     hosts = (engine(SIGNED), engine(PLAIN))
     names = random_names(chance)

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from tests.support.hosting import SILENCE, Host, header, wire
+from tests.support.hosting import Host, header, wire
 
 QUESTION = wire("www.example.com") + b"\x00\x01\x00\x01"
 SUBNET = b"\x00\x08\x00\x07\x00\x01\x18\x00\x0a\x01\x02"
@@ -29,7 +29,7 @@ RECORD = b"\xc0\x0c\x00\x01\x00\x01\x00\x00\x00\x00\x00\x04"
 )
 def test_some_messages_get_no_response(host: Host, message: bytes) -> None:
     assert host.engine.answer(message, "127.0.0.1") is None
-    assert host.exchange(message, wait=SILENCE) is None
+    assert host.drops(message)
 
 
 @pytest.mark.parametrize(

@@ -68,7 +68,7 @@ class Watched:
 
     @property
     def serial(self) -> int:
-        """That of the newest documents."""
+        """The zone's serial in the newest documents."""
         config = self._harness.node.config
         return published_serial(config, config.zones["example.com"])
 

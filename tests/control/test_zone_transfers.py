@@ -253,7 +253,7 @@ PERMISSIONS: list[tuple[list[dict[str, object]], set[str]]] = [
 async def test_a_limited_key_gets_what_it_may_change(
     tmp_path: Path, permissions: list[dict[str, object]], expected: set[str]
 ) -> None:
-    """And the SOA record, as the first and last one."""
+    """The transfer also has the SOA record, as its first and last record."""
     updates = [{"key": CERTBOT, **permission} for permission in permissions]
     copied = given.zone("example.com", *RECORDS, tsig=KEY, secondaries=[SECONDARY], updates=updates)
     async with node_with(tmp_path, copied, *STEERED, given.domain("gtm.example.com", ["Servers"])) as harness:

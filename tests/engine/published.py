@@ -49,7 +49,7 @@ class Published:
         self.engine.publish(whole(self._compiled.snapshot), whole=True)
 
     def fail(self, *names: str) -> None:
-        """These addresses fail their checks, and no others."""
+        """Lets exactly these addresses fail their checks."""
         self.down = names
         self._publish(self.config.access_domains)
 

@@ -48,7 +48,7 @@ def query(engine: Engine, type: str = "A") -> dns.message.Message:
 
 
 def targets(engine: Engine, times: int) -> list[str]:
-    """The one CNAME of each of so many answers."""
+    """Queries this many times and returns the only CNAME of each answer."""
     answers = [data(query(engine), "CNAME") for _ in range(times)]
     assert {len(answer) for answer in answers} == {1}
     return [target for (target,) in answers]

@@ -154,7 +154,7 @@ def test_queries_and_responses_are_counted(engine: Engine) -> None:
     host.ask("www.example.com", tcp=True)
     host.ask("nothing.example.com")
     host.ask("elsewhere.test")
-    host.exchange(b"short", wait=SILENCE)
+    assert host.drops(b"short")
     counters = engine.counters()
     assert counters.queries == {"udp": 4, "tcp": 1}
     assert (counters.dropped, counters.steered) == (1, 1)

@@ -67,11 +67,10 @@ async def test_active_member_stays_when_earlier_members_recover(tmp_path: Path) 
     [{"broken": "the disk is gone"}, {"full": True}, {"hangs": True}],
     ids=["no store", "a full disk", "a disk that hangs"],
 )
+@pytest.mark.usefixtures("quick_store_checks")
 async def test_active_member_chosen_during_a_store_failure_is_stored_afterwards(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, failure: dict[str, object]
 ) -> None:
-    monkeypatch.setattr(store_session, "RETRY_DELAY", 0.05)
-    monkeypatch.setattr(store_session, "CHECK_INTERVAL", 0.02)
     monkeypatch.setattr(store_session, "SILENCE_TIMEOUT", 0.05)
     monkeypatch.setattr(writer, "URGENT_WRITE_TIMEOUT", 0.05)
     monkeypatch.setattr(supervise, "WRITE_RETRY_DELAY", 0.05)

@@ -30,9 +30,7 @@ pytestmark = pytest.mark.anyio
 
 
 @pytest.fixture(autouse=True)
-def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(store_session, "RETRY_DELAY", 0.05)
-    monkeypatch.setattr(store_session, "CHECK_INTERVAL", 0.02)
+def short_pauses(quick_store_checks: None, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(saved, "MIN_DELAY", 0.01)
     monkeypatch.setattr(saved, "RETRY_DELAY", 0.01)
 

@@ -21,12 +21,7 @@ from trunkline.snapshot import compile
 from trunkline.snapshot.snapshot import Change
 from trunkline.store.contract import ALERT
 
-pytestmark = pytest.mark.anyio
-
-
-@pytest.fixture(autouse=True)
-def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(supervise, "RESTART_DELAY", 0.01)
+pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("quick_restarts")]
 
 
 async def wait_for_alerts(harness: NodeHarness, event: str) -> None:

@@ -12,6 +12,7 @@ import pytest
 from tests.support import given
 from tests.support.changes import apply, delete, put
 from tests.support.in_process_node import UP, NodeHarness, healthy
+from tests.support.waiting import wait_until
 from trunkline.errors import Conflict, NotFound
 from trunkline.node.node import Node
 from trunkline.results.documents import ApplyResult
@@ -63,7 +64,7 @@ async def test_repeated_request_waits_while_another_process_has_the_store(tmp_pa
         async with harness.node.writing:
             async with harness.node.handing_over():
                 again = asyncio.create_task(put(harness.node, ELSEWHERE, **ACCOUNT))
-                await asyncio.wait([again], timeout=0.1)
+                await wait_until(lambda: again.done() or harness.node.writing._waiters)
                 assert not again.done()
                 other = await harness.store.write([edit_of(given.zone("example.net"))], by="another", why="", at=0.0)
             assert await harness.node.wait_for_revision(other)

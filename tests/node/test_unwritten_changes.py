@@ -10,7 +10,6 @@ from tests.support import given
 from tests.support.in_process_node import NodeHarness, healthy
 from tests.support.waiting import wait_until
 from trunkline.documents.pool import Override
-from trunkline.node import store_session
 from trunkline.runtime import supervise
 from trunkline.store.contract import Contents
 from trunkline.store.document_codec import edit_of
@@ -21,9 +20,7 @@ LEFT = (Override.kind, "left")
 
 
 @pytest.fixture(autouse=True)
-def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(store_session, "RETRY_DELAY", 0.05)
-    monkeypatch.setattr(store_session, "CHECK_INTERVAL", 0.02)
+def short_pauses(quick_store_checks: None, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(supervise, "WRITE_RETRY_DELAY", 0.3)
 
 

@@ -20,7 +20,7 @@ IMPORTED = given.zone("example.com", SOA, secondaries=["192.0.2.53"])
 
 
 def serial(harness: NodeHarness) -> int:
-    """That of the newest documents; 0 while there is no zone."""
+    """The zone's serial in the newest documents; 0 while there is no zone."""
     config = harness.node.config
     return published_serial(config, config.zones["example.com"]) if config.zones else 0
 

@@ -97,7 +97,7 @@ def pod(name: str) -> dict[str, Any]:
 
 
 def environment(container: Mapping[str, Any], state: Path) -> dict[str, str]:
-    """That of the image, of this pod's container, and the folders of this test. Secrets have no values yet."""
+    """The variables of the image and the pod's container, with this test's folders. Secrets have no values yet."""
     image = re.search(r"TRUNKLINE_DNS=(\S+)", (PACKAGING / "container" / "Containerfile").read_text())
     assert image
     variables = {variable["name"]: variable["value"] for variable in container["env"] if "value" in variable}

@@ -22,7 +22,7 @@ def listed(name: str) -> dict[str, str]:
 
 
 def needed(requirements: list[str]) -> list[Requirement]:
-    """Those that apply here, without extras."""
+    """The requirements that apply on this machine, without extras."""
     read = [Requirement(requirement) for requirement in requirements]
     return [requirement for requirement in read if not requirement.marker or requirement.marker.evaluate({"extra": ""})]
 

@@ -20,7 +20,7 @@ UNIT = Path(__file__).parents[2] / "packaging" / "trunkline.service"
 
 
 def service() -> dict[str, str]:
-    """Its settings; the first value of a repeated one."""
+    """The settings of the service. A repeated setting has its first value."""
     parser = configparser.RawConfigParser(strict=False)
     parser.optionxform = str  # type: ignore[assignment, method-assign]  # the letters' case counts
     parser.read(UNIT)

@@ -30,7 +30,7 @@ class Connections:
         self._cut: dict[frozenset[str], asyncio.Event] = {}
 
     def cut(self, source: str, other: str) -> None:
-        """These two do not reach each other any more; requests under way fail."""
+        """Disconnects two nodes from each other; requests under way fail."""
         self._event(source, other).set()
 
     def repair(self) -> None:
@@ -72,10 +72,10 @@ class Line:
         self._call = partial(connections.call, source, other)
 
     async def refusal(self) -> None:
-        """It can be followed, or it cannot."""
+        """This connection has no reason to refuse a replica."""
 
     async def close(self) -> None:
-        """Its own node closes it."""
+        """Leaves the store open, because the node that owns it closes it."""
 
     def __getattr__(self, method: str) -> Callable[..., Any]:
         return partial(self._call, method)

@@ -31,7 +31,7 @@ def etcd(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 
 @pytest.fixture(params=["a primary", pytest.param("etcd", marks=pytest.mark.slow)])
 async def source(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Any]:
-    """It has COUNT writes, and a step may have the bytes of two or three."""
+    """A source with COUNT writes, and a step may have the bytes of two or three."""
     if request.param == "a primary":
         monkeypatch.setattr(history, "MAX_BYTES", 5000)
         store = MemoryStore()

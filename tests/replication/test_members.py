@@ -24,7 +24,7 @@ DAY = 86_400.0
 
 @pytest.fixture
 def members() -> Members:
-    """Those of ns1, which shares its documents with ns2 and ns3."""
+    """The members as seen by ns1, which shares its documents with ns2 and ns3."""
     config = Config().changed([ClusterNode(name=name, joined=1.0) for name in ("ns1", "ns2", "ns3")], [], 1)
     return Members(cast("Any", SimpleNamespace(place="ns1", config=config)))
 

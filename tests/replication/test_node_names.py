@@ -93,8 +93,8 @@ async def test_replica_that_was_removed_while_it_was_away_gets_its_token_back(tm
 @pytest.mark.anyio
 @pytest.mark.parametrize("name", ["ns1", "ns3"])
 async def test_node_that_runs_is_not_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str) -> None:
-    """It would join again within seconds. This also holds for a primary that has taken over from this node, and so no
-    longer fetches reports here."""
+    """A running node would join again within seconds. This also holds for a primary that has taken over from this
+    node, and so no longer fetches reports here."""
     monkeypatch.setattr(members, "FETCHES_WITHIN", 0.0)
     async with Cluster(tmp_path).running() as (member, *_):
         member.members.queue_for(name)
@@ -195,7 +195,7 @@ class Namesake(OtherCluster):
 
 
 class Renamed(Namesake):
-    """The same node, after a start with another name."""
+    """A node that was restarted with another name."""
 
     async def note(self, member: object) -> None:
         return

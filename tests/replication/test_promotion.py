@@ -185,7 +185,7 @@ async def test_new_replica_has_the_whole_history(join: Callable[..., Any], monke
 
 
 async def test_request_that_is_sent_again_after_a_promotion_is_not_executed_again(join: Callable[..., Any]) -> None:
-    """It would replace what was written since."""
+    """A second execution would replace what was written since."""
     first = await join("ns1")
     second = await join("ns2", "ns1")
     late = IdempotencyKey("late", "z")
@@ -208,7 +208,7 @@ async def test_request_that_is_sent_again_after_a_promotion_is_not_executed_agai
 
 
 async def test_replica_that_learns_of_a_second_promotion_saves_no_writes_as_its_own(join: Callable[..., Any]) -> None:
-    """It has the write of the first one in common with all."""
+    """The replica shares the write of the first promotion with all nodes."""
     first = await join("ns1")
     second = await join("ns2", "ns1")
     third = await join("ns3", "ns1")

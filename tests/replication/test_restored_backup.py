@@ -100,7 +100,7 @@ async def test_writes_that_a_restored_node_makes_by_itself_wait_for_the_other_no
 async def test_forced_promotion_keeps_the_backup_everywhere(
     restored: tuple[ReplicatedStore, ReplicatedStore], own: tuple[int, ...]
 ) -> None:
-    """Also if writes were made there before anybody noticed."""
+    """The backup is kept even if the restored node took writes before anybody noticed."""
     first, second = restored
     await write(first, *own)
     others = {"ns2": first.roles.node_at("ns2")}

@@ -124,7 +124,7 @@ async def test_first_node_that_was_gone_before_the_change_is_skipped(
 async def test_first_node_that_fails_with_the_change_holds_it_back(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """It reports that it has the documents before it uses them."""
+    """The first node reports that it has the documents before it uses them."""
     cluster = Cluster(tmp_path)
     async with cluster.running(*two_names(), first("ns3")) as (ns1, ns2, ns3):
         publish = ns3.engine.publish

@@ -5,7 +5,6 @@ import asyncio
 import pytest
 
 from trunkline.errors import EntryUnreadable
-from trunkline.runtime import supervise
 from trunkline.runtime.supervise import restart_on_error, uninterrupted
 
 pytestmark = pytest.mark.anyio
@@ -28,9 +27,9 @@ async def test_cancelled_task_ends_even_if_its_uninterrupted_work_fails() -> Non
         await waiting
 
 
-async def test_damaged_log_entry_affects_only_its_readers(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.usefixtures("quick_restarts")
+async def test_damaged_log_entry_affects_only_its_readers() -> None:
     """The store can be read and written: a damaged log must not prevent changes of documents."""
-    monkeypatch.setattr(supervise, "RESTART_DELAY", 0.01)
     tries = asyncio.Semaphore(0)
 
     async def read() -> None:

@@ -19,7 +19,7 @@ KEPT = Path("build/secondaries")
 
 
 def main() -> None:
-    """See above."""
+    """Runs the comparison and returns the exit code."""
     parser = argparse.ArgumentParser(prog="python -m tests.secondaries", description=__doc__)
     parser.add_argument("--seed", type=int, default=0, help="repeats the changes of a run")
     parser.add_argument("--changes", type=int, default=CHANGES, help=f"their number; default: {CHANGES}")

@@ -46,7 +46,7 @@ def records_at(server: tuple[str, int], zone: str, key: Key | None = None, sourc
 
 
 def serial_of(records: Records) -> int:
-    """The one in the SOA record."""
+    """The serial in the SOA record."""
     return next(rdata.serial for _, _, rdata in records if rdata.rdtype == RdataType.SOA)
 
 

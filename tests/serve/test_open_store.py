@@ -46,7 +46,7 @@ class NodeThere:
 async def test_a_new_node_takes_no_name_of_a_running_one(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, error: TrunklineError, starts: bool
 ) -> None:
-    """Its token would replace that of the other node."""
+    """The new node's token would replace the token of the running node."""
     primary = MemoryStore()
     url = "https://ns2.example.com:8443"
     await primary.write([edit_of(ClusterNode(name="ns2", url=url, joined=1.0))], by="ns2", why="", at=time.time())

@@ -35,7 +35,7 @@ def dashboard_queries() -> list[str]:
 
 @contextmanager
 def running_prometheus(folder: Path, *nodes: Node) -> Iterator[httpx.Client]:
-    """Its API. It reads the configuration in the package, but scrapes only these nodes, and more often."""
+    """Runs Prometheus with the package's configuration and yields its API. It scrapes only these nodes, more often."""
     config = (MONITORING / "prometheus.yml").read_text()
     port = free_port()
     targets = ", ".join(f'"127.0.0.1:{node.http}"' for node in nodes)

@@ -50,7 +50,7 @@ def report(client, place, down=()):
 
 @contextmanager
 def running_resolver(folder, node):
-    """It knows only the node: no root hints, and no query for security updates."""
+    """Runs a resolver that knows only the node: no root hints, and no query for security updates."""
     port = free_port()
     settings = {
         "local-address": f"127.0.0.1:{port}",

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
+from select import select
 
 import dns.edns
 import dns.flags
@@ -20,6 +21,7 @@ import dns.rdataset
 import dns.rdatatype
 import dns.zone
 
+from tests.support.waiting import eventually
 from trunkline.engine import Engine
 from trunkline.lines.ranges import ClientClasses, Ranges
 from trunkline.snapshot.snapshot import (
@@ -157,6 +159,19 @@ class Host:
                 return client.recv(65_535)
             except TimeoutError:
                 return None
+
+    def drops(self, message: bytes) -> bool:
+        """Sends a datagram, and waits until the engine responds or counts it as dropped. Returns which it did."""
+        dropped_before = self.engine.counters().dropped
+        with socket.socket(type=socket.SOCK_DGRAM) as client:
+
+            def has_response() -> bool:
+                readable, _, _ = select([client], [], [], 0)
+                return bool(readable)
+
+            client.sendto(message, self.address)
+            eventually(lambda: has_response() or self.engine.counters().dropped > dropped_before)
+            return not has_response()
 
     def connect(self, client: str = "") -> socket.socket:
         """A TCP connection, optionally from a given source address."""
