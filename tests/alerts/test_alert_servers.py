@@ -21,7 +21,8 @@ pytestmark = pytest.mark.anyio
 
 async def test_a_webhook_receives_the_alert() -> None:
     results = Results()
-    async with Webhook().serving() as hook, running(delivery := Delivery(results)):
+    delivery = Delivery(results)
+    async with Webhook().serving() as hook, running(delivery):
         delivery.take(
             alert(3, Event.ADDR_POOL_AVAILABLE, "pool 线路 <P> is available again", "all & sundry"), [group(hook.url)]
         )
@@ -34,7 +35,8 @@ async def test_a_webhook_receives_the_alert() -> None:
 
 async def test_a_mail_contains_the_alert() -> None:
     results = Results()
-    async with MailServer().serving() as server, running(delivery := Delivery(results)):
+    delivery = Delivery(results)
+    async with MailServer().serving() as server, running(delivery):
         delivery.take(alert(3, title="address 线路 fails its checks"), [group(server.url)])
         assert await results.next() == [DeliveryResult(3, "ops", "0", True, 1, "sent")]
         mail = server.got.get_nowait()
@@ -46,7 +48,8 @@ async def test_a_mail_contains_the_alert() -> None:
 async def test_a_webhook_that_recovers_gets_one_message_with_all_alerts() -> None:
     results = Results()
     clock = Clock()
-    async with Webhook(500).serving() as hook, running(delivery := Delivery(results, sleep=clock.sleep)):
+    delivery = Delivery(results, sleep=clock.sleep)
+    async with Webhook(500).serving() as hook, running(delivery):
         delivery.take(alert(1), [group(hook.url)])
         await clock.sleeping()
         delivery.take(alert(2), [group(hook.url)])
@@ -98,7 +101,8 @@ async def test_logs_and_results_contain_no_more_of_a_url_than_its_scheme(monkeyp
         urls = [refusing.url, "json://u:a-secret@127.0.0.1:1/a-secret", "nope://a-secret", "mailto://a-secret"]
         channels = tuple(Channel(url=url) for url in urls)
         with capture_logs() as logs:
-            async with running(delivery := Delivery(results, gaps=[0])):
+            delivery = Delivery(results, gaps=[0])
+            async with running(delivery):
                 delivery.take(alert(), [ContactGroup(name="ops", channels=channels)])
                 outcomes = await results.next(4)
     written = f"{logs} {outcomes} {logged.getvalue()}"
@@ -131,7 +135,8 @@ async def test_failing_channels_do_not_block_the_event_loop() -> None:
         away = [f"json://127.0.0.1:{full.getsockname()[1]}/{n}" for n in range(5)]
         async with Webhook(None).serving() as slow, Webhook(500).serving() as failing:
             urls = [*(f"{slow.url}&n={n}" for n in range(10)), *away, failing.url]
-            async with running(delivery := Delivery(results, gaps=[0.01], limit=0.2)):
+            delivery = Delivery(results, gaps=[0.01], limit=0.2)
+            async with running(delivery):
                 delivery.take(alert(), [group(*urls)])
                 waiting = asyncio.create_task(results.next(len(urls)))
                 while not waiting.done():

@@ -44,7 +44,8 @@ class Post:
 async def test_an_alert_goes_to_each_channel_of_each_group() -> None:
     results = Results()
     post = Post()
-    async with running(delivery := Delivery(results, send=post)):
+    delivery = Delivery(results, send=post)
+    async with running(delivery):
         delivery.take(alert(7), [group("json://a", "json://b"), group("json://c", name="boss")])
         outcomes = await results.next(3)
     assert {(outcome.group, outcome.channel, outcome.ok, outcome.tries) for outcome in outcomes} == {
@@ -60,7 +61,8 @@ async def test_a_url_in_several_groups_gets_an_alert_once(monkeypatch: pytest.Mo
     hidden = ContactGroup(name="night", channels=(Channel(url_env="TRUNKLINE_TEST_HOOK"),))
     results = Results()
     post = Post()
-    async with running(delivery := Delivery(results, send=post)):
+    delivery = Delivery(results, send=post)
+    async with running(delivery):
         delivery.take(alert(7), [OPS, group(HOOK, HOOK, name="boss"), hidden])
         outcomes = await results.next(3)
     assert [outcome.group for outcome in outcomes] == ["ops", "boss", "night"]
@@ -70,7 +72,8 @@ async def test_a_url_in_several_groups_gets_an_alert_once(monkeypatch: pytest.Mo
 async def test_alerts_from_before_the_start_are_delivered() -> None:
     results = Results()
     post = Post()
-    (delivery := Delivery(results, send=post)).take(alert(), [OPS])
+    delivery = Delivery(results, send=post)
+    (delivery).take(alert(), [OPS])
     async with running(delivery):
         assert await results.next() == [DeliveryResult(1, "ops", "0", True, 1, "sent")]
 
@@ -91,7 +94,8 @@ async def test_a_failing_channel_is_retried_at_growing_intervals_and_then_given_
     results = Results()
     post = Post(99)
     clock = Clock()
-    async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, monotonic=clock.monotonic)):
+    delivery = Delivery(results, send=post, sleep=clock.sleep, monotonic=clock.monotonic)
+    async with running(delivery):
         delivery.take(alert(), [OPS])
         for gap in RETRY_DELAYS:
             assert await clock.sleeping() == gap
@@ -104,7 +108,8 @@ async def test_intervals_start_again_after_an_alert_was_given_up() -> None:
     results = Results()
     post = Post(2)
     clock = Clock()
-    async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, gaps=[5])):
+    delivery = Delivery(results, send=post, sleep=clock.sleep, gaps=[5])
+    async with running(delivery):
         delivery.take(alert(1), [OPS])
         await clock.sleeping()
         clock.wake()
@@ -118,7 +123,8 @@ async def test_alerts_that_waited_for_a_channel_are_sent_as_one_message() -> Non
     results = Results()
     post = Post(1)
     clock = Clock()
-    async with running(delivery := Delivery(results, send=post, sleep=clock.sleep)):
+    delivery = Delivery(results, send=post, sleep=clock.sleep)
+    async with running(delivery):
         delivery.take(alert(1), [OPS])
         await clock.sleeping()
         delivery.take(alert(2, Event.ADDR_RESUME), [OPS])
@@ -137,7 +143,8 @@ async def test_later_alerts_get_as_many_attempts_as_earlier_ones() -> None:
     results = Results()
     post = Post(3)
     clock = Clock()
-    async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, gaps=[5, 30])):
+    delivery = Delivery(results, send=post, sleep=clock.sleep, gaps=[5, 30])
+    async with running(delivery):
         delivery.take(alert(1), [OPS])
         assert await clock.sleeping() == 5
         clock.wake()
@@ -154,7 +161,8 @@ async def test_only_recoveries_are_sent_as_good_news() -> None:
     results = Results()
     post = Post()
     clock = Clock()
-    async with running(delivery := Delivery(results, send=post, monotonic=clock.monotonic)):
+    delivery = Delivery(results, send=post, monotonic=clock.monotonic)
+    async with running(delivery):
         for event in Event:
             clock.now += INTERVAL
             delivery.take(alert(1, event), [OPS])
@@ -184,7 +192,8 @@ async def test_a_slow_attempt_is_not_repeated() -> None:
     results = Results()
     late = Late()
     clock = Clock()
-    async with running(delivery := Delivery(results, send=late, sleep=clock.sleep, limit=0.01)):
+    delivery = Delivery(results, send=late, sleep=clock.sleep, limit=0.01)
+    async with running(delivery):
         delivery.take(alert(1), [OPS])
         await clock.sleeping()
         delivery.take(alert(2), [OPS])
@@ -205,7 +214,8 @@ async def test_an_attempt_that_never_ends_is_given_up_and_delays_no_others() -> 
     def send(url: str, write: Write, good: bool | None) -> str | None:
         return late(url, write, good) if "late" in url else None
 
-    async with running(delivery := Delivery(results, send=send, sleep=clock.sleep, gaps=[5], limit=0.05)):
+    delivery = Delivery(results, send=send, sleep=clock.sleep, gaps=[5], limit=0.05)
+    async with running(delivery):
         delivery.take(alert(1), both)
         assert [(outcome.group, outcome.ok) for outcome in await results.next()] == [("boss", True)]
         await clock.sleeping()
@@ -219,7 +229,8 @@ async def test_an_attempt_that_never_ends_is_given_up_and_delays_no_others() -> 
 async def test_a_missing_environment_variable_is_reported_at_once() -> None:
     results = Results()
     nowhere = ContactGroup(name="ops", channels=(Channel(url_env="TRUNKLINE_TEST_UNSET"),))
-    async with running(delivery := Delivery(results)):
+    delivery = Delivery(results)
+    async with running(delivery):
         delivery.take(alert(), [nowhere])
         (outcome,) = await results.next()
     detail = "the environment variable TRUNKLINE_TEST_UNSET is not set"
@@ -230,7 +241,8 @@ async def test_above_the_limit_the_oldest_alerts_are_given_up() -> None:
     results = Results()
     post = Post(1)
     clock = Clock()
-    async with running(delivery := Delivery(results, send=post, sleep=clock.sleep)):
+    delivery = Delivery(results, send=post, sleep=clock.sleep)
+    async with running(delivery):
         delivery.take(alert(0), [OPS])
         await clock.sleeping()
         for number in range(1, MAX_WAITING + 3):
@@ -253,7 +265,8 @@ async def test_errors_in_sending_or_reporting_do_not_stop_delivery() -> None:
         await results(outcome)
         raise OSError("the disk is full")
 
-    async with running(delivery := Delivery(report, send=send, gaps=[0])):
+    delivery = Delivery(report, send=send, gaps=[0])
+    async with running(delivery):
         delivery.take(alert(1), [OPS])
         delivery.take(alert(2), [OPS])
         await results.next(2)
@@ -284,7 +297,8 @@ async def test_after_a_burst_warnings_wait_for_one_message_but_a_critical_alert_
     results = Results()
     post = Post()
     clock = Clock()
-    async with running(delivery := Delivery(results, send=post, sleep=clock.sleep, monotonic=clock.monotonic)):
+    delivery = Delivery(results, send=post, sleep=clock.sleep, monotonic=clock.monotonic)
+    async with running(delivery):
         for number in range(BURST):
             delivery.take(alert(number), [OPS])
             await results.next()

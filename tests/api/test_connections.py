@@ -16,7 +16,7 @@ from trunkline.serve.http import Connection
 pytestmark = pytest.mark.anyio
 
 HEAD = b"GET / HTTP/1.1\r\nHost: node\r\n"
-QUICK = b"GET /quick HTTP/1.1\r\nHost: node\r\n\r\n"
+QUICK_REQUEST = b"GET /quick HTTP/1.1\r\nHost: node\r\n\r\n"
 LARGE = 50_000_000
 """Bytes of a response that does not fit into the buffers of the sockets."""
 
@@ -84,7 +84,7 @@ async def test_a_request_for_a_websocket_gets_a_normal_response(port: int) -> No
 
 async def request(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
     """A request that has its response at once."""
-    writer.write(QUICK)
+    writer.write(QUICK_REQUEST)
     assert (await asyncio.wait_for(reader.readuntil(b"ok"), 5)).startswith(b"HTTP/1.1 200")
 
 
@@ -113,7 +113,7 @@ async def test_a_request_without_a_response_is_not_idle(port: int, monkeypatch: 
 
 
 async def test_many_connections_at_once_are_reduced_to_the_limit(port: int) -> None:
-    clients = [await connect(port, QUICK) for _ in range(20)]
+    clients = [await connect(port, QUICK_REQUEST) for _ in range(20)]
     answers = await asyncio.gather(*(reader.read() for reader, _ in clients), return_exceptions=True)
     answered = [answer for answer in answers if isinstance(answer, bytes) and answer.endswith(b"ok")]
     assert len(answered) >= 3
@@ -123,7 +123,7 @@ async def test_many_connections_at_once_are_reduced_to_the_limit(port: int) -> N
 async def test_a_client_that_does_not_read_the_response_is_disconnected(
     port: int, state: uvicorn.server.ServerState
 ) -> None:
-    reader, writer = await connect(port, QUICK.replace(b"quick", b"large"))
+    reader, writer = await connect(port, QUICK_REQUEST.replace(b"quick", b"large"))
     await wait_until(lambda: state.connections)
     await wait_until(lambda: not state.connections)
     with pytest.raises((ConnectionError, asyncio.IncompleteReadError)):

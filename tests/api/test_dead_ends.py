@@ -14,7 +14,7 @@ from trunkline.results.status import AddressStatus, DomainStatus, PoolStatus
 BASE = [address("a"), pool("IP", ["a"]), address("cdn", "to.x.example.com"), pool("P", ["cdn"], type="domain")]
 WWW = domain("www.example.com", ["P"])
 IP = "192.0.2.1"
-MANY = [address(f"m{n}", f"m{n}.x.example.com") for n in range(20)]
+MANY_ADDRESSES = [address(f"m{n}", f"m{n}.x.example.com") for n in range(20)]
 
 
 def www(client: Client) -> DomainStatus:
@@ -52,8 +52,8 @@ def test_an_access_domain_is_down_if_its_cname_leads_to_no_address(
 
 
 def test_many_names_that_lead_to_each_other_through_a_wildcard_are_down(gtm: Client) -> None:
-    many = pool("P", [server.name for server in MANY], type="domain", policy="weight")
-    gtm.apply([zone(), *MANY, many, WWW, domain("*.x.example.com", ["P"])])
+    many = pool("P", [server.name for server in MANY_ADDRESSES], type="domain", policy="weight")
+    gtm.apply([zone(), *MANY_ADDRESSES, many, WWW, domain("*.x.example.com", ["P"])])
     assert (www(gtm).available, "leads back" in www(gtm).because) == (False, True)
 
 

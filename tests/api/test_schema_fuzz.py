@@ -33,7 +33,7 @@ pytestmark = pytest.mark.slow
 EXAMPLES = int(os.environ.get("TRUNKLINE_FUZZ", "0"))
 """Requests of each route; 0 is a few, always the same ones."""
 
-FEW = settings(
+FUZZ_SETTINGS = settings(
     max_examples=EXAMPLES or 6,
     derandomize=not EXAMPLES,
     database=None,
@@ -104,7 +104,7 @@ def routes() -> Iterator[tuple[str, str]]:
 
 @pytest.mark.parametrize(("method", "path"), [*routes()])
 def test_every_response_matches_openapi(openapi: schemathesis.BaseSchema, method: str, path: str) -> None:
-    @settings(FEW)
+    @settings(FUZZ_SETTINGS)
     @given(openapi[path][method].as_strategy(), st.booleans())
     def request(case: schemathesis.Case, known: bool) -> None:
         if known:

@@ -40,7 +40,10 @@ def change(network, broken):
             for (carrier, node), answer in wrong.items()
             if carrier in unmoved
         }
-        right_since = None if wrong else time.monotonic() - began if right_since is None else right_since
+        if wrong:
+            right_since = None
+        elif right_since is None:
+            right_since = time.monotonic() - began
         if elapsed > LIMIT:
             problems |= {
                 f"{carrier} still gets {sorted(answer)} at {node}" for (carrier, node), answer in wrong.items()

@@ -13,7 +13,7 @@ from trunkline.client import Client
 
 pytestmark = pytest.mark.usefixtures("tutorial")
 
-SHOWN = {
+EXPECTED_OUTPUT = {
     "GTM.example.com.": (0, "policy: source_nearest .* LINE ANSWER REASON"),
     "Mobile": (0, "policy: round_robin .* HEALTH"),
     "127.1.1.1": (0, "name: server-mobile"),
@@ -29,10 +29,10 @@ SHOWN = {
 }
 
 
-@pytest.mark.parametrize("typed", SHOWN)
+@pytest.mark.parametrize("typed", EXPECTED_OUTPUT)
 def test_a_name_alone_shows_its_document(run: Run, gtm: Client, typed: str) -> None:
     gtm.put(pool("server-telecom"))
-    code, expected = SHOWN[typed]
+    code, expected = EXPECTED_OUTPUT[typed]
     ended = run("get", *typed.split())
     assert ended.exit_code == code, ended.output
     assert re.search(expected, re.sub(r"[\s│]+", " ", ended.output))

@@ -20,20 +20,20 @@ from trunkline.console.contacts import SERVICES, USUAL, channel_of
 from trunkline.console.i18n import CHINESE
 from trunkline.documents.contact_group import Channel
 
-KEPT = {"title": "chat", "url": "json://127.0.0.1/secret"}
+STORED_CHANNEL = {"title": "chat", "url": "json://127.0.0.1/secret"}
 
 
 @pytest.mark.parametrize(
     ("way", "typed", "channel"),
     [
-        ("url", "", KEPT),
+        ("url", "", STORED_CHANNEL),
         ("url", " json://127.0.0.1/other", {"title": "chat", "url": "json://127.0.0.1/other"}),
         ("url_env", "CHAT_URL", {"title": "chat", "url_env": "CHAT_URL"}),
         ("url_env", "", {"title": "chat"}),
     ],
 )
 def test_an_empty_url_field_keeps_the_stored_url(way: str, typed: str, channel: dict[str, str]) -> None:
-    assert channel_of(Channel(**KEPT), "chat", way, typed) == channel
+    assert channel_of(Channel(**STORED_CHANNEL), "chat", way, typed) == channel
 
 
 def test_all_services_are_described_in_both_languages() -> None:

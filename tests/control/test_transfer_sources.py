@@ -30,8 +30,11 @@ from trunkline.serve.options import read_sources
 
 pytestmark = pytest.mark.anyio
 
-SYSTEM, NODE, OTHER = "127.0.0.1", "127.0.0.5", "127.0.0.6"
-"""The address that the system selects towards 127.0.0.1, and two addresses of the node."""
+SYSTEM = "127.0.0.1"
+"""The address that the system selects towards 127.0.0.1."""
+NODE = "127.0.0.5"
+OTHER = "127.0.0.6"
+"""NODE and OTHER are two addresses of the node."""
 
 NOT_HERE = "192.0.2.77"
 SOA = "ns1.example.net. admin.example.net. 7 3600 600 86400 300"

@@ -21,8 +21,10 @@ from trunkline.documents.zones.zone import MANY_RECORDS, RecordSet, Zone
 
 pytestmark = pytest.mark.anyio
 
-BROKEN, SILENT, GOOD = "192.0.2.1", "192.0.2.2", "192.0.2.3"
-"""Primary or secondary servers. Nothing is sent to them."""
+# Primary or secondary servers. Nothing is sent to them.
+BROKEN = "192.0.2.1"
+SILENT = "192.0.2.2"
+GOOD = "192.0.2.3"
 
 RECORDS = (
     RecordSet(name="@", type="SOA", ttl=300, data=("ns1.example.net. admin.example.net. 7 3600 600 86400 300",)),

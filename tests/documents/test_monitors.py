@@ -23,12 +23,12 @@ from trunkline.documents.monitors.requests import (
 from trunkline.documents.reading.read import read_data, read_texts
 from trunkline.errors import DocumentError, Problem
 
-LEAST: dict[str, dict[str, Any]] = {name: {} for name in PROTOCOLS} | {"dns": {"query_name": "example.com"}}
+REQUIRED_FIELDS: dict[str, dict[str, Any]] = {name: {} for name in PROTOCOLS} | {"dns": {"query_name": "example.com"}}
 """The required fields of each protocol."""
 
 
 def of(protocol: str, **fields: Any) -> Monitor:
-    return monitor(protocol=protocol, **LEAST[protocol] | fields)
+    return monitor(protocol=protocol, **REQUIRED_FIELDS[protocol] | fields)
 
 
 def refused(**fields: Any) -> Problem:

@@ -52,17 +52,17 @@ def test_descriptions_mention_limits_and_schemas_do_not(model: type[BaseModel]) 
                 assert "maxLength" not in json.dumps(model.model_json_schema().get("properties", {}).get(name))
 
 
-LONG = "x" * 1_000_000
+LONG_TEXT = "x" * 1_000_000
 
 TOO_LONG: list[tuple[Document, str]] = [
-    (address("a").model_copy(update={"remark": LONG}), "remark"),
-    (Location(name="a", city=LONG), "city"),
-    (Override(name="a", state="up", reason=LONG), "reason"),
+    (address("a").model_copy(update={"remark": LONG_TEXT}), "remark"),
+    (Location(name="a", city=LONG_TEXT), "city"),
+    (Override(name="a", state="up", reason=LONG_TEXT), "reason"),
     (
-        ContactGroup(name="a", channels=(Channel(url="json://a"), Channel(url="json://b", title=LONG))),
+        ContactGroup(name="a", channels=(Channel(url="json://a"), Channel(url="json://b", title=LONG_TEXT))),
         "channels.1.title",
     ),
-    (HttpMonitor(name="a", protocol="http", path=f"/{LONG}"), "path"),
+    (HttpMonitor(name="a", protocol="http", path=f"/{LONG_TEXT}"), "path"),
 ]
 
 
@@ -87,10 +87,10 @@ def test_stored_long_texts_are_accepted_and_new_ones_refused() -> None:
 
 
 VALUES: list[tuple[type[Document], dict[str, Any], str]] = [
-    (Address, {"endpoint": LONG}, "endpoint"),
-    (Zone, {"records": [{"type": "TXT", "data": ["a", LONG]}]}, "records.0.data.1"),
-    (Zone, {"records": [{"type": "TXT", LONG: ["a"]}]}, f"records.0.{'x' * 20}..."),
-    (Monitor, {"protocol": "dns", "query_name": LONG}, "query_name"),
+    (Address, {"endpoint": LONG_TEXT}, "endpoint"),
+    (Zone, {"records": [{"type": "TXT", "data": ["a", LONG_TEXT]}]}, "records.0.data.1"),
+    (Zone, {"records": [{"type": "TXT", LONG_TEXT: ["a"]}]}, f"records.0.{'x' * 20}..."),
+    (Monitor, {"protocol": "dns", "query_name": LONG_TEXT}, "query_name"),
 ]
 
 

@@ -36,8 +36,9 @@ ADDRESSES = {
 }
 """Frequent positions of networks: at the edges, around the middle, on both sides of bit 64 in IPv6."""
 
-MAPPED, LAST_V4 = 0xFFFF, (1 << 32) - 1
-"""The bits before an IPv4-mapped address, and the last IPv4 address."""
+MAPPED = 0xFFFF
+"""The bits before an IPv4-mapped address."""
+LAST_V4 = (1 << 32) - 1
 
 
 @dataclass(frozen=True)

@@ -16,7 +16,7 @@ from trunkline.snapshot.snapshot import Change, Limits, RequestKinds, ServerOpti
 
 ZONE = zone("example.com", "@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\nwww 60 A 192.0.2.1\nmail 60 A 192.0.2.2\n")
 KEY = dns.tsigkeyring.from_text({"transfer": "bm90IGEgc2VjcmV0LCBqdXN0IGEgdGVzdA=="})
-MOST = 64
+MAX_WAITING_REQUESTS = 64
 
 
 def signed(name: str, type_: str = "A") -> bytes:
@@ -49,9 +49,9 @@ def taken(engine: Engine, limits: Limits, *messages: bytes) -> list[Request]:
 
 
 def test_signed_queries_displace_no_requests(engine: Engine) -> None:
-    flood = [signed("www.example.com")] * (MOST + 50)
+    flood = [signed("www.example.com")] * (MAX_WAITING_REQUESTS + 50)
     requests = taken(engine, Limits(), *flood, *[notify()] * 3)
-    assert [bool(request.answer) for request in requests] == [False] * 3 + [True] * MOST
+    assert [bool(request.answer) for request in requests] == [False] * 3 + [True] * MAX_WAITING_REQUESTS
     assert engine.counters().requests_lost == 50
 
 

@@ -26,9 +26,9 @@ from trunkline.snapshot.snapshot import Change, Limits, RequestKinds, ServerOpti
 
 pytestmark = pytest.mark.needs_root
 
-LONG = " ".join(['"' + "x" * 230 + '"'] * 5)
+LONG_TEXT = " ".join(['"' + "x" * 230 + '"'] * 5)
 ZONE = zone(
-    "example.com", f"@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\nlong 60 TXT {LONG}\n*.wild 60 A 192.0.2.9\n"
+    "example.com", f"@ 600 SOA ns1 hostmaster 1 3600 600 86400 300\nlong 60 TXT {LONG_TEXT}\n*.wild 60 A 192.0.2.9\n"
 )
 WWW = steered("www.example.com", answer(group("192.0.2.1")), answer(group("192.0.2.2")), plan=(0, 1))
 QUERY = dns.message.make_query("www.example.com", "A").to_wire()
@@ -273,7 +273,7 @@ def test_a_response_above_the_mtu_leaves_through_a_socket(engine: Engine, pair: 
     if ":" in address:
         engine.select_xdp(SERVER.interface, [XdpDestination(packed(SERVER.hardware), 0, address, 53)], 1000)
     response = Host(engine, (address, 53)).ask("long.example.com", "TXT")
-    assert (data(response, "TXT"), taken(engine)) == ([LONG], 1)
+    assert (data(response, "TXT"), taken(engine)) == ([LONG_TEXT], 1)
 
 
 def test_python_responds_to_signed_queries_from_the_queried_address(engine: Engine, pair: Pair) -> None:

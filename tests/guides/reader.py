@@ -110,11 +110,13 @@ class Reader:
         saved = self._home / "environment"
         while True:
             process = self._machine.start(f"{text}\nenv -0 > {saved}", self.environment)
-            if is_right(process, code := process.wait()):
+            code = process.wait()
+            if is_right(process, code):
                 break
             expected = f"but the page shows:\n{shown}" if shown else ""
             assert time.monotonic() < deadline, f"$ {text}\n{process.output}[exit code {code}]\n{expected}"
-            time.sleep(pause := min(2 * pause, 2))
+            pause = min(2 * pause, 2)
+            time.sleep(pause)
         print(f"$ {text}\n{process.output}", end="")
         if code == 0:
             self.environment = dict(variable.split("=", 1) for variable in saved.read_text().split("\0") if variable)

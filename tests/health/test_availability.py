@@ -40,6 +40,12 @@ from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 
 
+def expected_health(down: int, has_enough_up: bool) -> Health:
+    if down == 0:
+        return Health.OK
+    return Health.OK_ALERT if has_enough_up else Health.EXCEPTIONAL
+
+
 @pytest.mark.parametrize("total", [1, 2, 3, 4, 5])
 @pytest.mark.parametrize("judgement", NEEDED)
 def test_a_judgement_is_met_from_its_minimum_on(judgement: str, total: int) -> None:
@@ -60,7 +66,7 @@ def test_a_pool_is_available_when_its_judgement_is_met(judgement: str, total: in
     for down in range(total + 1):
         status = availability(found, names[:down]).pools["P"]
         enough = total - down >= NEEDED[judgement][total - 1]
-        health = Health.OK if down == 0 else Health.OK_ALERT if enough else Health.EXCEPTIONAL
+        health = expected_health(down, enough)
         assert (status.available, status.health) == (enough, health)
 
 
@@ -119,7 +125,7 @@ def test_an_address_is_available_when_its_judgement_is_met(judgement: str, total
         results = {task: Verdict(TaskState.ALERT, text("no")) for task in tasks[:down]}
         status = address_status(found.addresses["a"], found, results)
         enough = total - down >= NEEDED[judgement][total - 1]
-        health = Health.OK if down == 0 else Health.OK_ALERT if enough else Health.EXCEPTIONAL
+        health = expected_health(down, enough)
         assert (status.available, status.health) == (enough, health)
 
 

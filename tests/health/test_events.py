@@ -111,7 +111,8 @@ def test_another_reason_causes_no_alert_and_opposite_changes_cause_opposite_aler
 ) -> None:
     edited = StatusRecord(one.health, one.available, one.enabled, text(because))
     assert alert_event(kind, one, edited) is None  # type: ignore[arg-type]
-    forth, back = alert_event(kind, one, two), alert_event(kind, two, one)  # type: ignore[arg-type]
+    forth = alert_event(kind, one, two)
+    back = alert_event(kind, two, one)  # type: ignore[arg-type]
     assert (forth is None) == (back is None)
     assert forth is None or forth is not back
 

@@ -50,17 +50,17 @@ def test_a_task_is_abnormal_when_the_failure_rate_is_reached(rate: int, fresh: s
     assert (verdict.state, verdict.stale) == (STATES[state], False)
 
 
-LEAST = {0: (1, 1, 1, 1, 1), 20: (1, 1, 1, 1, 1), 50: (1, 1, 2, 2, 3), 80: (1, 2, 3, 4, 4), 100: (1, 2, 3, 4, 5)}
+MIN_FAILING = {0: (1, 1, 1, 1, 1), 20: (1, 1, 1, 1, 1), 50: (1, 1, 2, 2, 3), 80: (1, 2, 3, 4, 4), 100: (1, 2, 3, 4, 5)}
 """For each failure rate, how many of one to five locations must find a task abnormal."""
 
 
 @pytest.mark.parametrize(
     ("rate", "locations", "failing"),
-    [(rate, count, failing) for rate in LEAST for count in range(1, 6) for failing in range(count + 1)],
+    [(rate, count, failing) for rate in MIN_FAILING for count in range(1, 6) for failing in range(count + 1)],
 )
 def test_the_failure_rate_applies_to_one_to_five_locations(rate: int, locations: int, failing: int) -> None:
     verdict = judge(reports("a" * failing + "o" * (locations - failing)), rate, NOW, EVERYWHERE)
-    assert (verdict.state is TaskState.ALERT) == (failing >= LEAST[rate][locations - 1])
+    assert (verdict.state is TaskState.ALERT) == (failing >= MIN_FAILING[rate][locations - 1])
 
 
 @pytest.mark.parametrize(

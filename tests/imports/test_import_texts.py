@@ -80,7 +80,7 @@ LISTS = {
     "first and last address with a line": "start,end,line\n"
     "1.24.0.0,1.31.255.255,telecom\n1.56.0.0,1.63.255.255,telecom",
 }
-"""The same two networks in the files of other programs."""
+"""Two networks, as written in the files of other programs."""
 
 IPTOASN = {
     "1.0.0.0\t1.0.0.255\t4134\tCN\tCHINANET": Facts("telecom", country="CN", evidence="AS4134 Chinanet", asn="4134"),

@@ -26,7 +26,7 @@ from trunkline.store import document_codec
 
 pytestmark = pytest.mark.anyio
 
-MANY = 30
+OBJECT_COUNT = 30
 BY: dict[str, Any] = {"by": given.ANN, "why": "a test"}
 
 COUNTED: dict[str, tuple[Any, str]] = {
@@ -77,7 +77,7 @@ def _counting_items(work: Callable[..., Any], calls: Counter[str], label: str) -
 
 def _documents() -> Iterator[Document]:
     yield from (web(), given.zone("example.com"), CustomLine(name="office", networks=("10.1.0.0/24",)))
-    for number in range(1, MANY + 1):
+    for number in range(1, OBJECT_COUNT + 1):
         yield given.address(f"a{number}", f"192.0.2.{number}", monitors=["web"])
         yield given.pool(f"p{number}", [{"address": f"a{number}", "lines": ["office"]}], policy="source_nearest")
         yield given.domain(f"n{number}.example.com", [f"p{number}"])
@@ -86,7 +86,7 @@ def _documents() -> Iterator[Document]:
 async def test_cost_of_a_document_depends_on_what_it_affects(tmp_path: Path, counts: Counter[str]) -> None:
     harness = NodeHarness(tmp_path)
     await harness.put(*_documents())
-    for number in range(MANY + 1):
+    for number in range(OBJECT_COUNT + 1):
         harness.prober.set_result(f"192.0.2.{number}", UP)
         harness.prober.set_result(f"198.51.100.{number}", UP)
     async with harness.running():
@@ -109,14 +109,14 @@ async def test_cost_of_a_document_depends_on_what_it_affects(tmp_path: Path, cou
         }
         assert harness.node.publisher.compiler.table is table
         others = {task for task in running if task.address != "a1"}
-        assert len(others) == MANY - 1
+        assert len(others) == OBJECT_COUNT - 1
         assert all(harness.node.scheduler._assigned[task] is running[task] for task in others)
 
 
 async def test_cost_of_deleting_a_document_depends_on_its_referrers(tmp_path: Path, counts: Counter[str]) -> None:
     harness = NodeHarness(tmp_path)
     await harness.put(*_documents())
-    for number in range(MANY + 1):
+    for number in range(OBJECT_COUNT + 1):
         harness.prober.set_result(f"192.0.2.{number}", UP)
     async with harness.running():
         await harness.first_checks()

@@ -92,14 +92,16 @@ def publication(*down: str, changes: Sequence[AnswerChange] = ()) -> EngineUpdat
 
 async def test_undelivered_group_is_notified_although_another_one_was(store: NotifyingStore) -> None:
     await store.record([alert("o", "n"), delivered(1, "o")])
-    async with running(EventLog(outbox := HangingOutbox(), lambda: CONFIG), store):
+    outbox = HangingOutbox()
+    async with running(EventLog(outbox, lambda: CONFIG), store):
         pass
     assert outbox.took == [(1, "n", ["chat"])]
 
 
 async def test_undelivered_channel_is_notified_although_another_one_of_its_group_was(store: NotifyingStore) -> None:
     await store.record([alert("t"), delivered(1, "t", "a")])
-    async with running(EventLog(outbox := HangingOutbox(), lambda: CONFIG), store):
+    outbox = HangingOutbox()
+    async with running(EventLog(outbox, lambda: CONFIG), store):
         pass
     assert outbox.took == [(1, "t", ["b"])]
 
@@ -108,14 +110,16 @@ async def test_delivered_alerts_are_not_sent_again(store: NotifyingStore) -> Non
     numbers = await store.record([alert("o", "n", "t")] * 900)
     channels = (("o", "chat"), ("n", "chat"), ("t", "a"), ("t", "b"))
     await store.record([delivered(number, *channel) for number in numbers for channel in channels])
-    async with running(EventLog(outbox := HangingOutbox(), lambda: CONFIG), store):
+    outbox = HangingOutbox()
+    async with running(EventLog(outbox, lambda: CONFIG), store):
         pass
     assert outbox.took == []
 
 
 async def test_reopened_store_does_not_resend_alerts_in_progress(store: NotifyingStore) -> None:
     await store.record([alert("o")])
-    event_log = EventLog(outbox := HangingOutbox(), lambda: CONFIG)
+    outbox = HangingOutbox()
+    event_log = EventLog(outbox, lambda: CONFIG)
     for groups in ("n", "t"):
         async with running(event_log, store):
             pass

@@ -159,10 +159,12 @@ async def test_alerts_are_sent_with_a_full_disk_and_logged_when_there_is_space(t
 
 async def test_new_store_receives_all_current_statuses() -> None:
     setup = Setup()
-    async with running(setup, first := MemoryStore()):
+    first = MemoryStore()
+    async with running(setup, first):
         await setup.fail()
         await entries_of(first, ALERT, 1)
-    async with running(setup, second := MemoryStore()):
+    second = MemoryStore()
+    async with running(setup, second):
         await entries_of(second, STATUS, 2)
     assert [entry.body for entry in await second.last_per_subject(STATUS)] == [
         entry.body for entry in await first.last_per_subject(STATUS)
@@ -210,7 +212,8 @@ async def test_write_in_progress_when_the_store_closes_is_made_once() -> None:
 
 
 async def test_unreadable_store_ends_the_loop() -> None:
-    await (store := MemoryStore()).close()
+    store = MemoryStore()
+    await store.close()
     with pytest.raises(StoreUnreadable, match="closed"):
         await Setup().event_log.keep(store)
 

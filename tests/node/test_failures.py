@@ -178,7 +178,8 @@ async def test_unpublished_write_is_saved_at_shutdown(tmp_path: Path, monkeypatc
         go_on.wait(TIMEOUT)
         Engine.publish(harness.engine, change, whole=whole)
 
-    async with healthy(harness := NodeHarness(tmp_path)):
+    harness = NodeHarness(tmp_path)
+    async with healthy(harness):
         monkeypatch.setattr(harness.engine, "publish", slowly)
         first, two = (
             given.domain(f"{name}.example.com", ["Left"], policy="sequence", ttl=61) for name in ("one", "two")

@@ -76,7 +76,8 @@ async def test_deleted_location_no_longer_counts(tmp_path: Path) -> None:
 
 
 async def test_restarted_node_keeps_the_majority_status_until_other_locations_report(tmp_path: Path) -> None:
-    harness, lasting = NodeHarness(tmp_path), {"interval": 60}  # so that no report expires, however slow the machine is
+    harness = NodeHarness(tmp_path)
+    lasting = {"interval": 60}  # so that no report expires, however slow the machine is
     await start_with_locations(harness, failure_rate=50, **lasting)
     async with harness.running():
         await wait_until(lambda: harness.prober.checks)

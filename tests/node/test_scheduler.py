@@ -158,7 +158,8 @@ async def test_internal_error_in_one_check_changes_no_status_and_stops_no_other_
     listener.prober.set_result(HERE, UP)
     listener.rounds.assign({WEB: Assignment(quick(), HERE)})
     await listener.wait_for_state(TaskState.OK)
-    check, listener.prober.check = listener.prober.check, fail  # type: ignore[method-assign]
+    check = listener.prober.check
+    listener.prober.check = fail  # type: ignore[method-assign]
     report = (await listener.next_reports(3))[-1]
     assert (report.state, report.unable) == (TaskState.OK, True)
     assert "internal error" in report.detail

@@ -67,9 +67,11 @@ async def test_end_of_an_override_that_the_full_disk_does_not_have_is_written_la
         async def read_late(*kinds: str) -> Contents:
             return late
 
-        harness.store.full, harness.store.read = True, read_late  # type: ignore[method-assign]
+        harness.store.full = True
+        harness.store.read = read_late  # type: ignore[method-assign]
         await harness.node.documents.change_without_store([given.monitor("other")], [LEFT])
         await wait_until(lambda: harness.node.problems.present)
-        harness.store.full, harness.store.read = False, read  # type: ignore[method-assign]
+        harness.store.full = False
+        harness.store.read = read  # type: ignore[method-assign]
         await wait_until_stored(harness)
         assert not (await harness.store.read(Override.kind)).documents

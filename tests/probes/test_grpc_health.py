@@ -19,7 +19,13 @@ from trunkline.probes.prober import NetworkProber
 pytestmark = pytest.mark.anyio
 
 LONG = "x" * 300
-SERVICES = {"": "SERVING", "shop.Cart": "SERVING", "shop.Pay": "NOT_SERVING", "shop.New": "UNKNOWN", LONG: "SERVING"}
+SERVICES = {
+    "": "SERVING",
+    "shop.Cart": "SERVING",
+    "shop.Pay": "NOT_SERVING",
+    "shop.New": "UNKNOWN",
+    LONG: "SERVING",
+}
 
 
 def calling(**fields: Any) -> GrpcMonitor:

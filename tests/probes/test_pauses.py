@@ -19,7 +19,9 @@ from trunkline.probes.prober import NetworkProber
 
 pytestmark = pytest.mark.anyio
 
-TIMEOUT, PAUSE, SERVICE_TIME = 0.2, 0.7, 0.05
+TIMEOUT = 0.2
+PAUSE = 0.7
+SERVICE_TIME = 0.05
 """Seconds; the server responds after the pause has started and long before it ends."""
 
 

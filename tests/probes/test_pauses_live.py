@@ -15,8 +15,10 @@ from tests.probes.web_servers import responding, serve
 
 pytestmark = pytest.mark.anyio
 
-PAUSE, RUNNING = 1.8, 0.4
-"""Seconds for which the process is stopped, and for which it runs in between."""
+PAUSE = 1.8
+"""Seconds for which the process is stopped."""
+RUNNING = 0.4
+"""Seconds for which the process runs between two pauses."""
 
 CYCLES = 8
 SERVERS = 50

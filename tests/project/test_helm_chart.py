@@ -193,9 +193,11 @@ def running_pod(state: Path) -> Iterator[tuple[dict[str, Any], int]]:
     spec = pod("default")
     (first,) = spec["initContainers"]
     (node,) = spec["containers"]
-    subprocess.run(command(first, variables := environment(first, state)), env=variables, cwd=state, check=True)
+    variables = environment(first, state)
+    subprocess.run(command(first, variables), env=variables, cwd=state, check=True)
     network = f'ip link set lo up; ip address add {NODE[0]}/128 dev lo nodad; exec "$@"'
-    run = [*UNSHARE, "bash", "-ec", network, "pod", *command(node, variables := environment(node, state))]
+    variables = environment(node, state)
+    run = [*UNSHARE, "bash", "-ec", network, "pod", *command(node, variables)]
     process = subprocess.Popen(run, env=variables, cwd=state)
     try:
         (child,) = eventually(lambda: Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split())

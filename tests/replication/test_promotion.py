@@ -87,7 +87,7 @@ async def test_one_node_is_the_primary_when_the_connection_breaks_during_a_switc
         await write(store, 3)
         await store.catch_up()
         assert store.roles.is_primary == (store.roles.promotion.node == store.roles.node)
-    assert [one.roles.is_primary for one in (first, second, third)].count(True) == 1
+    assert [store.roles.is_primary for store in (first, second, third)].count(True) == 1
 
 
 async def test_old_primary_takes_over_the_new_documents_and_saves_its_own(join: Callable[..., Any]) -> None:

@@ -46,7 +46,7 @@ async def test_one_of_two_replicas_sends_the_alerts_when_the_primary_is_gone(
         for url, member in by_url.items():
             member.members.role = NodeRole.PRIMARY if member is first else NodeRole.REPLICA
             member.members.url = url
-        await wait_until(lambda: {one.role for one in second.members.others()} == {"primary", "replica"})
+        await wait_until(lambda: {member.role for member in second.members.others()} == {"primary", "replica"})
         for member in nodes:
             member.is_silent = True  # from now on only what they send directly counts
         documents = [ClusterNode(name=node.node.place, url=url, joined=1.0) for url, node in by_url.items()]
@@ -57,7 +57,9 @@ async def test_one_of_two_replicas_sends_the_alerts_when_the_primary_is_gone(
             running = asyncio.create_task(replicas._exchange_with_replicas())
             stack.callback(running.cancel)
         monkeypatch.setattr(members, "SILENT_AFTER", 7.0)  # longer than two messages take
-        await wait_until(lambda: not any(one.reachable for one in second.members.others() if one.name == "ns1"))
+        await wait_until(
+            lambda: not any(member.reachable for member in second.members.others() if member.name == "ns1")
+        )
         for member in (second, third):
             assert {problem.name for problem in member.members.present() if problem.reachable} == {"ns2", "ns3"}
             assert member.members.is_alerting() == (member is second)

@@ -14,7 +14,7 @@ from tests.secondaries.bed import run
 from tests.support.secondary_programs import PROGRAMS
 
 CHANGES = 300
-KEPT = Path("build/secondaries")
+FAILED_RUNS = Path("build/secondaries")
 """The logs and documents of each run that found a difference."""
 
 
@@ -31,7 +31,7 @@ def main() -> None:
     with TemporaryDirectory(prefix="trunkline-secondaries-") as folder:
         report = run(seed, options.changes, Path(folder))
         if report.differences:
-            saved_folder = KEPT / str(seed)
+            saved_folder = FAILED_RUNS / str(seed)
             shutil.rmtree(saved_folder, ignore_errors=True)
             shutil.copytree(folder, saved_folder, ignore=shutil.ignore_patterns("*socket", "*.sock"))
             print(f"logs: {saved_folder}/; repeat it: make secondaries SEED={seed}")

@@ -27,7 +27,7 @@ PRIMARY = "127.0.5.1"
 """The node's address."""
 
 ADDRESSES = {"Knot DNS": "127.0.5.2", "BIND": "127.0.0.1", "NSD": "127.0.5.4", "PowerDNS": "127.0.5.5"}
-"""Those of the secondary servers. BIND listens only to addresses that an interface has."""
+"""The addresses of the secondary servers. BIND listens only on addresses that an interface has."""
 
 LIMIT = 60.0
 """Seconds until a server must have a change. It takes one or two; but on a busy machine longer, and a server that did

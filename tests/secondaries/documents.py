@@ -43,7 +43,8 @@ DOMAINS = ("gtm.example.com", "gtm.shop.example.com", "buy.shop.example.com", "g
 def zone(name: str, secondaries: Sequence[str]) -> dict[str, Any]:
     """A new one, with its usual key."""
     fields = {"name": name, "records": [*RECORDS], "secondaries": [*secondaries], "updates": [{"key": TOOL}]}
-    return fields | ({"tsig": key} if (key := COPIED[name].key) else {})
+    key = COPIED[name].key
+    return fields | {"tsig": key} if key else fields
 
 
 def access_domains(zone: str = "") -> list[dict[str, Any]]:

@@ -23,7 +23,9 @@ def test_a_name_has_no_address_if_none_can_be_reached(graph: dict[str, Step], or
     for start in order:
         reached = [start]
         for name in reached:
-            reached += step - set(reached) if isinstance(step := graph[name], set) else ()
+            step = graph[name]
+            if isinstance(step, set):
+                reached += step - set(reached)
         reason = chains.why_no_address(start)
         assert (reason is None) == any(graph[name] is None for name in reached)
         if reason and not any(graph[name] == MISSING for name in reached):

@@ -163,8 +163,8 @@ def test_every_address_that_is_down_is_one_incident(situation: Situation) -> Non
     incidents = find_incidents(compiled, situation.availability, {})
     down = {name for name, address in situation.availability.addresses.items() if not address.available}
     enabled = {name for name, address in situation.config.addresses.items() if address.enabled}
-    assert sorted(one.name for one in incidents if one.kind == "address" and one.state != "degraded") == sorted(
-        down & enabled
-    )
+    assert sorted(
+        incident.name for incident in incidents if incident.kind == "address" and incident.state != "degraded"
+    ) == sorted(down & enabled)
     for incident in incidents:
         assert incident.unavailable <= incident.access_domains <= len(compiled.choices)

@@ -14,7 +14,7 @@ from trunkline.steering.choice import Draw
 ROTATE = Draw.ROTATE
 ALL = Draw.ALL
 WEIGHT = Draw.WEIGHT
-EVERY = ("round_robin", "sequence", "weight", "source_nearest")
+POLICY_NAMES = ("round_robin", "sequence", "weight", "source_nearest")
 
 LINES = {"P": ["mobile"], "Q": ["telecom"], "R": ["default"]}
 """By serial: P has p1 and p2, Q has q1, R has r1 and r2."""
@@ -74,14 +74,14 @@ def test_clients_on_no_configured_line_get_the_first_available_pool(down: str, p
     assert ([pool.name for pool in chosen.pools], chosen.rule) == ([pool], rule)
 
 
-@pytest.mark.parametrize("policy", EVERY)
+@pytest.mark.parametrize("policy", POLICY_NAMES)
 def test_names_of_disabled_access_domains_are_answered_by_the_zone(policy: str) -> None:
     config = world(policy, enabled=False)
     compiled = Compiler(given.carriers()).compile(config, given.availability(config))
     assert compiled.snapshot.steered == {}
 
 
-@pytest.mark.parametrize("policy", EVERY)
+@pytest.mark.parametrize("policy", POLICY_NAMES)
 @pytest.mark.parametrize("what", ["no pool", "pools disabled", "addresses disabled", "pools empty"])
 def test_without_enabled_addresses_the_zone_answers(policy: str, what: str) -> None:
     usable = what != "addresses disabled"

@@ -37,7 +37,8 @@ async def test_a_backup_of_an_open_store_has_every_write_until_then(tmp_path: Pa
 
 async def test_an_existing_file_is_replaced_only_if_that_is_requested(tmp_path: Path) -> None:
     await SqliteStore.open(tmp_path / "store.sqlite").close()
-    (copy := tmp_path / "copy.sqlite").write_text("precious")
+    copy = tmp_path / "copy.sqlite"
+    (copy).write_text("precious")
     with pytest.raises(Conflict, match="--force"):
         back_up(tmp_path / "store.sqlite", copy)
     assert copy.read_text() == "precious"
@@ -45,10 +46,12 @@ async def test_an_existing_file_is_replaced_only_if_that_is_requested(tmp_path: 
 
 
 async def test_a_damaged_or_missing_store_replaces_no_backup(tmp_path: Path) -> None:
-    (copy := tmp_path / "copy.sqlite").write_text("precious")
+    copy = tmp_path / "copy.sqlite"
+    (copy).write_text("precious")
     with pytest.raises(StoreUnreadable, match="--state"):
         back_up(tmp_path / "store.sqlite", copy, replace=True)
-    store = SqliteStore.open(path := tmp_path / "store.sqlite")
+    path = tmp_path / "store.sqlite"
+    store = SqliteStore.open(path)
     for number in range(50):
         await write(store, f"web-{number}")
     await store.close()

@@ -34,7 +34,8 @@ async def test_an_open_store_reports_damage_that_no_query_meets(
 ) -> None:
     monkeypatch.setattr(sqlite_damage, "MIN_INTERVAL", 0.0)
     monkeypatch.setattr(sqlite_damage, "MAX_SHARE", 1.0)
-    store = await filled(path := tmp_path / "store.sqlite")
+    path = tmp_path / "store.sqlite"
+    store = await filled(path)
     find_damage = Mock(wraps=sqlite_damage.find_damage)
     monkeypatch.setattr(sqlite_damage, "find_damage", find_damage)
     await wait_until(store.check, lambda _: find_damage.call_count > 1)  # the first search has ended without damage
@@ -45,7 +46,8 @@ async def test_an_open_store_reports_damage_that_no_query_meets(
 
 
 async def test_a_file_that_cannot_be_opened_is_not_reported_as_damaged(tmp_path: Path) -> None:
-    await (await filled(path := tmp_path / "store.sqlite")).close()
+    path = tmp_path / "store.sqlite"
+    await (await filled(path)).close()
     assert sqlite_damage.find_damage(path) == sqlite_damage.find_damage(tmp_path / "missing") == ""
     damage(path)
     assert sqlite_damage.find_damage(path)

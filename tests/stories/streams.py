@@ -19,7 +19,7 @@ AT_ONCE = 50
 PAUSE = 0.0003
 """Minimum seconds between two queries: some thousand a second on an idle machine."""
 
-MOST = 500_000
+MAX_QUERIES = 500_000
 """Maximum number of queries, so that it always ends."""
 
 IDS = 1 << 16
@@ -70,7 +70,7 @@ class Stream:
         return [addresses_of(dns.message.from_wire(b"\0\0" + response)) for response in self._responses]
 
     def _send(self) -> None:
-        while self.sent < MOST and not self._stop.wait(PAUSE):
+        while self.sent < MAX_QUERIES and not self._stop.wait(PAUSE):
             if self.sent - self.answered < AT_ONCE:
                 number = self.sent % IDS
                 self._pending.add(number)

@@ -21,8 +21,9 @@ from trunkline.results.status import AddressStatus, TaskStatus
 
 FIRST = "127.11.0.1"
 SECOND = "127.11.0.2"
-BEIJING, SHANGHAI = "127.12.0.1", "127.12.0.2"
-"""The source addresses of the agents' connections."""
+# The source addresses of the agents' connections.
+BEIJING = "127.12.0.1"
+SHANGHAI = "127.12.0.2"
 
 
 @dataclass

@@ -77,7 +77,8 @@ CHANGES = {
 def test_plan_changes_nothing_and_equals_the_later_result(healthy: Tutorial, change: str) -> None:
     old, new, after = CHANGES[change]
     file = healthy.file.with_name("changed.yaml")
-    file.write_text(changed := healthy.file.read_text().replace(old, new))
+    changed = healthy.file.read_text().replace(old, new)
+    file.write_text(changed)
     assert changed != healthy.file.read_text()
     before = state_of(healthy)
     planned = healthy.node.run("plan", str(file), "--json", "--detailed-exitcode")
