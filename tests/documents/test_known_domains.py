@@ -1,14 +1,13 @@
-"""Access domains whose texts differ only in the name are read quickly, with the same result and the same messages."""
+"""Access domains that differ only in the name are read quickly, with the same result and the same messages."""
 
 from __future__ import annotations
 
 import random
-import re
 from collections.abc import Callable, Iterable
 
 import pytest
 
-from trunkline.documents.reading import known_domains, read, yaml_text
+from trunkline.documents.reading import known_domains, read
 from trunkline.documents.reading.known_domains import MAX_KNOWN
 from trunkline.documents.reading.read import ParsedDocument, read_data, read_texts
 from trunkline.errors import DocumentError
@@ -93,7 +92,6 @@ def quick_and_slow(monkeypatch: pytest.MonkeyPatch) -> Callable[[Callable[[], It
         quick = described(found)
         with monkeypatch.context() as patched:
             patched.setattr(read, "domain_in_data", lambda data: None)
-            patched.setattr(yaml_text, "_SECTION", re.compile("(?!)"))
             slow = described(found)
         assert quick == slow
         return isinstance(slow, list) and all(isinstance(one, tuple) for one in slow)

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import json
-import re
-from collections import Counter
 from collections.abc import Mapping
 from dataclasses import fields
 from functools import cache
 from http import HTTPStatus
-from typing import Any, NoReturn
+from typing import Any
 
 from fastapi import Request, Response
 from pydantic import TypeAdapter
@@ -19,6 +17,7 @@ from starlette.exceptions import HTTPException
 from trunkline.documents.document import Document
 from trunkline.documents.reading.decode import decode_text, undecoded_problem
 from trunkline.documents.reading.json_errors import json_mistake
+from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
 from trunkline.documents.reading.text_length import MAX_BODY
 from trunkline.documents.zones.zone_file import keep_fields, read_zone_file
 from trunkline.errors import BadRequest, Problem
@@ -32,9 +31,6 @@ ZONE_FILE = "text/dns"
 
 UNCHANGED: dict[int | str, dict[str, Any]] = {304: {"description": "Not changed since If-None-Match"}}
 """The response `not_modified`, for OpenAPI."""
-
-_SURROGATE = re.compile(r"\\u[dD][89a-fA-F]")
-"""An escaped surrogate; two in a row may be a valid character."""
 
 
 async def read_bytes(request: Request) -> bytes:
@@ -118,35 +114,12 @@ def parse_json(body: bytes) -> Any:
         raise BadRequest(f"broken JSON: {error}") from None
 
 
-def has_escaped_surrogate(text: str) -> bool:
-    """Whether parsed texts may contain a surrogate without its pair."""
-    return _SURROGATE.search(text) is not None
-
-
 def decode(body: bytes) -> str:
     """The text of a body; BadRequest names the line of an invalid byte."""
     text = decode_text(body)
     if problem := undecoded_problem(text, "body"):
         raise BadRequest(str(problem))
     return text
-
-
-def _unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    members = dict(pairs)
-    if len(members) < len(pairs):
-        counts = Counter(name for name, _ in pairs)
-        duplicate = next(name for name, count in counts.items() if count > 1)
-        printable = duplicate.encode(errors="backslashreplace").decode()
-        raise ValueError(f"{printable} occurs twice in one object: keep one")
-    return members
-
-
-def _refuse_constant(constant: str) -> NoReturn:
-    raise ValueError(f"{constant} is not JSON")
-
-
-DECODER = json.JSONDecoder(object_pairs_hook=_unique_keys, parse_constant=_refuse_constant)
-"""Decodes strict JSON, except that it accepts unpaired surrogates."""
 
 
 def respond(value: Any, *, status: int = 200, etag: int | str | None = None, shape: Any = None) -> Response:

@@ -1,5 +1,7 @@
-"""Reads a request with many documents one after the other: the parsed data of all together takes several times the
-memory of the documents."""
+"""Reads the documents of a request one after the other.
+
+The parsed JSON of all documents together would take several times the memory of the documents.
+"""
 
 from __future__ import annotations
 
@@ -7,21 +9,16 @@ import re
 from collections.abc import Iterator
 from functools import partial
 
-from trunkline.api.bodies import DECODER, decode, has_escaped_surrogate, parse_json
-from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.document import Document
+from trunkline.api.bodies import decode, parse_json
 from trunkline.documents.kinds import SECTIONS
-from trunkline.documents.reading.known_domains import MAX_SIZE, domain_in_text
+from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
 from trunkline.documents.reading.read import ParsedDocument, RawDocument, read_data, read_raw
+from trunkline.documents.reading.text_length import Path
 
-_BETWEEN = '},{"name":"'
-"""Between two documents, as clients write them. No field inside of an access domain has this name, and in a text the
-quotation marks would be escaped."""
-
-_SIGN = re.compile(r"[ \t\n\r]*([][{}:,])[ \t\n\r]*")
+_PUNCTUATION = re.compile(r"[ \t\n\r]*([][{}:,])[ \t\n\r]*")
 
 
-class _OtherForm(ValueError):
+class _UnexpectedText(ValueError):
     """The text is not JSON, or not an object of sections with documents."""
 
 
@@ -30,58 +27,65 @@ def read_sections(body: bytes) -> tuple[ParsedDocument, ...]:
     text = decode(body)
     if not has_escaped_surrogate(text):
         try:
-            return read_raw(_documents(text))
-        except (_OtherForm, RecursionError):
+            return read_raw(_documents(_Scanner(text)))
+        except (_UnexpectedText, RecursionError):
             pass  # the whole text is parsed to find out what is wrong with it
     return read_data(parse_json(body))
 
 
-def _documents(text: str) -> Iterator[RawDocument]:
-    """The documents in an object whose members are lists, of which none is empty. Raises _OtherForm at the first
-    character that does not fit."""
-    seen = set[str]()
-    sign, at = _next_sign(text, 0, "{")
-    while sign != "}":
-        section, at = _next_value(text, at)
-        if section.__class__ is not str or section not in SECTIONS or section in seen:
-            raise _OtherForm
-        seen.add(section)
-        _, at = _next_sign(text, at, ":")
-        sign, at = _next_sign(text, at, "[")
-        index = 0
-        while sign != "]":
-            data, at = _next_document(text, at, SECTIONS[section])
-            sign, at = _next_sign(text, at, ",]")
-            yield RawDocument(section, data, partial(_locate, section, index))
-            index += 1
-        sign, at = _next_sign(text, at, ",}")
-    if at < len(text):
-        raise _OtherForm
+class _Scanner:
+    """Reads JSON piece by piece. Raises _UnexpectedText at the first character that does not fit."""
+
+    def __init__(self, text: str) -> None:
+        self._text = text
+        self._position = 0
+
+    @property
+    def is_at_end(self) -> bool:
+        return self._position == len(self._text)
+
+    def punctuation(self, expected: str) -> str:
+        """Reads one of the expected characters, and the white space around it."""
+        match = _PUNCTUATION.match(self._text, self._position)
+        if not match or match[1] not in expected:
+            raise _UnexpectedText
+        self._position = match.end()
+        return match[1]
+
+    def value(self) -> object:
+        """Reads a complete value."""
+        try:
+            value, self._position = DECODER.raw_decode(self._text, self._position)
+        except ValueError:
+            raise _UnexpectedText from None
+        return value
 
 
-def _next_document(text: str, at: int, model: type[Document]) -> tuple[object, int]:
-    """The document or its data at that position, and where it ends."""
-    if model is AccessDomain:
-        end = text.find(_BETWEEN, at, at + MAX_SIZE) + 1
-        if end and (found := domain_in_text(text[at:end], DECODER.decode)):
-            return found, end
-    return _next_value(text, at)
+def _documents(scanner: _Scanner) -> Iterator[RawDocument]:
+    """The documents in a JSON object whose members are lists, of which none is empty."""
+    unread_sections = set(SECTIONS)
+    separator = scanner.punctuation("{")
+    while separator != "}":
+        section = scanner.value()
+        if not isinstance(section, str) or section not in unread_sections:
+            raise _UnexpectedText
+        unread_sections.remove(section)
+        scanner.punctuation(":")
+        yield from _documents_of_section(scanner, section)
+        separator = scanner.punctuation(",}")
+    if not scanner.is_at_end:
+        raise _UnexpectedText
 
 
-def _next_sign(text: str, at: int, expected: str) -> tuple[str, int]:
-    """One of the expected characters, and where the text after it begins. White space around it is ignored."""
-    found = _SIGN.match(text, at)
-    if not found or found[1] not in expected:
-        raise _OtherForm
-    return found[1], found.end()
+def _documents_of_section(scanner: _Scanner, section: str) -> Iterator[RawDocument]:
+    separator = scanner.punctuation("[")
+    index = 0
+    while separator != "]":
+        data = scanner.value()
+        separator = scanner.punctuation(",]")
+        yield RawDocument(section, data, partial(_locate, section, index))
+        index += 1
 
 
-def _next_value(text: str, at: int) -> tuple[object, int]:
-    try:
-        return DECODER.raw_decode(text, at)
-    except ValueError:
-        raise _OtherForm from None
-
-
-def _locate(section: str, index: int, path: tuple[str | int, ...]) -> str:
+def _locate(section: str, index: int, path: Path) -> str:
     return ".".join(map(str, ("body", section, index, *path)))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import marshal
 import re
 from functools import lru_cache
@@ -10,13 +9,11 @@ from typing import Annotated, Any
 
 import typer
 import yaml
-from pydantic_core import to_json
 
 from trunkline.cli.errors import escape_quoted, has_controls, print_error
 from trunkline.cli.session import Session, print_json
 from trunkline.client import Json, sections_of
 from trunkline.documents.kinds import SECTIONS
-from trunkline.documents.reading.known_domains import domain_in_text
 from trunkline.documents.reading.read import read_data
 from trunkline.runtime.memory import gc_paused
 
@@ -39,10 +36,7 @@ def export(session: Session, without_secrets: WithoutSecrets = False) -> None:
     if session.as_json:
         print_json(sections)
         return
-    # Most access domains differ only in their names. Comparing their JSON text shows that much faster than their data.
-    bodies = sections.get("access_domains", ())
-    domains = [domain_in_text(to_json(body).decode(), json.loads) or body for body in bodies]
-    print(sections_to_yaml(sections | {"access_domains": domains}), end="")
+    print(sections_to_yaml(sections), end="")
 
 
 def sections_to_yaml(sections: Json) -> str:

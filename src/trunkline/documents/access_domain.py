@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property
-from operator import itemgetter
 from typing import Annotated, Any, ClassVar, Literal, Self, TypeVar
 from weakref import WeakValueDictionary
 
@@ -12,7 +11,7 @@ from pydantic import Field, model_validator
 
 from trunkline.documents.contact_group import DOMAIN_EVENTS, DomainEvent, Groups
 from trunkline.documents.dns_name import DomainName
-from trunkline.documents.document import Document, Part, fill
+from trunkline.documents.document import Document, Part, construct, fields_from
 from trunkline.documents.endpoint import Endpoint, EndpointType, endpoint_type
 from trunkline.documents.reference import (
     DEFAULT_POLICY,
@@ -71,17 +70,19 @@ class SteeringSettings(Part):
 
     @model_validator(mode="after")
     def _check_all_down_records(self) -> Self:
-        given = self.all_down_records
-        if self.all_down == "records" and not given:
-            raise ValueError(Reason("no_all_down_records"))
-        if len(set(given)) < len(given):
+        records = self.all_down_records
+        if not records:
+            if self.all_down == "records":
+                raise ValueError(Reason("no_all_down_records"))
+            return self
+        if len(set(records)) < len(records):
             raise ValueError(Reason("all_down_records_twice"))
-        types = [endpoint_type(one) for one in given]
-        if "domain" in types and len(given) > 1:
+        if len(records) > 1 and "domain" in map(endpoint_type, records):
             raise ValueError(Reason("all_down_records_with_name"))
         wanted = ANSWERS_WITH[self.type]
-        if wrong := [one for one, type_ in zip(given, types, strict=True) if type_ not in wanted]:
-            raise ValueError(Reason("all_down_records_of_other_type", given=wrong[0], type=self.type, wanted=wanted))
+        for record in records:
+            if endpoint_type(record) not in wanted:
+                raise ValueError(Reason("all_down_records_of_other_type", given=record, type=self.type, wanted=wanted))
         return self
 
 
@@ -94,23 +95,24 @@ class SharedSettings(SteeringSettings):
     @cached_property
     def pool_names(self) -> tuple[str, ...]:
         """The names of the pools, each once."""
-        return tuple(dict.fromkeys(one.pool for one in self.pools))
+        return tuple(dict.fromkeys(ref.pool for ref in self.pools))
 
 
 class OncePerSettings:
-    """Calls functions of settings once for all access domains that have these. Use it only with the same further
-    arguments."""
+    """Caches the results of rules that depend only on the settings of an access domain. For each rule, the further
+    arguments must always be the same."""
 
     def __init__(self) -> None:
-        self._found: dict[tuple[object, SharedSettings], Any] = {}
+        self._results: dict[tuple[object, SharedSettings], Any] = {}
 
-    def __call__(self, find: Callable[..., Iterable[F]], domain: AccessDomain, *given: Any) -> Sequence[F]:
-        """What the function finds."""
+    def __call__(self, rule: Callable[..., Iterable[F]], domain: AccessDomain, *arguments: Any) -> Sequence[F]:
+        """The results of `rule(domain.settings, *arguments)`."""
         settings = domain.settings
-        found: Sequence[F] | None = self._found.get((find, settings))
-        if found is None:
-            found = self._found[find, settings] = tuple(find(settings, *given))
-        return found
+        results: Sequence[F] | None = self._results.get((rule, settings))
+        if results is None:
+            results = tuple(rule(settings, *arguments))
+            self._results[rule, settings] = results
+        return results
 
 
 class AccessDomain(SteeringSettings, Document):
@@ -126,22 +128,20 @@ class AccessDomain(SteeringSettings, Document):
         return f"{self.name}/{self.type}"
 
     def named(self, name: str) -> AccessDomain:
-        """The same with another name, which must be valid. `model_copy` would take several times as long."""
+        """A copy with another name, which must be valid. Unlike `model_copy`, it keeps the cached `settings`."""
         fields = self.__dict__.copy()
         fields["name"] = name
-        return fill(object.__new__(AccessDomain), fields, self.model_fields_set)
+        return construct(AccessDomain, fields, self.__pydantic_fields_set__)
 
     @cached_property
     def settings(self) -> SharedSettings:
-        """The settings alone. What depends on nothing else is determined once for all access domains that have them: of
-        very many, most have the same settings as others."""
-        values = _VALUES(self.__dict__)
-        found = _known.get(values)
-        if found is None:  # if two threads get here at the same time, there are two objects, which only costs time
-            found = _known[values] = SharedSettings.model_construct(**dict(zip(_FIELDS, values, strict=True)))
-        return found
+        """The fields without name and remark. Access domains with equal settings return the same object, so that what
+        depends only on the settings is determined once."""
+        settings = construct(SharedSettings, fields_from(SharedSettings, self), _NO_NAMES)
+        # If two threads get here at the same time, there may be two equal objects. That only costs time.
+        return _shared_settings.setdefault(tuple(settings.__dict__.values()), settings)
 
 
-_FIELDS = tuple(SteeringSettings.model_fields)
-_VALUES = itemgetter(*_FIELDS)
-_known = WeakValueDictionary[tuple[object, ...], SharedSettings]()
+_NO_NAMES: set[str] = set()
+_shared_settings = WeakValueDictionary[tuple[object, ...], SharedSettings]()
+"""The settings in use, by the values of their fields."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from functools import cache, lru_cache
-from typing import Annotated, Any, ClassVar, Self, TypeVar, get_args
+from typing import Annotated, Any, ClassVar, NamedTuple, Self, TypeVar, get_args
 
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
 
@@ -34,7 +34,12 @@ Name = Annotated[str, StringConstraints(min_length=1, max_length=128, pattern=NA
 LineCode = Annotated[str, StringConstraints(pattern=CODE, max_length=64)]
 """A line's code, such as cn_telecom_guangdong."""
 
-LineReference = Annotated[LineCode, BeforeValidator(lambda one: code_of_line(one) if isinstance(one, str) else one)]
+
+def _line_code(value: Any) -> Any:
+    return code_of_line(value) if isinstance(value, str) else value
+
+
+LineReference = Annotated[LineCode, BeforeValidator(_line_code)]
 """A line, by its code or its name."""
 
 Serial = Annotated[int, Field(strict=True, ge=1, le=1_000_000)]
@@ -66,27 +71,35 @@ class Part(BaseModel):
         omit_new_defaults(cls)
 
     def compact(self) -> Self:
-        """The same object with less memory, and so the parts in it: a node with 100,000 names has many more of them.
+        """Makes this object and its parts use less memory, and returns it. A node can have millions of parts.
 
-        Pydantic creates a dictionary and a set of field names for each object. Here objects of a class share the keys
-        of their dictionaries (PEP 412), and equal sets are one object. Nobody may change these: documents are
+        Pydantic creates a dictionary and a set of field names for each object. Compact objects of a class share the
+        keys of their dictionaries (PEP 412), and equal sets are one object. This is safe because documents are
         immutable.
         """
-        for value in self.__dict__.values():
-            for one in value if isinstance(value, tuple) else (value,):
-                if isinstance(one, Part):
-                    one.compact()
-        fill(self, _shared_keys(type(self), self.__dict__), _shared_set(frozenset(self.model_fields_set)))
+        empty_fields, fields_with_parts = _layout(type(self))
+        fields = empty_fields.copy()
+        fields.update(self.__dict__)
+        _set_fields(self, fields)
+        _set_given_names(self, _shared_set(frozenset(self.__pydantic_fields_set__)))
+        for name in fields_with_parts:
+            value = fields[name]
+            if isinstance(value, tuple):
+                for member in value:
+                    member.compact()
+            elif isinstance(value, Part):
+                value.compact()
         return self
 
     def model_copy(self, *, update: Mapping[str, Any] | None = None, deep: bool = False) -> Self:
         """A copy with other values, which must be valid. It is compact, and has no cached properties."""
         if deep:
             return super().model_copy(update=update, deep=True)
-        changed = dict(update or {})
-        fields = {name: self.__dict__[name] for name in type(self).model_fields} | changed
-        names = _shared_set(frozenset({*self.model_fields_set, *changed}))
-        return fill(object.__new__(type(self)), _shared_keys(type(self), fields), names)
+        changes = update or {}
+        given_names = _shared_set(frozenset({*self.model_fields_set, *changes}))
+        fields = fields_from(type(self), self)
+        fields.update(changes)
+        return construct(type(self), fields, given_names)
 
 
 class Document(Part):
@@ -112,17 +125,30 @@ class Document(Part):
         return None
 
 
-_set = object.__setattr__
-"""Documents refuse assignments."""
+# Parts refuse assignments, so these functions write to Pydantic's slots directly.
+_set_fields = vars(BaseModel)["__dict__"].__set__
+_set_given_names = vars(BaseModel)["__pydantic_fields_set__"].__set__
+_set_extra = vars(BaseModel)["__pydantic_extra__"].__set__
+_set_private = vars(BaseModel)["__pydantic_private__"].__set__
 
 
-def fill(part: P, fields: dict[str, Any], names: Collection[str]) -> P:
-    """Sets the values of a part and the names of those that were given, without validation."""
-    _set(part, "__dict__", fields)
-    _set(part, "__pydantic_fields_set__", names)
-    _set(part, "__pydantic_extra__", None)
-    _set(part, "__pydantic_private__", None)
+def construct(model: type[P], fields: dict[str, Any], given_names: Collection[str]) -> P:
+    """A part with these values, without validation. `given_names` are the fields that were set explicitly."""
+    part = object.__new__(model)
+    _set_fields(part, fields)
+    _set_given_names(part, given_names)
+    _set_extra(part, None)
+    _set_private(part, None)
     return part
+
+
+def fields_from(model: type[Part], source: Part) -> dict[str, Any]:
+    """The values that `source` has for the fields of `model`, in a compact dictionary."""
+    values = source.__dict__
+    fields = _layout(model).empty_fields.copy()
+    for name in fields:
+        fields[name] = values[name]
+    return fields
 
 
 def parts_in(annotation: Any) -> Iterator[type[Part]]:
@@ -138,24 +164,25 @@ def _shared_set(names: frozenset[str]) -> set[str]:
     return set(names)
 
 
-def _shared_keys(model: type[Part], fields: Mapping[str, Any]) -> dict[str, Any]:
-    """An equal dictionary that shares its keys with those of other objects of this class."""
-    holder = _holder(model)()
-    for name, value in fields.items():
-        setattr(holder, name, value)
-    shared: dict[str, Any] = vars(holder)
-    return shared
+class _Layout(NamedTuple):
+    """`empty_fields` has all fields of a class; its copies share their keys. `fields_with_parts` can contain parts."""
+
+    empty_fields: dict[str, Any]
+    fields_with_parts: tuple[str, ...]
 
 
 @cache
-def _holder(model: type[Part]) -> type[Any]:
-    """A class whose instances have these attributes. Python reserves memory for further ones until it has created some
-    instances with all of them."""
-    holder = type(model.__name__, (), {})
-    for _ in range(2):
-        first = holder()
-        for name in model.model_fields:
-            setattr(first, name, None)
-    for _ in range(30):
-        holder()
-    return holder
+def _layout(model: type[Part]) -> _Layout:
+    fields_with_parts = tuple(name for name, field in model.model_fields.items() if any(parts_in(field.annotation)))
+    return _Layout(_dictionary_with_shared_keys(model.model_fields), fields_with_parts)
+
+
+def _dictionary_with_shared_keys(keys: Collection[str]) -> dict[str, Any]:
+    """Python shares keys only among the attributes of instances of one class. It reserves room for further attributes
+    until about 30 instances exist, so the last of many is the smallest."""
+    plain_class = type("Fields", (), {})
+    for _ in range(33):
+        instance = plain_class()
+        for key in keys:
+            setattr(instance, key, None)
+    return vars(instance)

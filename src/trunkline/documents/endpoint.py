@@ -19,12 +19,18 @@ BROADCAST = IPv4Address("255.255.255.255")
 _HOST = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)+")
 """Host names (RFC 1123 section 2.1), and those with _, which are in use too."""
 
+_OCTET = r"(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])"
+_UNICAST_IPV4 = re.compile(rf"(?:22[0-3]|2[01][0-9]|1[0-9][0-9]|[1-9][0-9]?)(?:\.{_OCTET}){{3}}")
+"""1.0.0.0 to 223.255.255.255 in normalized form. Most endpoints match, and `ipaddress` takes ten times as long."""
+
 _WITH_MORE = re.compile(r"://|:\d+$|/$")
 _PREFIX = re.compile(r"^[0-9.]+/")
 
 
 def normalize_endpoint(text: str) -> str:
     """The normalized form; raises ValueError with the reason if no server can have this address or name."""
+    if _UNICAST_IPV4.fullmatch(text):
+        return text
     try:
         parsed = unmap_ipv4(ip_address(without_brackets(text)))
     except ValueError:

@@ -71,23 +71,25 @@ class MonitorReference(Reference):
 S = TypeVar("S", bound=Share)
 
 
-def number_shares(given: Any, read: Callable[[Any], tuple[S, ...]]) -> tuple[S, ...]:
-    """Reads members of a list, and sets missing serials to the position in it, counted from 1.
+def number_shares(members: Any, validate: Callable[[Any], tuple[S, ...]]) -> tuple[S, ...]:
+    """Validates the members of a list, and sets missing serials to their position, counted from 1.
 
     Members that were just created from data are changed in place: copying them would take half of the time of reading
-    large files. Those that were given as objects may belong to another document.
+    large files. Members that were passed as objects are copied, because they may belong to another document.
     """
-    shares = read(given)
-    if not isinstance(given, list | tuple) or any(isinstance(one, Share) for one in given):
-        return tuple(
-            share if share.serial else share.model_copy(update={"serial": serial})
-            for serial, share in enumerate(shares, start=1)
-        )
-    for serial, share in enumerate(shares, start=1):
-        if not share.serial:
-            share.__dict__["serial"] = serial
-            share.model_fields_set.add("serial")
-    return shares
+    shares = validate(members)
+    is_sequence = isinstance(members, (list, tuple))
+    numbered = []
+    for index, share in enumerate(shares):
+        if share.serial:
+            numbered.append(share)
+        elif is_sequence and share is not members[index]:
+            share.__dict__["serial"] = index + 1
+            share.__pydantic_fields_set__.add("serial")
+            numbered.append(share)
+        else:
+            numbered.append(share.model_copy(update={"serial": index + 1}))
+    return tuple(numbered)
 
 
 PoolReferences = Annotated[tuple[PoolReference, ...], WrapValidator(number_shares)]

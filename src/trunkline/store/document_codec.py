@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from types import MappingProxyType
 
@@ -13,11 +12,11 @@ from trunkline.documents.access_domain import AccessDomain, SharedSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.document import Document
 from trunkline.documents.kinds import KINDS
-from trunkline.documents.reading.known_domains import domain_in_text
+from trunkline.documents.reading.known_domains import domain_in_data
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import StoreUnreadable
 from trunkline.store.contract import Body, Contents, Edit, StoredChange, Write
-from trunkline.store.json_object import JsonObject, encode, fields_of, quoted
+from trunkline.store.json_object import JsonObject, encode, fields_of
 from trunkline.store.zone_text import zone_of, zone_text
 
 Parsed = Mapping[Key, tuple[Body, Document]]
@@ -33,15 +32,13 @@ def _text_of(document: Document) -> str:
     if isinstance(document, Zone):
         return zone_text(document)
     if isinstance(document, AccessDomain) and not document.remark:
-        return f'"name":{quoted(document.name)}'.join(_around_name(document.settings))
+        return encode({**_body_of_settings(document.settings), "name": document.name})
     return encode(body_of(document))
 
 
 @lru_cache(4096)
-def _around_name(settings: SharedSettings) -> Sequence[str]:
-    """The JSON text of access domains with these settings, before and after the name."""
-    body = settings.model_dump(mode="json", exclude_defaults=True)
-    return encode({**body, "name": None}).split('"name":null')
+def _body_of_settings(settings: SharedSettings) -> Body:
+    return settings.model_dump(mode="json", exclude_defaults=True)
 
 
 def body_of(document: Document) -> Body:
@@ -92,7 +89,7 @@ def _document_of(kind: str, key: str, body: Body, known: Parsed, before: Config)
 def document_of(kind: str, key: str, body: Body, before: Config | None = None) -> Document:
     """The document with that key and JSON; raises StoreUnreadable. A zone shares what it can with its version in
     `before`."""
-    if kind == AccessDomain.kind and (known := domain_in_text(encode(body), json.loads)):
+    if kind == AccessDomain.kind and (known := domain_in_data(fields_of(body))):
         return known
     try:
         if kind == Zone.kind and before and (zone := before.zones.get(key)) and zone.is_large:

@@ -13,7 +13,9 @@ from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.document import Document, Part
 from trunkline.documents.field_problem import problems_of
 from trunkline.documents.kinds import SECTIONS
+from trunkline.documents.reading.decode import SURROGATE
 from trunkline.documents.reading.json_errors import ascii_punctuation, json_mistake
+from trunkline.documents.reading.json_text import DECODER, has_escaped_surrogate
 from trunkline.documents.reading.known_domains import domain_in_data
 from trunkline.documents.reading.long_texts import values_too_long
 from trunkline.documents.reading.secret_values import hidden, is_secret, shown_path
@@ -27,10 +29,7 @@ P = TypeVar("P", bound=Part)
 
 
 class RawDocument(NamedTuple):
-    """The data of a document before validation, or the document if it is known already.
-
-    `locate` returns the location of a field, such as file and line.
-    """
+    """The data of a document before validation. `locate` returns the source of a field, such as file and line."""
 
     section: str
     data: Any
@@ -123,8 +122,6 @@ def read_raw(raw: Iterable[RawDocument], problems: Sequence[Problem] = ()) -> tu
 
 
 def _read_one(raw: RawDocument) -> ParsedDocument:
-    if isinstance(raw.data, Document):
-        return ParsedDocument(raw.data, raw.locate)
     model = SECTIONS[raw.section]
     if model is AccessDomain and (similar := domain_in_data(raw.data)):
         return ParsedDocument(similar, raw.locate)
@@ -141,7 +138,7 @@ def duplicate(document: Document, location: str, first: ParsedDocument) -> Probl
 
 def read_document(model: type[P], data: Any, locate: Callable[[Path], str]) -> P:
     """Validates a document or a part of one; raises DocumentError with a problem for each invalid field."""
-    if not isinstance(data, Mapping):
+    if not isinstance(data, (dict, Mapping)):  # the test for dict is much faster
         reason = Reason("not_a_document", given=short_repr(data))
         is_hidden = is_secret((f"{getattr(model, 'kind', '')}s",))
         raise DocumentError([Problem(locate(()), "", hidden(reason) if is_hidden else reason)])
@@ -200,8 +197,19 @@ def nearest(word: str, known: Sequence[str]) -> Reason:
 def _raw_from_text(source: str, text: str) -> Iterator[RawDocument]:
     from trunkline.documents.reading.yaml_text import YamlLines, read_yaml  # slow to import
 
-    data = read_yaml(source, text)
+    data = _read_json(text) or read_yaml(source, text)
     return iter(()) if data is None else _raw_from_sections(data, YamlLines(source, text))
+
+
+def _read_json(text: str) -> Any:
+    """The data of a valid JSON text, otherwise None. The YAML reader would take twenty times as long."""
+    has_invalid_bytes = not text.isascii() and SURROGATE.search(text)
+    if has_invalid_bytes or has_escaped_surrogate(text):
+        return None
+    try:
+        return DECODER.decode(text)
+    except (ValueError, RecursionError):
+        return None
 
 
 def _raw_from_sections(data: Any, locate: Callable[[Path], str]) -> Iterator[RawDocument]:

@@ -91,13 +91,14 @@ def coerced_booleans(
     part: Part, data: Mapping[str, Any], locate: Callable[[Path], str], path: Path = ()
 ) -> tuple[Problem, ...]:
     """A warning for each value in `data` that became a boolean when the part was read from it, such as `on`."""
-    found: list[Problem] = []
-    for name, given in data.items():
-        taken = getattr(part, name, None)
-        at = (*path, name)
-        if isinstance(taken, bool) and not isinstance(given, bool):
-            reason = Reason("read_as_boolean", given=reprlib.repr(given), value=str(taken).lower())
-            found.append(Problem(locate(at), ".".join(map(str, at)), reason))
-        elif isinstance(taken, Part) and isinstance(given, Mapping):
-            found += coerced_booleans(taken, given, locate, at)
-    return tuple(found)
+    warnings: tuple[Problem, ...] = ()
+    values = part.__dict__
+    for name, written in data.items():
+        value = values.get(name)
+        if type(value) is bool and type(written) is not bool:
+            field = (*path, name)
+            reason = Reason("read_as_boolean", given=reprlib.repr(written), value=str(value).lower())
+            warnings += (Problem(locate(field), ".".join(map(str, field)), reason),)
+        elif isinstance(written, dict) and isinstance(value, Part):
+            warnings += coerced_booleans(value, written, locate, (*path, name))
+    return warnings

@@ -9,9 +9,8 @@ binding crashes with 100,000 brackets.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
-from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable, Mapping
+from dataclasses import replace
 from functools import cached_property, lru_cache
 from sys import intern
 from typing import Any
@@ -19,17 +18,14 @@ from typing import Any
 import yaml
 from yaml.events import (
     AliasEvent,
-    CollectionEndEvent,
-    CollectionStartEvent,
     DocumentStartEvent,
-    Event,
+    MappingEndEvent,
     MappingStartEvent,
     ScalarEvent,
+    SequenceEndEvent,
 )
 
-from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.reading.decode import SURROGATE, undecoded_byte_problem
-from trunkline.documents.reading.known_domains import around_name, domain_in_data
 from trunkline.documents.reading.secret_values import is_near_secret, without_text
 from trunkline.documents.reading.text_length import Path
 from trunkline.documents.reading.yaml_errors import explain
@@ -43,59 +39,17 @@ MAX_DEPTH = 32
 MAX_REPEATED = 100_000
 """Values that aliases may repeat in one text. Without a limit a few lines could expand to billions of values."""
 
-_SECTION = re.compile(r"^access_domains:(?=\n( *)- )", re.MULTILINE)
-_NEXT_SECTION = re.compile(r"\n(?=[^ \n#-])")
+_STRING_TAGS = ("!", "tag:yaml.org,2002:str")
+
+_MERGE_KEY = "<<"
 
 
 def read_yaml(source: str, text: str) -> Any:
-    """The data of a text, None if it is empty. Valid access domains in it are read already.
+    """The data of a text, None if it is empty.
 
     Raises DocumentError with source and line for syntax errors and exceeded limits.
     """
-    with suppress(DocumentError):
-        if data := _read_alike(text):
-            return data
     return _Builder(source, text).build()
-
-
-def _read_alike(text: str) -> Any:
-    """The data of a text with access domains, of which only one is parsed where others differ only in the name.
-
-    None if that is not possible. A line that looks like the beginning of an access domain can be part of a text in
-    quotation marks: then the data have fewer of them, or lack the empty one that is added at the end.
-    """
-    section = _SECTION.search(text)
-    if not section or text.count("access_domains") > 1 or not text.endswith("\n"):
-        return None
-    following = _NEXT_SECTION.search(text, section.end() + 1)
-    end = following.start() if following else len(text) - 1
-    begin = f"\n{section[1]}- "
-    domains = [around_name(one) for one in text[section.end() : end].split(begin)[1:]]
-    first = dict[tuple[str, str], str]()
-    for before, name, after in domains:
-        first.setdefault((before, after), name)
-    different = [before + name + after for (before, after), name in first.items()]
-    builder = _Builder("", begin.join([text[: section.end()], *different, text[end:]]))
-    data = builder.build()
-    rows = data.get("access_domains") if isinstance(data, dict) else None
-    if builder.anchored or not isinstance(rows, list) or len(rows) <= len(first) or rows[-1] is not None:
-        return None
-    if not all(map(_has_name, rows, first.values())):
-        return None
-    known = {around: domain_in_data(row) or row for around, row in zip(first, rows, strict=False)}
-    data["access_domains"] = [_named(known[before, after], name) for before, name, after in domains]
-    return data
-
-
-def _has_name(row: Any, name: str) -> bool:
-    return not name or (isinstance(row, dict) and row.get("name") == name)
-
-
-def _named(first: Any, name: str) -> Any:
-    """The access domain or its data with another name. Without a name there is only this one."""
-    if isinstance(first, AccessDomain):
-        return first.named(name) if name else first
-    return {**first, "name": name} if name else first
 
 
 class YamlLines:
@@ -107,173 +61,211 @@ class YamlLines:
 
     def __call__(self, path: Path) -> str:
         """Source and line of the value at `path`, or of its closest existing parent."""
-        found = self._whole
-        line = 1
-        for step in (0, *path):
-            line = self._builder.lines.get(id(found), {}).get(step, line)
+        value = self._data
+        line = self._builder.first_line
+        for step in path:
+            line = self._builder.lines.get(id(value), {}).get(step, line)
             try:
-                found = found[step]
+                value = value[step]
             except (LookupError, TypeError):
                 break
         return f"{self._source}:{line}"
 
     @cached_property
-    def _whole(self) -> Any:
-        return [self._builder.build()]
-
-
-@dataclass(slots=True)
-class _Open:
-    """A list or mapping that is not complete yet.
-
-    `key` is the field that gets the next value: None before its name, and empty in a list. `size` counts the values
-    with aliases expanded, `lines` has the line of each.
-    """
-
-    values: Any
-    key: str | None
-    line: int
-    anchor: str | None = None
-    size: int = 1
-    lines: dict[str | int, int] = field(default_factory=dict)
+    def _data(self) -> Any:
+        try:
+            return self._builder.build()
+        except DocumentError:  # some JSON is not valid YAML
+            return None
 
 
 class _Builder:
     """Builds lists, mappings and scalars from events.
 
-    `anchored` has the values with an anchor, and their sizes. `lines` has those of the values in each list or mapping,
-    by its id().
+    With `with_lines`, `lines` has the line of each entry of each list and mapping, by the id() of the latter.
     """
 
     def __init__(self, source: str, text: str, *, with_lines: bool = False) -> None:
-        self.anchored: dict[str, tuple[Any, int]] = {}
-        self.lines: dict[int, dict[str | int, int]] = {}
+        self.first_line = 1
+        self.lines: dict[int, dict[Any, int]] = {}
         self._source = source
         self._text = text
         self._with_lines = with_lines
-        self._open = [_Open([], "", 1)]
-        """The first one has the whole document as its only value."""
-        self._repeated = 0
+        self._anchored: dict[str, Any] = {}
+        self._repeated_values = 0
+        self._next_event: Callable[[], Any]
 
     def build(self) -> Any:
         """Raises DocumentError with source and line for syntax errors and exceeded limits."""
         text = self._text.translate(_TO_PRIVATE) if SURROGATE.search(self._text) else self._text
         try:
-            for event in yaml.parse(text, Loader=LOADER):
-                self._take(event, event.start_mark.line + 1)  # type: ignore[union-attr]  # every event has it
+            self._next_event = LOADER(text).get_event
+            return self._document()
         except yaml.YAMLError as error:
-            raise self._explained(error, text) from None
+            raise self._syntax_error(error, text) from None
         except UnicodeEncodeError as error:
             line = text.count("\n", 0, error.start) + 1
-            raise self._refuse(line, Reason("not_readable", error=error.reason)) from None
-        return self._open[0].values[0] if self._open[0].values else None
+            raise self._error(line, Reason("not_readable", error=error.reason)) from None
 
-    def _explained(self, error: yaml.YAMLError, text: str) -> DocumentError:
-        line, reason = explain(text, error)
-        if "nesting" in str(error):  # libyaml 0.2.6 and later have a limit of their own
-            return self._refuse(line, Reason("yaml_too_deep", limit=MAX_DEPTH))
-        for written in text.split("\n")[line - 1 : line] if line else ():  # none if the text ends too early
-            if _PRIVATE.search(written):
-                return self._refuse_byte(written, line)
-        return self._refuse(line, reason)
+    def _document(self) -> Any:
+        self._next_event()  # the start of the stream
+        if not isinstance(self._next_event(), DocumentStartEvent):
+            return None
+        event = self._next_event()
+        self.first_line = _line_of(event)
+        data = self._value(event, depth=1)
+        self._next_event()  # the end of the document
+        event = self._next_event()
+        if isinstance(event, DocumentStartEvent):
+            raise self._error(_line_of(event), Reason("yaml_second_document"))
+        return data
 
-    def _refuse(self, line: int | None, reason: Reason, field: str = "") -> DocumentError:
-        return DocumentError([Problem(f"{self._source}:{line}" if line else self._source, field, reason)])
-
-    def _refuse_byte(self, written: str, line: int | None) -> DocumentError:
-        """For text with invalid UTF-8."""
-        problem = undecoded_byte_problem(written.translate(_TO_SURROGATE), f"{self._source}:{line}")
-        return DocumentError([replace(problem, reason=self._without_secrets(problem.reason, line))])
-
-    def _without_secrets(self, reason: Reason, line: int | None) -> Reason:
-        return without_text(reason) if line and is_near_secret(self._text, line) else reason
-
-    def _take(self, event: Event, line: int) -> None:
-        if isinstance(event, ScalarEvent):
-            value = self._scalar(event, line)
-            if event.anchor:
-                self.anchored[event.anchor] = value, 1
-            self._put(value, line, 1)
-        elif isinstance(event, CollectionStartEvent):
-            self._begin(event, line)
-        elif isinstance(event, CollectionEndEvent):
-            self._close()
-        elif isinstance(event, AliasEvent):
-            self._put(*self._repeat(event.anchor or "", line))
-        elif isinstance(event, DocumentStartEvent) and self._open[0].values:
-            raise self._refuse(line, Reason("yaml_second_document"))
-
-    def _scalar(self, event: ScalarEvent, line: int) -> Any:
-        text = event.value
-        tag = event.tag
-        if not text.isascii() and _PRIVATE.search(text):
-            return self._decode_remark(text, line)
-        if tag and tag not in ("!", "tag:yaml.org,2002:str"):
-            raise self._refuse(line, self._without_secrets(Reason("yaml_tag", tag=tag), line))
-        return text if tag or not event.implicit[0] or self._open[-1].key is None else plain_value(text)
-
-    def _decode_remark(self, value: str, line: int) -> str:
-        """Text with invalid UTF-8. It is decoded as Windows-1252 in a remark, and refused elsewhere."""
-        if self._open[-1].key != "remark":
-            raise self._refuse_byte(value, line)
-        text = value.translate(_TO_SURROGATE)
-        return SURROGATE.sub(lambda found: bytes([ord(found[0]) - 0xDC00]).decode("cp1252", "replace"), text)
-
-    def _repeat(self, anchor: str, line: int) -> tuple[Any, int, int]:
-        if anchor not in self.anchored:
-            raise self._refuse(line, self._without_secrets(Reason("yaml_no_anchor", name=anchor), line))
-        value, size = self.anchored[anchor]
-        self._repeated += size
-        if self._repeated > MAX_REPEATED:
-            raise self._refuse(line, Reason("yaml_aliases", limit=MAX_REPEATED))
-        return value, line, size
-
-    def _begin(self, event: CollectionStartEvent, line: int) -> None:
-        if event.tag:
-            raise self._refuse(line, self._without_secrets(Reason("yaml_tag", tag=event.tag), line))
-        if len(self._open) > MAX_DEPTH:
-            raise self._refuse(line, Reason("yaml_too_deep", limit=MAX_DEPTH))
-        is_mapping = isinstance(event, MappingStartEvent)
-        self._open.append(_Open({}, None, line, event.anchor) if is_mapping else _Open([], "", line, event.anchor))
-
-    def _close(self) -> None:
-        done = self._open.pop()
-        if self._with_lines:
-            self.lines[id(done.values)] = done.lines
-        if "<<" in done.lines:
-            self._merge(done.values, done.line)
-        if done.anchor:
-            self.anchored[done.anchor] = done.values, done.size
-        self._put(done.values, done.line, done.size)
-
-    def _put(self, value: Any, line: int, size: int) -> None:
-        top = self._open[-1]
-        top.size += size
-        if top.key is None:
-            self._begin_field(top, value, line)
-        elif top.values.__class__ is list:
-            top.lines[len(top.values)] = line
-            top.values.append(value)
+    def _value(self, event: Any, depth: int, field: str = "") -> Any:
+        """The value that begins with this event. `field` is its key, if it is in a mapping."""
+        kind = type(event)
+        if kind is ScalarEvent:
+            value = event.value
+            if event.tag or not value.isascii():
+                value = self._checked_text(event, field)
+            is_unquoted = event.implicit[0] and not event.tag
+            if is_unquoted:
+                value = plain_value(value)
+        elif kind is AliasEvent:
+            return self._aliased_value(event)
+        elif event.tag:
+            raise self._tag_error(event)
+        elif depth > MAX_DEPTH:
+            raise self._error(_line_of(event), Reason("yaml_too_deep", limit=MAX_DEPTH))
+        elif kind is MappingStartEvent:
+            value = self._mapping(event, depth)
         else:
-            top.values[top.key] = value
-            top.key = None
+            value = self._list(depth)
+        if event.anchor:
+            self._anchored[event.anchor] = value
+        return value
 
-    def _begin_field(self, top: _Open, key: Any, line: int) -> None:
-        if not isinstance(key, str):
-            raise self._refuse(line, Reason("yaml_field_name"))
-        if key in top.lines:
-            raise self._refuse(line, Reason("yaml_field_twice", name=key, first=top.lines[key]), field=key)
-        top.lines[key] = line
-        top.key = intern(key)
+    def _list(self, depth: int) -> list[Any]:
+        values: list[Any] = []
+        event = self._next_event()
+        while type(event) is not SequenceEndEvent:
+            if self._with_lines:
+                self.lines.setdefault(id(values), {})[len(values)] = _line_of(event)
+            values.append(self._value(event, depth + 1))
+            event = self._next_event()
+        return values
+
+    def _mapping(self, start: Any, depth: int) -> dict[str, Any]:
+        values: dict[str, Any] = {}
+        key_events: dict[str, Any] = {}
+        event = self._next_event()
+        while type(event) is not MappingEndEvent:
+            key = self._key(event, depth)
+            if key in key_events:
+                reason = Reason("yaml_field_twice", name=key, first=_line_of(key_events[key]))
+                raise self._error(_line_of(event), reason, field=key)
+            key_events[key] = event
+            values[key] = self._value(self._next_event(), depth + 1, key)
+            event = self._next_event()
+        if self._with_lines:
+            self.lines[id(values)] = {key: _line_of(event) for key, event in key_events.items()}
+        if _MERGE_KEY in values:
+            self._merge(values, _line_of(start))
+        return values
+
+    def _key(self, event: Any, depth: int) -> str:
+        """The name of a field. It is text even if it looks like a number."""
+        if type(event) is ScalarEvent:
+            key = event.value
+            if event.tag or not key.isascii():
+                key = self._checked_text(event)
+            if event.anchor:
+                self._anchored[event.anchor] = key
+        else:
+            key = self._value(event, depth + 1)
+            if not isinstance(key, str):
+                raise self._error(_line_of(event), Reason("yaml_field_name"))
+        return intern(key)
+
+    def _checked_text(self, event: ScalarEvent, field: str = "") -> str:
+        """Refuses tags of other types, and invalid UTF-8. In a remark, the latter is decoded as Windows-1252."""
+        if _PRIVATE.search(event.value):
+            if field != "remark":
+                raise self._byte_error(event.value, _line_of(event))
+            return SURROGATE.sub(_as_windows_1252, event.value.translate(_TO_SURROGATE))
+        if event.tag and event.tag not in _STRING_TAGS:
+            raise self._tag_error(event)
+        return event.value
+
+    def _aliased_value(self, event: AliasEvent) -> Any:
+        line = _line_of(event)
+        if event.anchor not in self._anchored:
+            raise self._error(line, self._without_secrets(Reason("yaml_no_anchor", name=event.anchor), line))
+        value = self._anchored[event.anchor]
+        self._repeated_values += _count_values(value)
+        if self._repeated_values > MAX_REPEATED:
+            raise self._error(line, Reason("yaml_aliases", limit=MAX_REPEATED))
+        return value
 
     def _merge(self, values: dict[str, Any], line: int) -> None:
         """`<<: *other` adds fields that are not set; with a list, earlier entries take precedence."""
-        merged = values.pop("<<")
-        for other in merged if isinstance(merged, list) else [merged]:
-            if not isinstance(other, dict):
-                raise self._refuse(line, Reason("yaml_merge"), field="<<")
-            for key, value in other.items():
+        merged = values.pop(_MERGE_KEY)
+        mappings = merged if isinstance(merged, list) else [merged]
+        for mapping in mappings:
+            if not isinstance(mapping, dict):
+                raise self._error(line, Reason("yaml_merge"), field=_MERGE_KEY)
+            for key, value in mapping.items():
                 values.setdefault(key, value)
+
+    def _syntax_error(self, error: yaml.YAMLError, text: str) -> DocumentError:
+        line, reason = explain(text, error)
+        if "nesting" in str(error):  # libyaml 0.2.6 and later have a limit of their own
+            return self._error(line, Reason("yaml_too_deep", limit=MAX_DEPTH))
+        lines = text.split("\n")
+        if line and line <= len(lines) and _PRIVATE.search(lines[line - 1]):
+            return self._byte_error(lines[line - 1], line)
+        return self._error(line, reason)
+
+    def _tag_error(self, event: Any) -> DocumentError:
+        line = _line_of(event)
+        return self._error(line, self._without_secrets(Reason("yaml_tag", tag=event.tag), line))
+
+    def _byte_error(self, text: str, line: int) -> DocumentError:
+        """The error for text with invalid UTF-8."""
+        problem = undecoded_byte_problem(text.translate(_TO_SURROGATE), f"{self._source}:{line}")
+        return DocumentError([replace(problem, reason=self._without_secrets(problem.reason, line))])
+
+    def _error(self, line: int | None, reason: Reason, field: str = "") -> DocumentError:
+        source = f"{self._source}:{line}" if line else self._source
+        return DocumentError([Problem(source, field, reason)])
+
+    def _without_secrets(self, reason: Reason, line: int) -> Reason:
+        return without_text(reason) if is_near_secret(self._text, line) else reason
+
+
+def _line_of(event: Any) -> int:
+    """The line on which an event begins, counted from 1."""
+    line_index: int = event.start_mark.line
+    return line_index + 1
+
+
+def _count_values(data: Any) -> int:
+    """The number of lists, mappings, keys and scalars, with aliases expanded."""
+    count = 0
+    pending = [data]
+    while pending:
+        value = pending.pop()
+        count += 1
+        if isinstance(value, dict):
+            count += len(value)
+            pending += value.values()
+        elif isinstance(value, list):
+            pending += value
+    return count
+
+
+def _as_windows_1252(surrogate: re.Match[str]) -> str:
+    byte = ord(surrogate[0]) - 0xDC00
+    return bytes([byte]).decode("cp1252", "replace")
 
 
 _TO_PRIVATE = {0xDC00 + byte: 0xF700 + byte for byte in range(0x80, 0x100)}
