@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
+from itertools import chain
 
 from trunkline.documents.access_domain import ANSWERS_WITH, AccessDomain, OncePerSettings, SteeringSettings
 from trunkline.documents.config import Config, Key
@@ -52,7 +53,7 @@ them."""
 
 _IN_QUOTES = re.compile(f"{TYPOGRAPHIC_QUOTES.pattern}(.+){TYPOGRAPHIC_QUOTES.pattern}")
 
-_USUAL = re.compile(r"(?:\*\.)?[a-z0-9_.-]*[a-z]")
+_PLAIN_DOMAIN_NAME = re.compile(r"(?:\*\.)?[a-z0-9_.-]*[a-z]")
 """Most domain names, which are not refused: no URL, address or other wildcard ends like this."""
 
 
@@ -67,10 +68,10 @@ def check(config: Config, known_lines: Container[str], changed: Iterable[Key] | 
     once = OncePerSettings()
     cycles = cname_cycles(config)
     for document in _affected(config, changed):
-        for found in findings(_problems_of, document, config, known_lines, once, cycles):
-            if isinstance(found, MissingReference) and len(problems) < MAX_SUGGESTIONS:
-                found = found.with_suggestion()
-            problems.append(found.at(f"{document.kind} {document.key}"))
+        for problem in findings(_problems_of, document, config, known_lines, once, cycles):
+            if isinstance(problem, MissingReference) and len(problems) < MAX_SUGGESTIONS:
+                problem = problem.with_suggestion()
+            problems.append(problem.at(f"{document.kind} {document.key}"))
     return problems
 
 
@@ -78,15 +79,23 @@ def refused_names(documents: Iterable[Document], before: Mapping[tuple[str, str]
     """Problems in the names of new documents, and in query names of monitors that were changed."""
     problems: list[Problem] = []
     for document in documents:
-        old = before.get((document.kind, document.key)) if before else None
-        is_usual = document.__class__ is AccessDomain and _USUAL.fullmatch(document.name)
-        found = [] if old or is_usual else [("name", reason) for reason in _name_problems(document)]
+        stored = before.get((document.kind, document.key))
+        if stored is None and not _has_plain_name(document):
+            for reason in _name_problems(document):
+                problems.append(Problem(f"{document.kind} {document.key}", "name", reason))
         query_name = getattr(document, "query_name", None) if document.kind == Monitor.kind else None
-        if query_name and query_name != getattr(old, "query_name", None):
-            found += (("query_name", reason) for reason in _not_a_domain_name(query_name))
-        if found:
-            problems += (Problem(f"{document.kind} {document.key}", field, reason) for field, reason in found)
+        if query_name and query_name != getattr(stored, "query_name", None):
+            for reason in _not_a_domain_name(query_name):
+                problems.append(Problem(f"{document.kind} {document.key}", "query_name", reason))
     return problems
+
+
+def _has_plain_name(document: Document) -> bool:
+    """A quick test that most names pass. These names have no problems."""
+    name = document.name
+    if document.kind in ("access_domain", "zone"):
+        return _PLAIN_DOMAIN_NAME.fullmatch(name) is not None
+    return name.isascii() and name.isprintable()
 
 
 def invisible_characters(name: str) -> Iterator[Reason]:
@@ -99,44 +108,60 @@ def invisible_characters(name: str) -> Iterator[Reason]:
 
 def _problems_of(
     document: Document, config: Config, known_lines: Container[str], once: OncePerSettings, cycles: CnameCycles
-) -> FieldProblems:
+) -> Iterable[FieldProblem]:
     """Documents of other kinds need no check against other documents."""
     match document:
-        case AccessDomain():
-            yield from once(_of_steering, document, config, known_lines)
-            yield from check_zone_rules(document, config, once(cname_targets, document, config), cycles)
-        case Zone():
-            yield from zone_problems(document)
-        case Monitor():
-            yield from document.problems()
-            yield from _missing("places", "place", document.places, config.location_documents)
-            referrers = config.addresses_of_monitor.get(document.name, ())
-            yield from _above_limit("", len(referrers), "references_per_monitor", config)
         case Address():
-            yield from _of_address(document, config)
+            return _of_address(document, config)
         case Pool():
-            yield from _of_pool(document, config)
-            yield from _of_lines("addresses", document.addresses, config, known_lines)
+            return _of_pool(document, config, known_lines)
+        case AccessDomain():
+            targets = once(cname_targets, document, config)
+            steering_problems = once(_of_steering, document, config, known_lines)
+            return chain(steering_problems, check_zone_rules(document, config, targets, cycles))
+        case Zone():
+            return zone_problems(document)
+        case Monitor():
+            return _of_monitor(document, config)
         case Location():
-            yield from _unknown_lines("lines", document.lines, config, known_lines)
+            return _unknown_lines("lines", document.lines, config, known_lines)
         case CustomLine() if document.name in known_lines:
-            yield FieldProblem("name", Reason("system_line", name=document.name))
+            return [FieldProblem("name", Reason("system_line", name=document.name))]
         case Override() if document.name not in config.addresses:
             # `apply --prune` keeps overrides, so the address may have been deleted on purpose.
             alternative = Reason("or_clear_override", name=document.name)
-            yield missing("name", "address", document.name, config.addresses, alternative)
+            return [missing("name", "address", document.name, config.addresses, alternative)]
         case Maintenance() if document.name not in config.addresses:
             alternative = Reason("or_delete_maintenance", name=document.name)
-            yield missing("name", "address", document.name, config.addresses, alternative)
+            return [missing("name", "address", document.name, config.addresses, alternative)]
         case Settings():
-            if (zone := document.alerts.time_zone) and not document.alerts.zone:
-                yield FieldProblem("alerts.time_zone", Reason("unknown_time_zone", name=zone))
-            yield from _missing("alert_groups", "contact_group", document.alert_groups, config.contact_groups)
+            return _of_settings(document, config)
+    return ()
+
+
+def _of_settings(settings: Settings, config: Config) -> FieldProblems:
+    if settings.alerts.time_zone and not settings.alerts.zone:
+        yield FieldProblem("alerts.time_zone", Reason("unknown_time_zone", name=settings.alerts.time_zone))
+    yield from _missing("alert_groups", "contact_group", settings.alert_groups, config.contact_groups)
+
+
+def _of_monitor(monitor: Monitor, config: Config) -> FieldProblems:
+    yield from monitor.problems()
+    yield from _missing("places", "place", monitor.places, config.location_documents)
+    referrers = config.addresses_of_monitor.get(monitor.name, ())
+    yield from _above_limit("", len(referrers), "references_per_monitor", config)
 
 
 def _of_address(address: Address, config: Config) -> FieldProblems:
+    if address.monitors:
+        yield from _of_tasks(address, config)
+    referrers = config.pools_of_address.get(address.name, ())
+    yield from _above_limit("", len(referrers), "references_per_address", config)
+
+
+def _of_tasks(address: Address, config: Config) -> FieldProblems:
     """An address may have a monitor twice, but for different ports."""
-    tasks = list[tuple[str, int | None]]()
+    tasks: list[tuple[str, int | None]] = []
     for index, ref in enumerate(address.monitors):
         monitor = config.monitors.get(ref.monitor)
         tasks.append((ref.monitor, monitor.port_for(ref.port) if monitor else ref.port))
@@ -148,8 +173,6 @@ def _of_address(address: Address, config: Config) -> FieldProblems:
     yield from _above_limit("monitors", len({name for name, _ in tasks}), "monitors_per_address", config)
     ports = {port for name, port in tasks if port and name in config.monitors}
     yield from _above_limit("monitors", len(ports), "ports_per_address", config)
-    referrers = config.pools_of_address.get(address.name, ())
-    yield from _above_limit("", len(referrers), "references_per_address", config)
 
 
 def _of_task(field: str, ref: MonitorReference, monitor: Monitor, address: Address) -> FieldProblems:
@@ -164,7 +187,7 @@ def _of_task(field: str, ref: MonitorReference, monitor: Monitor, address: Addre
         yield FieldProblem(f"{field}.monitor", reason)
 
 
-def _of_pool(pool: Pool, config: Config) -> FieldProblems:
+def _of_pool(pool: Pool, config: Config, known_lines: Container[str]) -> FieldProblems:
     yield from duplicate_members("addresses", "address", [(ref.address, None) for ref in pool.addresses])
     endpoints: dict[str, str] = {}
     for index, ref in enumerate(pool.addresses):
@@ -186,6 +209,7 @@ def _of_pool(pool: Pool, config: Config) -> FieldProblems:
     yield from _above_limit("addresses", len(pool.addresses), "addresses_per_pool", config)
     referrers = config.domains_of_pool.get(pool.name, ())
     yield from _above_limit("", len(referrers), "references_per_pool", config)
+    yield from _of_lines("addresses", pool.addresses, config, known_lines)
 
 
 def _of_steering(domain: SteeringSettings, config: Config, known_lines: Container[str]) -> FieldProblems:
@@ -206,7 +230,7 @@ def _of_steering(domain: SteeringSettings, config: Config, known_lines: Containe
 
 def _of_mixed_types(domain: SteeringSettings, config: Config) -> FieldProblems:
     """A policy that answers with several pools at once cannot combine IP addresses and a CNAME."""
-    if not find_policy(domain.policy).several:
+    if len(domain.pools) < 2 or not find_policy(domain.policy).several:
         return
     pools = [(index, config.pools[ref.pool]) for index, ref in enumerate(domain.pools) if ref.pool in config.pools]
     of_names = [(index, pool.name) for index, pool in pools if pool.type == "domain"]
@@ -221,7 +245,10 @@ def _of_mixed_types(domain: SteeringSettings, config: Config) -> FieldProblems:
 
 def _of_lines(field: str, shares: Iterable[Share], config: Config, known_lines: Container[str]) -> FieldProblems:
     for index, share in enumerate(shares):
-        yield from _unknown_lines(f"{field}.{index}.lines", share.lines, config, known_lines)
+        for code in share.lines:
+            if code not in known_lines:
+                yield from _unknown_lines(f"{field}.{index}.lines", share.lines, config, known_lines)
+                break
 
 
 def _unknown_lines(field: str, codes: Iterable[str], config: Config, known_lines: Container[str]) -> FieldProblems:
@@ -231,16 +258,19 @@ def _unknown_lines(field: str, codes: Iterable[str], config: Config, known_lines
 
 
 def _missing(field: str, kind: str, names: Sequence[str], known: Collection[str]) -> FieldProblems:
-    yield from (missing(f"{field}.{index}", kind, name, known) for index, name in enumerate(names) if name not in known)
+    for index, name in enumerate(names):
+        if name not in known:
+            yield missing(f"{field}.{index}", kind, name, known)
 
 
-def _above_limit(field: str, count: int, setting: str, config: Config) -> FieldProblems:
-    """Whether more documents refer to each other than the settings allow."""
+def _above_limit(field: str, count: int, setting: str, config: Config) -> Sequence[FieldProblem]:
+    """A problem if more documents refer to each other than the settings allow."""
     limit: int = getattr(config.settings.limits, setting)
-    if field in ("pools", "addresses") and count > MAX_LIST_LENGTH:
-        yield FieldProblem(field, Reason("list_too_long", field=field, count=count, limit=MAX_LIST_LENGTH))
-    elif count > limit:
-        yield FieldProblem(field, Reason(setting, count=count, limit=limit))
+    if count > MAX_LIST_LENGTH and field in ("pools", "addresses"):
+        return [FieldProblem(field, Reason("list_too_long", field=field, count=count, limit=MAX_LIST_LENGTH))]
+    if count > limit:
+        return [FieldProblem(field, Reason(setting, count=count, limit=limit))]
+    return ()
 
 
 def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Document]:

@@ -19,7 +19,7 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.copy_on_write import with_changes
 from trunkline.documents.dns_name import with_parents
 from trunkline.documents.document import Document
-from trunkline.documents.index import REFERRER, Index, Referrers
+from trunkline.documents.index import REFERRER, Index, Referrers, names_by_kind
 from trunkline.documents.index import Key as Key
 from trunkline.documents.line import CustomLine
 from trunkline.documents.maintenance import Maintenance
@@ -232,7 +232,7 @@ class Config:
         found = self.documents.get((node_documents.CookieSecret.kind, "cookies"))
         return found if isinstance(found, node_documents.CookieSecret) else None
 
-    @property
+    @cached_property
     def settings(self) -> Settings:
         """The stored settings, or the defaults."""
         found = self.documents.get((Settings.kind, DEFAULT_SETTINGS.key))
@@ -255,17 +255,20 @@ class Config:
 
     def dependents(self, keys: Iterable[Key]) -> set[Key]:
         """These documents and all that refer to them, directly or indirectly."""
-        found: dict[str, set[str]] = {}
-        for kind, key in keys:
-            found.setdefault(kind, set()).add(key)
+        names = names_by_kind(keys)
         for kind in _WITH_DEPENDENTS:
-            for key in found.get(kind, ()):
-                if kind in REFERRER:  # the same as below for very many documents
-                    found.setdefault(REFERRER[kind], set()).update(self._index.referrers[kind].get(key, ()))
-                    continue
-                for other, name in self.referrers(kind, key):
-                    found.setdefault(other, set()).add(name)
-        return {(kind, key) for kind, names in found.items() for key in names}
+            if kind not in names:
+                continue
+            if kind in REFERRER:  # much faster than `referrers` for very many documents
+                referrers = self._index.referrers[kind]
+                dependent_names = names.setdefault(REFERRER[kind], set())
+                for name in names[kind]:
+                    dependent_names.update(referrers.get(name, ()))
+            else:
+                for name in names[kind]:
+                    for referrer_kind, referrer in self.referrers(kind, name):
+                        names.setdefault(referrer_kind, set()).add(referrer)
+        return {(kind, name) for kind in names for name in names[kind]}
 
     def zone_of(self, name: str) -> Zone | None:
         """The hosted zone of a domain name: the closest enclosing one."""
@@ -319,7 +322,8 @@ def _touched(before: Config, after: Config) -> Sequence[Collection[Key]]:
 def affected_keys(before: Config, after: Config) -> set[Key]:
     """The documents that differ, and all that refer to them in either config, directly or indirectly."""
     changed = differences(before, after)
-    return before.dependents(changed) | after.dependents(changed)
+    existed = [key for key in changed if key in before.documents]
+    return before.dependents(existed) | after.dependents(changed)
 
 
 def affected_domains(before: Config, after: Config) -> set[str]:

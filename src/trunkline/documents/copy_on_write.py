@@ -34,6 +34,8 @@ def with_changes(before: Mapping[K, V], put: Mapping[K, V], removed: Iterable[K]
     gone = {key for key in removed if key in before}
     if not (put or gone):
         return before
+    if not before:
+        return dict(put)
     base, changes = (before._base, before._changes) if isinstance(before, _ChangedMapping) else (before, {})
     found: dict[K, V | _Mark] = {**changes, **put}
     for key in gone:

@@ -185,4 +185,5 @@ def _dictionary_with_shared_keys(keys: Collection[str]) -> dict[str, Any]:
         instance = plain_class()
         for key in keys:
             setattr(instance, key, None)
-    return vars(instance)
+    attributes: dict[str, Any] = vars(instance)
+    return attributes

@@ -44,7 +44,8 @@ def endpoint_type(endpoint: str) -> EndpointType:
     """The type of a normalized endpoint. The last label of a domain name is never all digits."""
     if ":" in endpoint:
         return "IPv6"
-    return "IPv4" if endpoint.rpartition(".")[2].isdecimal() else "domain"
+    last_label = endpoint.rpartition(".")[2]
+    return "IPv4" if last_label.isdecimal() else "domain"
 
 
 def _normal_host(text: str) -> str:

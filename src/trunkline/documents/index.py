@@ -24,19 +24,25 @@ _TARGETS: Mapping[str, tuple[str, Callable[[Any], Collection[str]]]] = {
     Pool.kind: (Address.kind, lambda pool: [ref.address for ref in pool.addresses]),
     AccessDomain.kind: (Pool.kind, lambda domain: domain.settings.pool_names),
     Monitor.kind: (Location.kind, lambda monitor: monitor.places),
-    Address.kind: (Monitor.kind, lambda address: [ref.monitor for ref in address.monitors]),
+    Address.kind: (Monitor.kind, lambda address: tuple([ref.monitor for ref in address.monitors])),
 }
 """By kind: the kind that it refers to, and the names in its references."""
 
-REFERRER: Mapping[str, str] = {target: kind for kind, (target, *_) in _TARGETS.items()}
+REFERRER: Mapping[str, str] = {target: kind for kind, (target, _) in _TARGETS.items()}
 """By kind: the kind of documents that refer to it."""
 
 
-def in_order(keys: Iterable[Key]) -> list[Key]:
-    """The keys by kind, and then by name, as sorted() returns them. This is several times as fast for very many."""
-    names: dict[str, list[str]] = {}
+def names_by_kind(keys: Iterable[Key]) -> dict[str, set[str]]:
+    """The second parts of the keys, by kind."""
+    names: defaultdict[str, set[str]] = defaultdict(set)
     for kind, name in keys:
-        names.setdefault(kind, []).append(name)
+        names[kind].add(name)
+    return dict(names)
+
+
+def in_order(keys: Iterable[Key]) -> list[Key]:
+    """The distinct keys by kind, and then by name. For very many keys this is several times as fast as sorted()."""
+    names = names_by_kind(keys)
     return [(kind, name) for kind in sorted(names) for name in sorted_in_steps(names[kind])]
 
 
@@ -57,11 +63,11 @@ class Index:
 
     def changed(self, put: Mapping[Key, Document], removed: Iterable[Key]) -> Index:
         """The index with some documents written and others removed; the removed ones must exist."""
-        by_kind: dict[str, dict[str, Document | None]] = {}
+        by_kind: defaultdict[str, dict[str, Document | None]] = defaultdict(dict)
         for (kind, key), document in put.items():
-            by_kind.setdefault(kind, {})[key] = document
+            by_kind[kind][key] = document
         for kind, key in removed:
-            by_kind.setdefault(kind, {})[key] = None
+            by_kind[kind][key] = None
         kinds = dict(self.kinds)
         referrers = dict(self.referrers)
         for kind, changes in by_kind.items():
@@ -69,32 +75,39 @@ class Index:
             written = {key: document for key, document in changes.items() if document is not None}
             kinds[kind] = with_changes(before, written, changes.keys() - written.keys())
             if kind in _TARGETS:
-                target, names = _TARGETS[kind]
-                updates = (
-                    (names(before[key]) if key in before else (), names(document) if document else (), key)
-                    for key, document in changes.items()
-                )
-                referrers[target] = _update_referrers(self.referrers[target], updates)
+                target_kind, targets_of = _TARGETS[kind]
+                referrers[target_kind] = _update_referrers(referrers[target_kind], targets_of, before, changes)
         return Index(kinds, referrers)
 
 
-def _update_referrers(before: Referrers, updates: Iterable[tuple[Collection[str], Collection[str], str]]) -> Referrers:
-    """Applies updates: the names in the old and in the new references of a document, and its key."""
-    removed = defaultdict[str, set[str]](set)
-    added = defaultdict[str, list[str]](list)
-    for old, new, referrer in updates:
-        if old is new:  # the same settings
+def _update_referrers(
+    referrers: Referrers,
+    targets_of: Callable[[Any], Collection[str]],
+    before: Mapping[str, Document],
+    changes: Mapping[str, Document | None],
+) -> Referrers:
+    """The referrers after some documents of one kind were written, or removed (None). `before` has all documents of
+    that kind as they were."""
+    removed: defaultdict[str, set[str]] = defaultdict(set)
+    added: defaultdict[str, list[str]] = defaultdict(list)
+    for key, document in changes.items():
+        old_targets = targets_of(before[key]) if key in before else ()
+        new_targets = targets_of(document) if document is not None else ()
+        if old_targets == new_targets:
             continue
-        for target in old:
-            if target not in new:
-                removed[target].add(referrer)
-        for target in dict.fromkeys(new):
-            if target not in old:
-                added[target].append(referrer)
-    found: dict[str, tuple[str, ...]] = {}
-    for target in {**removed, **added}:
-        kept = before.get(target, ())
-        gone = removed.get(target)
-        found[target] = (*([one for one in kept if one not in gone] if gone else kept), *added.get(target, ()))
-    put = {target: referrers for target, referrers in found.items() if referrers}
-    return with_changes(before, put, found.keys() - put.keys())
+        for target in old_targets:
+            if target not in new_targets:
+                removed[target].add(key)
+        for target in dict.fromkeys(new_targets):
+            if target not in old_targets:
+                added[target].append(key)
+    updated: dict[str, tuple[str, ...]] = {}
+    for target, keys in removed.items():
+        updated[target] = tuple([key for key in referrers.get(target, ()) if key not in keys])
+    for target, new_keys in added.items():
+        remaining = updated[target] if target in removed else referrers.get(target, ())
+        updated[target] = remaining + tuple(new_keys)
+    unreferenced = [target for target in removed if not updated[target]]
+    for target in unreferenced:
+        del updated[target]
+    return with_changes(referrers, updated, unreferenced)

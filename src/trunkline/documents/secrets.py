@@ -81,11 +81,18 @@ def body_without_secrets(kind: str, body: Mapping[str, Any]) -> Mapping[str, Any
 
 def with_stored_secrets(documents: Iterable[Document], stored: Config) -> list[Document]:
     """The documents with the stored secrets in place of placeholders; raises DocumentError for those without one."""
-    found = [_restored(one, stored.documents.get((one.kind, one.key))) for one in documents]
-    reason = Reason("secret_not_stored", given=HIDDEN)
-    if problems := [Problem(f"{one.kind} {one.key}", field, reason) for one, missing in found for field in missing]:
+    restored_documents = []
+    problems = []
+    for document in documents:
+        if isinstance(document, (WebMonitor, ContactGroup, Zone)):
+            document, missing_fields = _restored(document, stored.documents.get((document.kind, document.key)))
+            for field in missing_fields:
+                reason = Reason("secret_not_stored", given=HIDDEN)
+                problems.append(Problem(f"{document.kind} {document.key}", field, reason))
+        restored_documents.append(document)
+    if problems:
         raise DocumentError(problems)
-    return [document for document, _ in found]
+    return restored_documents
 
 
 def _restored(document: Document, stored: Document | None) -> tuple[Document, list[str]]:

@@ -31,27 +31,27 @@ def warn(config: Config, changed: Iterable[Key] | None = None) -> list[Problem]:
     """All warnings about a valid config; with `changed`, only those that these documents can have caused."""
     once = OncePerSettings()
     hosts = HostWarnings(config)
-    return [
-        warning.at(f"{document.kind} {document.key}")
-        for document in _affected(config, changed)
-        for warning in findings(_of_document, document, config, once, hosts)
-    ]
+    warnings = []
+    for document in _affected(config, changed):
+        for warning in findings(_of_document, document, config, once, hosts):
+            warnings.append(warning.at(f"{document.kind} {document.key}"))
+    return warnings
 
 
 def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Document]:
+    """The documents that may have new warnings; all of them without `changed`."""
     if changed is None:
         return config.documents.values()
-    keys = set(changed)
-    zones = {name for kind, name in keys if kind == Zone.kind}
-    found = config.dependents(keys)
-    if zones:
-        found |= {
-            key
-            for key in config.documents
-            if key not in found and (zone := _enclosing_zone(key, config)) and zone.name in zones
-        }
-        found.update(affected_through_hosts(zones, config))
-    return [config.documents[key] for key in in_order(found) if key in config.documents]
+    changed_keys = set(changed)
+    affected = config.dependents(changed_keys)
+    changed_zones = {name for kind, name in changed_keys if kind == Zone.kind}
+    if changed_zones:
+        for key in config.documents.keys() - affected:
+            zone = _enclosing_zone(key, config)
+            if zone and zone.name in changed_zones:
+                affected.add(key)
+        affected.update(affected_through_hosts(changed_zones, config))
+    return [config.documents[key] for key in in_order(affected) if key in config.documents]
 
 
 def _enclosing_zone(key: Key, config: Config) -> Zone | None:
@@ -62,33 +62,57 @@ def _enclosing_zone(key: Key, config: Config) -> Zone | None:
     return config.zone_of(name.partition(".")[2]) if kind == Zone.kind else None
 
 
-def _of_document(document: Document, config: Config, once: OncePerSettings, hosts: HostWarnings) -> FieldProblems:
+def _of_document(
+    document: Document, config: Config, once: OncePerSettings, hosts: HostWarnings
+) -> Iterable[FieldProblem]:
     match document:
-        case AccessDomain():
-            yield from once(_of_steering, document, config)
-            if document.enabled and (zone := config.zone_of(document.name)):
-                yield from _of_other_records(document, zone, config)
-                yield from gap_problems(document, zone, config)
-                yield from unsteered_records(document, zone, config)
-                yield from hosts.of_hints(document)
-                if targets := once(cname_targets, document, config):
-                    _, field = targets[0]
-                    yield from hosts.of_alias(document, field)
-                    yield from _of_shared_alias(document, zone, config)
-        case Zone():
-            yield from zone_warnings(document, config)
+        case Address():
+            return _of_address(document)
         case Pool():
-            yield from _of_members("addresses", document, document.addresses)
-            if find_policy(document.policy).keeps_active:
-                yield from _of_standbys(document, config)
-        case Address(mode="auto", manual_status="unavailable"):
-            yield FieldProblem("manual_status", Reason("manual_status_ignored"))
+            return _of_pool(document, config)
+        case AccessDomain():
+            return _of_access_domain(document, config, once, hosts)
+        case Zone():
+            return zone_warnings(document, config)
         case Settings():
-            for index, name in enumerate(document.rollout.first):
-                if name not in config.nodes:
-                    yield FieldProblem(f"rollout.first.{index}", Reason("first_node_missing", name=name))
-            if document.brake.per_cent is None and document.brake.window != DEFAULT_SETTINGS.brake.window:
-                yield FieldProblem("brake.window", Reason("window_ignored"))
+            return _of_settings(document, config)
+    return ()
+
+
+def _of_address(address: Address) -> FieldProblems:
+    if address.mode == "auto" and address.manual_status == "unavailable":
+        yield FieldProblem("manual_status", Reason("manual_status_ignored"))
+
+
+def _of_pool(pool: Pool, config: Config) -> FieldProblems:
+    yield from _of_members("addresses", pool, pool.addresses)
+    if find_policy(pool.policy).keeps_active:
+        yield from _of_standbys(pool, config)
+
+
+def _of_settings(settings: Settings, config: Config) -> FieldProblems:
+    for index, name in enumerate(settings.rollout.first):
+        if name not in config.nodes:
+            yield FieldProblem(f"rollout.first.{index}", Reason("first_node_missing", name=name))
+    if settings.brake.per_cent is None and settings.brake.window != DEFAULT_SETTINGS.brake.window:
+        yield FieldProblem("brake.window", Reason("window_ignored"))
+
+
+def _of_access_domain(
+    domain: AccessDomain, config: Config, once: OncePerSettings, hosts: HostWarnings
+) -> FieldProblems:
+    yield from once(_of_steering, domain, config)
+    zone = config.zone_of(domain.name)
+    if zone is None or not domain.enabled:
+        return
+    yield from _of_other_records(domain, zone, config)
+    yield from gap_problems(domain, zone, config)
+    yield from unsteered_records(domain, zone, config)
+    yield from hosts.of_hints(domain)
+    if targets := once(cname_targets, domain, config):
+        _, field = targets[0]
+        yield from hosts.of_alias(domain, field)
+        yield from _of_shared_alias(domain, zone, config)
 
 
 def _of_steering(domain: SteeringSettings, config: Config) -> FieldProblems:
@@ -159,25 +183,30 @@ def _other_access_domains(domain: AccessDomain, config: Config) -> list[str]:
 
 
 def _of_members(field: str, owner: SteeringSettings | Pool, members: Sequence[Share]) -> FieldProblems:
-    """Settings of pools or addresses in a list that its policy does not use, or needs.
-
-    If none has the line default, the first one serves all other clients.
-    """
+    """Settings of pools or addresses in a list that its policy does not use, or needs."""
     policy = find_policy(owner.policy)
     if owner.sequence_mode == "non_preemptive" and not policy.keeps_active:
         reason = Reason("sequence_mode_ignored", policy=policy.name, policies=policies_with("keeps_active"))
         yield FieldProblem("sequence_mode", reason)
-    if len({one.weight for one in members}) > 1 and not policy.by_weight:
+    if not policy.by_weight and len({member.weight for member in members}) > 1:
         yield FieldProblem(field, Reason("weights_ignored", policy=policy.name, policies=policies_with("by_weight")))
-    has_default = any("default" in one.lines for one in members)
-    if policy.by_line and members and not has_default:
-        yield FieldProblem(field, Reason("no_default"))
-    first = min(members, key=lambda one: one.serial, default=None)
-    for index, one in enumerate(members):
-        if one.lines and not policy.by_line:
+    if policy.by_line:
+        yield from _of_missing_lines(field, members)
+        return
+    for index, member in enumerate(members):
+        if member.lines:
             reason = Reason("lines_ignored", policy=policy.name, policies=policies_with("by_line"))
             yield FieldProblem(f"{field}.{index}.lines", reason)
-        if policy.by_line and not one.lines and (has_default or one is not first):
+
+
+def _of_missing_lines(field: str, members: Sequence[Share]) -> FieldProblems:
+    """For a policy that uses lines. If no member has the line default, the first member serves all other clients."""
+    substitute = None
+    if members and not any("default" in member.lines for member in members):
+        substitute = min(members, key=lambda member: member.serial)
+        yield FieldProblem(field, Reason("no_default"))
+    for index, member in enumerate(members):
+        if not member.lines and member is not substitute:
             yield FieldProblem(f"{field}.{index}", Reason("member_without_lines"))
 
 

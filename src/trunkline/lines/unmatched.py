@@ -62,8 +62,10 @@ def _of_pools(domain: SteeringSettings, unmatched: Unmatched) -> FieldProblems:
 
 def _of_shares(field: str, shares: Sequence[Share], unmatched: Unmatched) -> FieldProblems:
     for index, share in enumerate(shares):
+        if unmatched.keys().isdisjoint(map(canonical, share.lines)):
+            continue
         lines = [code for code in dict.fromkeys(map(canonical, share.lines)) if code in unmatched]
-        for reason in _warnings(lines, unmatched) if lines else ():
+        for reason in _warnings(lines, unmatched):
             yield FieldProblem(f"{field}.{index}.lines", reason)
 
 

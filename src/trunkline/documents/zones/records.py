@@ -105,6 +105,11 @@ class Contents:
         """The origin and all names in normalized form."""
         return to_text(self.origin), frozenset(to_text(name) for name in self.sets)
 
+    @cached_property
+    def has_wildcards(self) -> bool:
+        """Whether a name with records begins with the label *."""
+        return any(name.is_wild() for name in self.sets)
+
     def has_none_at(self, name: str) -> bool:
         """Whether there are no records at a normalized name below the origin, nor at its parents below the origin.
 

@@ -52,11 +52,15 @@ def cname_targets(domain: SteeringSettings, config: Config) -> Iterator[tuple[st
     """The domain names that an access domain may answer with, each with the field that it comes from."""
     for index, ref in enumerate(domain.pools):
         pool = config.pools.get(ref.pool)
-        for address in (config.addresses.get(one.address) for one in pool.addresses) if pool else ():
+        if pool is None:
+            continue
+        for member in pool.addresses:
+            address = config.addresses.get(member.address)
             if address and address.type == "domain":
                 yield address.endpoint, f"pools.{index}.pool"
-    given = [one for one in domain.all_down_records if endpoint_type(one) == "domain"]
-    yield from ((one, "all_down_records") for one in given)
+    for record in domain.all_down_records:
+        if endpoint_type(record) == "domain":
+            yield record, "all_down_records"
 
 
 def _cname_is_alone(domain: AccessDomain, config: Config) -> FieldProblems:

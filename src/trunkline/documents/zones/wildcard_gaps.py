@@ -57,8 +57,12 @@ def gap_at(name: str, config: Config) -> Gap | None:
 
 def wildcard_below(parent: str, config: Config) -> str | None:
     """The key of an enabled access domain for all names directly below this one."""
-    keys = (f"*.{parent}/{type_}" for type_ in ANSWERS_WITH)
-    return next((key for key in keys if key in config.access_domains and config.access_domains[key].enabled), None)
+    for type_ in ANSWERS_WITH:
+        key = f"*.{parent}/{type_}"
+        domain = config.access_domains.get(key)
+        if domain and domain.enabled:
+            return key
+    return None
 
 
 def gap_problems(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
