@@ -216,7 +216,7 @@ def test_a_change_on_one_line_computes_only_its_answers_that_depend_on_the_serve
     keys = config.domains_of_pool["a3"]
     computed = []
     original = choose._choose
-    monkeypatch.setattr(choose, "_choose", lambda *arguments: computed.append(arguments[2][0]) or original(*arguments))
+    monkeypatch.setattr(choose, "_choose", lambda *arguments: computed.append(arguments[3][0]) or original(*arguments))
 
     for broken in ({(lines[3], "a3")}, set()):
         after = compiler.recompile(before, config, judged(config, broken), keys)

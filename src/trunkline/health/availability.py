@@ -28,6 +28,8 @@ Verdicts = Mapping[Task, Verdict]
 
 DISABLED = Reason("disabled")
 NO_ENABLED_ADDRESS = Reason("no_enabled_address")
+NOT_MONITORED = Reason("not_monitored")
+ALL_ADDRESSES_AVAILABLE = Reason("all_addresses_available")
 
 
 class Health(StrEnum):
@@ -64,7 +66,9 @@ class Status:
     @property
     def is_split(self) -> bool:
         """Whether it is available for some lines and not for others."""
-        return any(one.available != self.available for _, one in self.lines)
+        if not self.lines:
+            return False
+        return any(status.available != self.available for _, status in self.lines)
 
     @property
     def down_lines(self) -> tuple[str, ...]:
@@ -167,6 +171,8 @@ class _Seen(Mapping[str, Status]):
 
 def tasks_of(address: Address, config: Config) -> tuple[Task, ...]:
     """The health tasks of an address: one for each of its monitors and ports."""
+    if not address.monitors:
+        return ()
     name = address.name
     monitors = config.monitors
     return tuple([Task(name, ref.monitor, monitors[ref.monitor].port_for(ref.port)) for ref in address.monitors])
@@ -174,6 +180,8 @@ def tasks_of(address: Address, config: Config) -> tuple[Task, ...]:
 
 def address_status(address: Address, config: Config, verdicts: Verdicts) -> Status:
     """The status of an address, with that for each line if they differ."""
+    if not address.monitors:
+        return _address_status(address, config, Health.OK_NO_MONITOR, NOT_MONITORED)
     found = [(task, verdicts.get(task, UNKNOWN)) for task in tasks_of(address, config)]
     status = _address_status(address, config, *_health(address, found))
     differing = [verdict.lines for _, verdict in found if verdict.lines]
@@ -241,8 +249,6 @@ def _forced(override: Override, failing: Reason | None) -> Reason:
 
 
 def _health(address: Address, found: Sequence[tuple[Task, Verdict]]) -> tuple[Health, Reason]:
-    if not found:
-        return Health.OK_NO_MONITOR, Reason("not_monitored")
     failing = [(task, verdict) for task, verdict in found if verdict.state is TaskState.ALERT]
     if not failing:
         return Health.OK, found[0][1].reason if len(found) == 1 else _reason_of_success(found)
@@ -308,7 +314,7 @@ def _judge_pool(pool: Pool, counted: list[str], up: set[str], addresses: Mapping
     if not counted:
         return Health.EXCEPTIONAL, NO_ENABLED_ADDRESS
     if len(up) == len(counted):
-        return Health.OK, Reason("all_addresses_available")
+        return Health.OK, ALL_ADDRESSES_AVAILABLE
     if len(counted) == 1:
         return Health.EXCEPTIONAL, addresses[counted[0]].reason
     cause = down_reason("address", [(name, addresses[name].reason) for name in counted if name not in up])

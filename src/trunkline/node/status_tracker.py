@@ -149,7 +149,11 @@ def _log_statuses(changed: Statuses, before: Mapping[SubjectKey, StatusRecord], 
 
 def _reach(status: StatusRecord | None) -> tuple[bool, tuple[str, ...]]:
     """Whether it is available, and the lines for which it is not. What is unknown is available."""
-    return (status.available, status.down_lines if status.status.is_split else ()) if status else (True, ())
+    if status is None:
+        return True, ()
+    if status.lines and status.status.is_split:
+        return status.available, status.down_lines
+    return status.available, ()
 
 
 def log_answers(changes: Sequence[AnswerChange], others: int) -> None:

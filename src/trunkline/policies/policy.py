@@ -1,6 +1,7 @@
 """The interface of policies, and what they have in common.
 
-A policy chooses among the pools of an access domain, or among the addresses of a pool.
+A policy chooses among the pools of an access domain, or among the addresses of a pool. Its input and result are
+named tuples, which are created faster than dataclasses: a node may choose 100,000 times for one change.
 """
 
 from __future__ import annotations
@@ -8,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from enum import IntEnum
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from trunkline.reasons.reason import Reason, several
 
@@ -25,8 +26,7 @@ class Draw(IntEnum):
     FAIL = 3
 
 
-@dataclass(frozen=True, slots=True)
-class Member:
+class Member(NamedTuple):
     """A pool or an address in a list. `down` says why it is not available; None if it is available."""
 
     name: str
@@ -46,8 +46,7 @@ Members = Sequence[Member]
 """The members of a list, ordered by serial and name. At least one is available."""
 
 
-@dataclass(frozen=True, slots=True)
-class PolicyInput:
+class PolicyInput(NamedTuple):
     """The input of a policy besides the members.
 
     line    the client's most specific line that a member is on; None if there is none or the policy ignores lines
@@ -62,8 +61,7 @@ class PolicyInput:
     order: Sequence[str] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class Picked:
+class Picked(NamedTuple):
     """The members that a policy has chosen, the rule that decided, and the steps of the explanation.
 
     `line` is the client's line that decided, if any. `served` is the line of the chosen members. It is another one if
@@ -101,7 +99,7 @@ class Policy:
 
 def available(members: Members) -> tuple[Member, ...]:
     """The available members, in the same order."""
-    return tuple(member for member in members if member.available)
+    return tuple([member for member in members if member.down is None])
 
 
 def unavailable(members: Members) -> tuple[Reason, ...]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import lru_cache
 
 from trunkline.policies.policy import (
     Draw,
@@ -25,11 +26,13 @@ def _pick(members: Members, context: PolicyInput) -> Picked:
     if context.line is None:
         first = available(members)[0]
         return Picked(Draw.ALL, (first,), "Q3", (Reason("no_line_matches"), Reason("first_available", name=first.name)))
-    own = _on(context.line, members)
-    if up := available(own):
-        steps = _line(context.line), *unavailable(own[: own.index(up[0])]), selected(up[0])
-        return Picked(Draw.ALL, up[:1], "source_nearest", steps, context.line, context.line)
-    return _fallback(unavailable(own), context.line, members, context.wider)
+    on_line = _on(context.line, members)
+    for index, member in enumerate(on_line):
+        if member.available:
+            skipped = unavailable(on_line[:index]) if index else ()
+            steps = _line(context.line), *skipped, selected(member)
+            return Picked(Draw.ALL, (member,), "source_nearest", steps, context.line, context.line)
+    return _fallback(unavailable(on_line), context.line, members, context.wider)
 
 
 def _fallback(down: tuple[Reason, ...], matched: str, members: Members, wider: Sequence[str]) -> Picked:
@@ -50,6 +53,7 @@ def _on(line: str, members: Members) -> list[Member]:
     return [member for member in members if line in member.lines]
 
 
+@lru_cache(1000)
 def _line(line: str) -> Reason:
     return Reason("default_line") if line == DEFAULT else Reason("line", line=line)
 

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Sequence
 from functools import cached_property
-from itertools import chain
 from typing import NamedTuple
 
 from dns.rdatatype import RdataType
@@ -19,187 +17,219 @@ from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.ranges import Labels
 from trunkline.reasons.reason import Reason, steps
 from trunkline.results.answers import AnswerChange
-from trunkline.snapshot.compile import AnswerKey, Compiled, Compiler, answer_key
-from trunkline.snapshot.views import View
+from trunkline.snapshot.compile import AnswerKey, Choices, Compiled, Compiler, answer_key
+from trunkline.snapshot.views import View, view_of
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import configured_lines
 
+Compilation = tuple[Compiler, Compiled]
+
 
 class FirstChanges(NamedTuple):
-    """Changed answers of the first access domains by name, and the number of all."""
+    """The changed answers of the first access domains by name, and the number of all changed answers."""
 
     changes: tuple[AnswerChange, ...]
     total: int
 
 
 def answer_changes(
-    before: tuple[Compiler, Compiled], after: tuple[Compiler, Compiled], keys: Iterable[str], *, with_ttl: bool = False
+    before: Compilation, after: Compilation, keys: Iterable[str], *, with_ttl: bool = False
 ) -> tuple[AnswerChange, ...]:
     """The lines of these access domains whose clients get other addresses, sorted by name, default last. `with_ttl`
-    includes those whose clients get the same addresses with another TTL."""
-    sides = _Sides(before, after, with_ttl)
-    return tuple(chain.from_iterable(_sorted_changes(key, sides) for key in sorted_in_steps({*keys})))
+    includes lines whose clients get the same addresses with another TTL."""
+    comparison = _Comparison(before, after, with_ttl=with_ttl)
+    changes: list[AnswerChange] = []
+    for key in sorted_in_steps(set(keys)):
+        changes += comparison.changes(key)
+    return tuple(changes)
 
 
-def first_answer_changes(
-    before: tuple[Compiler, Compiled], after: tuple[Compiler, Compiled], keys: Iterable[str], most: int
-) -> FirstChanges:
-    """The first `most` of `answer_changes`. The others are only counted, which is much faster."""
-    sides = _Sides(before, after)
-    found: list[AnswerChange] = []
-    rest = iter(sorted_in_steps({*keys}))
-    for key in rest:
-        found += _sorted_changes(key, sides)
-        if len(found) >= most:
-            break
-    counts: dict[object, int] = {}
+def first_answer_changes(before: Compilation, after: Compilation, keys: Iterable[str], limit: int) -> FirstChanges:
+    """The first `limit` of `answer_changes`. The others are only counted, which is much faster."""
+    comparison = _Comparison(before, after)
+    changes: list[AnswerChange] = []
     others = 0
-    for key in rest:
-        alike = sides.alike(key)
-        if alike not in counts:
-            counts[alike] = len({*_changes_of(key, sides)})
-        others += counts[alike]
-    return FirstChanges(tuple(found[:most]), len(found) + others)
+    for key in sorted_in_steps(set(keys)):
+        if len(changes) < limit:
+            changes += comparison.changes(key)
+        else:
+            others += comparison.count(key)
+    return FirstChanges(tuple(changes[:limit]), len(changes) + others)
 
 
-def _sorted_changes(key: str, sides: _Sides) -> list[AnswerChange]:
-    return sorted({*_changes_of(key, sides)}, key=lambda change: (change.line == DEFAULT, change.line))
+class _Switch(NamedTuple):
+    """The choices for the clients on a line before and after, with their addresses. A choice is None while the access
+    domain is not steered."""
+
+    line: str
+    old: Choice | None
+    new: Choice | None
+    old_addresses: tuple[str, ...]
+    new_addresses: tuple[str, ...]
 
 
-def _changes_of(key: str, sides: _Sides) -> Iterator[AnswerChange]:
-    ttl, new_ttl = (_ttl(key, compiled) for _, compiled in (sides.before, sides.after))
-    other_ttl = ttl is not None and new_ttl is not None and ttl != new_ttl
-    for line, old, new, explained in sides.differing(key, every_line=sides.with_ttl and other_ttl):
-        reason, because = explained or _explained(_why_none(key, sides.after[1]))
-        before, after = sides.answers(key, old, new)
-        if before != after or (old and new):  # the zone may have the same records as the access domain
-            ttls = ttl if old else None, new_ttl if new else None
-            yield AnswerChange(key, line, before, after, because, reason, *ttls)
+class _Side:
+    """The state before or after a change."""
+
+    def __init__(self, compiler: Compiler, compiled: Compiled) -> None:
+        self.compiler = compiler
+        self.config = compiled.config
+        self.choices = compiled.choices
+        self._zone_answers = ZoneAnswers(compiled.config)
+
+    def ttl(self, key: str) -> int | None:
+        """None if the access domain is not steered."""
+        return self.config.access_domains[key].ttl if key in self.choices else None
+
+    def answer_key(self, key: str) -> AnswerKey | None:
+        """None if the access domain is not steered."""
+        return answer_key(self.config.access_domains[key], self.config) if key in self.choices else None
+
+    def zone_records(self, key: str) -> tuple[str, ...]:
+        """The zone's own records if they answer in place of the access domain, otherwise none."""
+        return () if self.choices.get(key) else self._zone_answers.of(key)
+
+    def deciding_lines(self, key: str) -> frozenset[str]:
+        """The lines that make a difference to a steered access domain."""
+        views = self.choices[key].keys()
+        return configured_lines(self.config.access_domains[key], self.config).union(*views)
+
+    def reason_not_steered(self, key: str) -> Reason:
+        domain = self.config.access_domains.get(key)
+        if domain is None:
+            return Reason("deleted")
+        return steps(NO_ENABLED_ADDRESS if domain.enabled else DISABLED, Reason("zone_records"))
 
 
-def _explained(reason: Reason) -> Explained:
-    return reason, str(reason)
+class _Comparison:
+    """Compares the answers before and after a change, once for all access domains with the same settings."""
 
+    def __init__(self, before: Compilation, after: Compilation, *, with_ttl: bool = False) -> None:
+        self._before = _Side(*before)
+        self._after = _Side(*after)
+        self._with_ttl = with_ttl
+        self._switches_by_settings: dict[tuple[AnswerKey | None, AnswerKey | None], list[_Switch]] = {}
+        self._view_pairs_by_lines: dict[tuple[frozenset[str], frozenset[str]], Iterable[tuple[View, View]]] = {}
+        self._explanations: dict[int, tuple[Reason, str]] = {}
+        """The reason and its sentence, by the id() of a choice."""
 
-def _ttl(key: str, compiled: Compiled) -> int | None:
-    """None if it is not steered."""
-    return compiled.config.access_domains[key].ttl if key in compiled.choices else None
-
-
-ViewChoice = tuple[View, Choice | None]
-
-Explained = tuple[Reason, str]
-"""The reason of a choice, and its sentence."""
-
-Differing = list[tuple[str, Choice | None, Choice | None, Explained | None]]
-"""Lines with the choices before and after, and the reason of the latter."""
-
-
-@dataclass(frozen=True)
-class _Sides:
-    """The state before and after. Differences are determined once for all access domains with the same settings."""
-
-    before: tuple[Compiler, Compiled]
-    after: tuple[Compiler, Compiled]
-    with_ttl: bool = False
-    _known: dict[object, Differing] = field(default_factory=dict)
-    _pairs: dict[object, Iterable[tuple[View, View]]] = field(default_factory=dict)
-
-    def differing(self, key: str, *, every_line: bool) -> Differing:
-        """The lines whose choices give other addresses, or every line."""
-        known = self._settings(key), every_line
-        if known not in self._known:
-            self._known[known] = [
-                (line, old, new, _explained(new.reason) if new else None)
-                for line, old, new in _by_line(self._choice_pairs(key))
-                if every_line or _addresses(old) != _addresses(new)
-            ]
-        return self._known[known]
-
-    def alike(self, key: str) -> object:
-        """Equal for access domains with the same number of changes."""
-        compiled = (one for _, one in (self.before, self.after))
-        return self._settings(key), *(
-            () if one.choices.get(key) else answers.of(key)
-            for one, answers in zip(compiled, self._zone_answers, strict=True)
-        )
-
-    def answers(self, key: str, old: Choice | None, new: Choice | None) -> tuple[tuple[str, ...], tuple[str, ...]]:
-        """The addresses of these choices; the zone's own records if one is missing."""
-        before, after = self._zone_answers
-        return _addresses(old) if old else before.of(key), _addresses(new) if new else after.of(key)
-
-    def _settings(self, key: str) -> tuple[AnswerKey | None, ...]:
-        """The settings before and after; None if it is not steered."""
-        return tuple(
-            answer_key(one.config.access_domains[key], one.config) if key in one.choices else None
-            for _, one in (self.before, self.after)
-        )
-
-    @cached_property
-    def _zone_answers(self) -> tuple[ZoneAnswers, ZoneAnswers]:
-        return ZoneAnswers(self.before[1].config), ZoneAnswers(self.after[1].config)
-
-    def _choice_pairs(self, key: str) -> list[tuple[ViewChoice, ViewChoice]]:
-        """If the views changed, the client classes show which old view belongs to which new one."""
-        old, new = (compiled.choices.get(key, {}) for _, compiled in (self.before, self.after))
-        if old and new and (old.keys() != new.keys() or self.before[0] is not self.after[0]):
-            pairs = self._views_of_classes(key)
-            return [((one, old[one]), (other, new[other])) for one, other in pairs if one in old and other in new]
-        return [((view, old.get(view)), (view, new.get(view))) for view in dict.fromkeys([*old, *new])]
-
-    def _views_of_classes(self, key: str) -> Iterable[tuple[View, View]]:
-        """The view of each client class of both line tables before and after.
-
-        A line that only one table has is in no view of the other one: its clients match their remaining lines there.
-        """
-        old, new = (
-            configured_lines(one.config.access_domains[key], one.config).union(*one.choices[key])
-            for _, one in (self.before, self.after)
-        )
-        if old == new:  # for example, only the line table changed: the views are known
-            known = (compiler.views(old).distinct for compiler, _ in (self.before, self.after))
-            return [(view, view) for view in dict.fromkeys(chain.from_iterable(known))]
-        if (old, new) not in self._pairs:
-            pairs = (
-                (tuple(filter(old.__contains__, one)), tuple(filter(new.__contains__, one))) for one in self._classes
+    def changes(self, key: str) -> list[AnswerChange]:
+        """The changed answers of an access domain, by line, default last."""
+        old_ttl = self._before.ttl(key)
+        new_ttl = self._after.ttl(key)
+        changes: list[AnswerChange] = []
+        for switch in self._visible_switches(key):
+            reason, sentence = self._explanation(key, switch.new)
+            change = AnswerChange(
+                access_domain=key,
+                line=switch.line,
+                before=switch.old_addresses,
+                after=switch.new_addresses,
+                because=sentence,
+                reason=reason,
+                ttl_before=old_ttl if switch.old else None,
+                ttl_after=new_ttl if switch.new else None,
             )
-            self._pairs[old, new] = dict.fromkeys(pairs)
-        return self._pairs[old, new]
+            changes.append(change)
+        if _has_repeated_line(changes):
+            changes = list(dict.fromkeys(changes))
+        return sorted(changes, key=lambda change: (change.line == DEFAULT, change.line))
+
+    def count(self, key: str) -> int:
+        """The number of `changes`."""
+        switches = self._visible_switches(key)
+        if _has_repeated_line(switches):  # some may be equal
+            return len(self.changes(key))
+        return len(switches)
+
+    def _visible_switches(self, key: str) -> list[_Switch]:
+        """The switches with the zone's records in place of a missing choice, unless these are the same addresses."""
+        switches = self._switches(key)
+        if not switches:
+            return switches
+        old_records = self._before.zone_records(key)
+        new_records = self._after.zone_records(key)
+        if old_records:
+            switches = [switch._replace(old_addresses=old_records) for switch in switches]
+        elif new_records:
+            switches = [switch._replace(new_addresses=new_records) for switch in switches]
+        else:
+            return switches
+        return [switch for switch in switches if switch.old_addresses != switch.new_addresses]
+
+    def _switches(self, key: str) -> list[_Switch]:
+        """The lines whose choices have other addresses; every line if the TTL counts and has changed."""
+        settings = self._before.answer_key(key), self._after.answer_key(key)
+        if settings in self._switches_by_settings:
+            return self._switches_by_settings[settings]
+        old_choices = self._before.choices.get(key, {})
+        new_choices = self._after.choices.get(key, {})
+        has_new_ttl = self._with_ttl and old_choices and new_choices and self._before.ttl(key) != self._after.ttl(key)
+        switches: dict[tuple[str, int, int], _Switch] = {}  # several views may have the same line and choices
+        for old_view, new_view in self._view_pairs(key, old_choices, new_choices):
+            old = old_choices.get(old_view)
+            new = new_choices.get(new_view)
+            old_addresses = old.answers if old else ()
+            new_addresses = new.answers if new else ()
+            if has_new_ttl or old_addresses != new_addresses:
+                line = _narrowest_line(old_view, new_view)
+                switches[line, id(old), id(new)] = _Switch(line, old, new, old_addresses, new_addresses)
+        self._switches_by_settings[settings] = list(switches.values())
+        return self._switches_by_settings[settings]
+
+    def _explanation(self, key: str, choice: Choice | None) -> tuple[Reason, str]:
+        """The reason for the new answer, and its sentence."""
+        if choice is None:
+            reason = self._after.reason_not_steered(key)
+            return reason, str(reason)
+        if id(choice) not in self._explanations:
+            reason = choice.reason
+            self._explanations[id(choice)] = reason, str(reason)
+        return self._explanations[id(choice)]
+
+    def _view_pairs(self, key: str, old: Choices, new: Choices) -> Iterable[tuple[View, View]]:
+        """The views that the same clients have before and after."""
+        if not (old and new):
+            return [(view, view) for view in old or new]
+        if old.keys() == new.keys() and self._before.compiler is self._after.compiler:
+            return [(view, view) for view in old]
+        pairs = self._views_of_classes(self._before.deciding_lines(key), self._after.deciding_lines(key))
+        return [(old_view, new_view) for old_view, new_view in pairs if old_view in old and new_view in new]
+
+    def _views_of_classes(self, old_lines: frozenset[str], new_lines: frozenset[str]) -> Iterable[tuple[View, View]]:
+        """The view before and after of each client class of both line tables.
+
+        A line that only one table has is in no view of the other table, where its clients match their remaining lines.
+        """
+        if old_lines == new_lines:  # for example, only the line table changed: the views are known
+            old_views = self._before.compiler.views(old_lines).distinct
+            new_views = self._after.compiler.views(new_lines).distinct
+            return [(view, view) for view in dict.fromkeys(old_views + new_views)]
+        if (old_lines, new_lines) not in self._view_pairs_by_lines:
+            pairs = ((view_of(lines, old_lines), view_of(lines, new_lines)) for lines in self._client_classes)
+            self._view_pairs_by_lines[old_lines, new_lines] = dict.fromkeys(pairs)
+        return self._view_pairs_by_lines[old_lines, new_lines]
 
     @cached_property
-    def _classes(self) -> Iterable[Labels]:
-        return dict.fromkeys(lines for compiler, _ in (self.before, self.after) for lines in compiler.table.classes)
+    def _client_classes(self) -> Iterable[Labels]:
+        return dict.fromkeys([*self._before.compiler.table.classes, *self._after.compiler.table.classes])
 
 
-def _by_line(pairs: Iterable[tuple[ViewChoice, ViewChoice]]) -> Iterable[tuple[str, Choice | None, Choice | None]]:
-    """Each line once for the same two choices, which several views may share."""
-    found: dict[tuple[str, int, int], tuple[str, Choice | None, Choice | None]] = {}
-    for (view, old), (later, new) in pairs:
-        line = next(iter(later if len(later) >= len(view) else view), "any")
-        found.setdefault((line, id(old), id(new)), (line, old, new))
-    return found.values()
+def _narrowest_line(old_view: View, new_view: View) -> str:
+    """The first line of the view with more lines; "any" if lines make no difference."""
+    view = new_view if len(new_view) >= len(old_view) else old_view
+    return view[0] if view else "any"
 
 
-def _addresses(choice: Choice | None) -> tuple[str, ...]:
-    return choice.answers if choice else ()
-
-
-def _why_none(key: str, compiled: Compiled) -> Reason:
-    domain = compiled.config.access_domains.get(key)
-    if domain is None:
-        return Reason("deleted")
-    return steps(NO_ENABLED_ADDRESS if domain.enabled else DISABLED, Reason("zone_records"))
+def _has_repeated_line(changes: Sequence[AnswerChange | _Switch]) -> bool:
+    return len({change.line for change in changes}) < len(changes)
 
 
 class ZoneAnswers:
-    """The zone's own records for the names of access domains, which are returned while these are not steered.
-
-    For the documents of one configuration. Results are cached by zone."""
+    """The zones' own records for the names of access domains, which are returned while these are not steered."""
 
     def __init__(self, config: Config) -> None:
         self._config = config
-        self._zones = dict[str, Targets]()
 
     def of(self, key: str) -> tuple[str, ...]:
         """The records for the name and type of the access domain. A CNAME applies to every type."""
@@ -207,10 +237,11 @@ class ZoneAnswers:
         zone = self._config.zone_of(name)
         if zone is None:
             return ()
-        if zone.name not in self._zones:
-            self._zones[zone.name] = Targets(zone.contents)
-        records = self._zones[zone.name].records(parse_name(name))
-        if found := records.get(RdataType.CNAME):
-            return tuple(normalize_name(rdata.to_text()) for rdata in found.rdatas)
-        found = records.get(RdataType[type_])
-        return tuple(rdata.to_text() for rdata in found.rdatas) if found else ()
+        contents = zone.contents
+        if contents.has_none_at(name) and not contents.has_wildcards:
+            return ()
+        records = Targets(contents).records(parse_name(name))
+        if cname := records.get(RdataType.CNAME):
+            return tuple(normalize_name(rdata.to_text()) for rdata in cname.rdatas)
+        addresses = records.get(RdataType[type_])
+        return tuple(rdata.to_text() for rdata in addresses.rdatas) if addresses else ()

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache, partial
-from ipaddress import ip_address
+from ipaddress import IPv6Address
 from typing import NamedTuple
 
 import dns.rdatatype
@@ -318,18 +318,23 @@ def answer_of(choice: Choice, *, names_apart: bool) -> Answer:
     if choice.draw is Draw.FAIL:
         return Answer(Draw.FAIL, ())
     groups = [_group(pool, names_apart) for pool in choice.pools]
-    if choice.draw is Draw.WEIGHT and len(groups) > 1:
-        return Answer(choice.draw, tuple(groups), tuple(pool.weight for pool in choice.pools))
-    groups = _each_record_once(groups) if len(groups) > 1 else groups
+    if len(groups) > 1:
+        if choice.draw is Draw.WEIGHT:
+            return Answer(Draw.WEIGHT, tuple(groups), tuple(pool.weight for pool in choice.pools))
+        groups = _each_record_once(groups)
     return Answer(choice.draw if len(groups) > 1 else Draw.ALL, tuple(groups))
 
 
 def _group(pool: ChosenPool, names_apart: bool) -> Group:
     """With a single address the selection makes no difference. All members of a pool have the same type."""
-    rdatas = tuple(endpoint_to_wire(address.endpoint) for address in pool.addresses)
-    draw = pool.draw if len(rdatas) > 1 else Draw.ALL
-    weights = tuple(address.weight for address in pool.addresses) if draw is Draw.WEIGHT else ()
-    return Group(draw, rdatas, weights, names_apart and endpoint_type(pool.addresses[0].endpoint) == "domain")
+    addresses = pool.addresses
+    first_endpoint = addresses[0].endpoint
+    is_cname = names_apart and endpoint_type(first_endpoint) == "domain"
+    if len(addresses) == 1:
+        return Group(Draw.ALL, (endpoint_to_wire(first_endpoint),), (), is_cname)
+    rdatas = tuple([endpoint_to_wire(address.endpoint) for address in addresses])
+    weights = tuple([address.weight for address in addresses]) if pool.draw is Draw.WEIGHT else ()
+    return Group(pool.draw, rdatas, weights, is_cname)
 
 
 def _each_record_once(groups: Iterable[Group]) -> list[Group]:
@@ -349,4 +354,10 @@ def _each_record_once(groups: Iterable[Group]) -> list[Group]:
 
 @lru_cache(maxsize=65_536)
 def endpoint_to_wire(endpoint: str) -> bytes:
-    return text_to_wire(endpoint) if endpoint_type(endpoint) == "domain" else ip_address(endpoint).packed
+    """The rdata of a normalized endpoint."""
+    match endpoint_type(endpoint):
+        case "IPv4":
+            return bytes(map(int, endpoint.split(".")))
+        case "IPv6":
+            return IPv6Address(endpoint).packed
+    return text_to_wire(endpoint)

@@ -13,6 +13,11 @@ View = tuple[str, ...]
 """The configured lines of a client, best first. A choice depends on nothing else."""
 
 
+def view_of(lines: Iterable[str], configured: frozenset[str]) -> View:
+    """The view of a client that is on these lines."""
+    return tuple(filter(configured.__contains__, lines))
+
+
 @dataclass(frozen=True, eq=False)
 class Grouping:
     """The parts of a plan that do not depend on health; see `Plan`. Equal ones are the same object."""
@@ -39,7 +44,7 @@ class Views:
     def under(self, fewer: frozenset[str]) -> Views:
         """The views for a subset of the configured lines. Faster than `of`, as there are fewer views than classes."""
         numbers: dict[View, int] = {}
-        of_view = [numbers.setdefault(tuple(filter(fewer.__contains__, view)), len(numbers)) for view in self.distinct]
+        of_view = [numbers.setdefault(view_of(view, fewer), len(numbers)) for view in self.distinct]
         return Views(tuple(numbers), self._by_class(of_view))
 
     def grouping(self, use: LineUse) -> Grouping:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from trunkline.documents.endpoint import endpoint_type
 from trunkline.policies.policy import Draw as Draw
@@ -31,8 +32,7 @@ ZONE_RECORDS = "zone_records"
 """The rule for names without an access domain that answers (Q9)."""
 
 
-@dataclass(frozen=True, slots=True)
-class ChosenAddress:
+class ChosenAddress(NamedTuple):
     """A chosen address with its weight. Records that are configured for the case that all is down have no name."""
 
     name: str
@@ -40,8 +40,7 @@ class ChosenAddress:
     weight: int
 
 
-@dataclass(frozen=True, slots=True)
-class ChosenPool:
+class ChosenPool(NamedTuple):
     """A chosen pool: the addresses to answer with, how a query selects among them, and the steps of the explanation.
 
     `served` is the line of these addresses, if a line decided. `rule` is the policy or the fallback rule that selected
@@ -100,7 +99,8 @@ class Choice:
     @property
     def endpoints(self) -> tuple[str, ...]:
         """All addresses that an answer can contain, without duplicates."""
-        return tuple(dict.fromkeys(address.endpoint for pool in self.pools for address in pool.addresses))
+        endpoints = [address.endpoint for pool in self.pools for address in pool.addresses]
+        return tuple(dict.fromkeys(endpoints))
 
     @property
     def is_alias(self) -> bool:

@@ -15,9 +15,10 @@ With health by line, clients on different lines choose from different available 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
-from functools import cache
-from typing import Literal, Self
+from dataclasses import replace
+from functools import lru_cache
+from operator import attrgetter
+from typing import Literal
 
 from trunkline.documents.access_domain import AccessDomain
 from trunkline.documents.config import Config
@@ -51,16 +52,21 @@ CUT_OFF = Reason("nothing_for_line")
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
     """The lines that the documents of this access domain have: those of its pools and, in turn, of their addresses, and
     those with a ranking."""
+    pools = [config.pools[ref.pool] for ref in domain.pools]
     shares: list[Share] = []
     if find_policy(domain.policy).by_line:
         shares += domain.pools
-    for ref in domain.pools:
-        pool = config.pools[ref.pool]
+    for pool in pools:
         if find_policy(pool.policy).by_line:
             shares += pool.addresses
-    owners: Iterable[Owner] = (domain, *(config.pools[ref.pool] for ref in domain.pools)) if config.rankings else ()
-    ranked = {order.line for owner in owners for order in ranking_of(owner, config)} - {DEFAULT}
-    return frozenset(canonical(line) for share in shares for line in share.lines) | ranked
+    lines: set[str] = set()
+    for share in shares:
+        lines |= _canonical_lines(share.lines)
+    if config.rankings:
+        owners: list[Owner] = [domain, *pools]
+        for owner in owners:
+            lines |= {order.line for order in ranking_of(owner, config)} - {DEFAULT}
+    return frozenset(lines)
 
 
 def deciding_lines(domain: AccessDomain, config: Config, availability: Availability) -> frozenset[str]:
@@ -70,8 +76,12 @@ def deciding_lines(domain: AccessDomain, config: Config, availability: Availabil
 
 def split_lines(domain: AccessDomain, config: Config, availability: Availability) -> set[str]:
     """The lines with a status of their own, of addresses in this access domain that are up only for some."""
-    split = (status for status in _statuses(domain, config, availability).values() if status.is_split)
-    return {line for status in split for code, _ in status.lines for line in lines_in(code)}
+    lines: set[str] = set()
+    for status in _statuses_by_line(domain, config, availability):
+        if status.is_split:
+            for code, _ in status.lines:
+                lines.update(lines_in(code))
+    return lines
 
 
 def choose(domain: AccessDomain, lines: Lines, config: Config, availability: Availability) -> Choice | None:
@@ -99,7 +109,7 @@ def choose_for_each(
         return {}
     if not any(availability.pools[member.name].anywhere.available for member in members):
         return _choose_fallback(domain, members, views, config)
-    if not config.settings.by_line and not any(one.lines for one in _statuses(domain, config, availability).values()):
+    if not config.settings.by_line and not _statuses_by_line(domain, config, availability):
         return _choose_available(domain, members, views, config, availability)
     return _choose_by_line(domain, [*map(tuple, views)], config, availability, earlier or {})
 
@@ -122,38 +132,43 @@ def address_members(pool: Pool, config: Config, statuses: Mapping[str, Status]) 
     return _members("address", (ref for ref in pool.addresses if config.addresses[ref.address].enabled), statuses)
 
 
-@dataclass(frozen=True, slots=True)
 class CandidateList:
-    """A list to choose from. `lines` are the lines of all members; empty if the policy of the list ignores lines.
-    With a ranking they are the lines in it."""
+    """The pools of an access domain, or the addresses of a pool, to choose from.
 
-    owner: Owner
-    members: Members
-    lines: frozenset[str]
-    active: str | None
-    orders: Mapping[str, LineOrder]
+    `lines` are the lines that make a difference: those of the members if the policy uses lines, and those of a ranking.
+    """
 
-    @classmethod
-    def of(cls, owner: Owner, members: Members, config: Config) -> Self:
-        """The list of an access domain or a pool."""
-        orders = {one.line: one for one in ranking_of(owner, config)}
-        served = (line for one in members for line in one.lines) if find_policy(owner.policy).by_line else ()
-        return cls(
-            owner, members, frozenset(served).union(orders.keys() - {DEFAULT}), active_member(owner, config), orders
-        )
+    def __init__(self, owner: Owner, members: Members, config: Config) -> None:
+        self._members = members
+        self._policy = find_policy(owner.policy)
+        self._active = active_member(owner, config)
+        self._orders = {order.line: order for order in ranking_of(owner, config)}
+        self._picks: dict[tuple[str | None, bool], Picked] = {}
+        self.lines = self._orders.keys() - {DEFAULT}
+        if self._policy.by_line:
+            for member in members:
+                self.lines |= member.lines
 
     def best(self, lines: Sequence[str]) -> str | None:
-        """The most specific of the client's lines that a member is on. Only this one counts."""
-        return next(filter(self.lines.__contains__, lines), None)
+        """The most specific of the client's lines that a member is on. Only this line counts."""
+        for line in lines:
+            if line in self.lines:
+                return line
+        return None
 
     def pick(self, line: str | None, *, parent_lines: bool) -> Picked:
         """Chooses members for clients whose best line is `line`. `parent_lines`: wider lines may be used instead."""
+        picked = self._picks.get((line, parent_lines))
+        if picked is None:
+            picked = self._policy.pick(self._members, self._input(line, parent_lines))
+            self._picks[line, parent_lines] = picked
+        return picked
+
+    def _input(self, line: str | None, parent_lines: bool) -> PolicyInput:
         wider = ancestors(line) if line and parent_lines else ()
-        order = self.orders.get(line or DEFAULT)
-        given = (
-            PolicyInput(line, order.active, wider, order.members) if order else PolicyInput(line, self.active, wider)
-        )
-        return find_policy(self.owner.policy).pick(self.members, given)
+        if order := self._orders.get(line or DEFAULT):
+            return PolicyInput(line, order.active, wider, order.members)
+        return PolicyInput(line, self._active, wider)
 
 
 def active_member(owner: Owner, config: Config) -> str | None:
@@ -200,6 +215,17 @@ def _statuses(domain: AccessDomain, config: Config, availability: Availability) 
     """The status of each address in the pools of an access domain."""
     names = (one.address for ref in domain.pools for one in config.pools[ref.pool].addresses)
     return {name: availability.addresses[name] for name in names}
+
+
+def _statuses_by_line(domain: AccessDomain, config: Config, availability: Availability) -> list[Status]:
+    """The statuses that differ by line, of the addresses in the pools of an access domain."""
+    statuses = []
+    for ref in domain.pools:
+        for member in config.pools[ref.pool].addresses:
+            status = availability.addresses[member.address]
+            if status.lines:
+                statuses.append(status)
+    return statuses
 
 
 def _seen_on_own_lines(
@@ -256,13 +282,23 @@ def _choose_available(
     The answer depends only on the best line in each list. Classes of clients with the same best lines share one choice.
     `down` is recorded in each choice, and `why` comes before its steps.
     """
-    available = [config.pools[member.name] for member in members if member.available]
-    lists = [
-        CandidateList.of(domain, members, config),
-        *(CandidateList.of(pool, address_members(pool, config, availability.addresses), config) for pool in available),
-    ]
-    choose_for_lines = cache(lambda best_lines: _choose(domain, lists, best_lines, config, down, why))
-    return {tuple(lines): choose_for_lines(tuple([one.best(lines) for one in lists])) for lines in views}
+    pool_list = CandidateList(domain, members, config)
+    address_lists = {}
+    for member in members:
+        if member.available:
+            pool = config.pools[member.name]
+            address_lists[pool.name] = CandidateList(
+                pool, address_members(pool, config, availability.addresses), config
+            )
+    lists = [pool_list, *address_lists.values()]
+    choices = Choices()
+    by_best_lines: dict[tuple[str | None, ...], Choice] = {}
+    for lines in views:
+        best_lines = tuple([candidates.best(lines) for candidates in lists])
+        if best_lines not in by_best_lines:
+            by_best_lines[best_lines] = _choose(domain, pool_list, address_lists, lines, config, down, why)
+        choices[tuple(lines)] = by_best_lines[best_lines]
+    return choices
 
 
 def _choose_fallback(domain: AccessDomain, members: Members, views: Iterable[Lines], config: Config) -> Choices:
@@ -284,23 +320,25 @@ def _choose_fallback(domain: AccessDomain, members: Members, views: Iterable[Lin
 
 def _choose(
     domain: AccessDomain,
-    lists: Sequence[CandidateList],
-    best_lines: Sequence[str | None],
+    pool_list: CandidateList,
+    address_lists: Mapping[str, CandidateList],
+    lines: Lines,
     config: Config,
     down: Down | None,
     why: tuple[Reason, ...],
 ) -> Choice:
-    """Chooses pools, and addresses in each of them.
-
-    The first of `lists` has the pools of the access domain, each other one the addresses of an available pool.
-    `best_lines` has the deciding line of each list, or None if no member is on a line of these clients.
-    """
-    picked = lists[0].pick(best_lines[0], parent_lines=domain.parent_lines)
-    by_pool = {one.owner.name: (one, line) for one, line in zip(lists[1:], best_lines[1:], strict=True)}
-    pools = tuple(_choose_addresses(member, *by_pool[member.name], domain, config) for member in picked.members)
-    inner_lines = (by_pool[member.name][1] for member in picked.members)
-    line = picked.line or next(filter(None, inner_lines), None)
-    return Choice(picked.draw, pools, line, _deciding_rule(picked.rule, pools), why + picked.steps, picked.served, down)
+    """Chooses pools for clients on `lines`, and addresses in each of them. `address_lists` are by pool."""
+    parent_lines = domain.parent_lines
+    picked = pool_list.pick(pool_list.best(lines), parent_lines=parent_lines)
+    deciding_line = picked.line
+    pools = []
+    for pool in picked.members:
+        addresses = address_lists[pool.name]
+        line = addresses.best(lines)
+        deciding_line = deciding_line or line
+        pools.append(_chosen_pool(pool, addresses.pick(line, parent_lines=parent_lines), config))
+    rule = _deciding_rule(picked.rule, pools)
+    return Choice(picked.draw, tuple(pools), deciding_line, rule, why + picked.steps, picked.served, down)
 
 
 def _deciding_rule(rule: str, pools: Sequence[ChosenPool]) -> str:
@@ -310,22 +348,27 @@ def _deciding_rule(rule: str, pools: Sequence[ChosenPool]) -> str:
     return inner if inner in FALLBACK_TO_OTHER_LINES and rule not in FALLBACK_TO_OTHER_LINES else rule
 
 
-def _choose_addresses(
-    pool: Member, addresses: CandidateList, line: str | None, domain: AccessDomain, config: Config
-) -> ChosenPool:
-    """Applies the policy of a chosen pool to its available addresses."""
-    picked = addresses.pick(line, parent_lines=domain.parent_lines)
-    chosen = tuple(ChosenAddress(one.name, config.addresses[one.name].endpoint, one.weight) for one in picked.members)
-    return ChosenPool(pool.name, pool.weight, picked.draw, chosen, picked.steps, picked.served, picked.rule)
+def _chosen_pool(pool: Member, picked: Picked, config: Config) -> ChosenPool:
+    """A pool with the addresses that its policy has picked."""
+    addresses = []
+    for member in picked.members:
+        addresses.append(ChosenAddress(member.name, config.addresses[member.name].endpoint, member.weight))
+    return ChosenPool(pool.name, pool.weight, picked.draw, tuple(addresses), picked.steps, picked.served, picked.rule)
 
 
 def _members(kind: Literal["pool", "address"], refs: Iterable[Share], statuses: Mapping[str, Status]) -> list[Member]:
     members = []
     for ref in refs:
         name = getattr(ref, kind)
-        down = None if statuses[name].available else statuses[name].reason
-        members.append(Member(name, ref.serial, ref.weight, frozenset(map(canonical, ref.lines)), down, kind))
-    return sorted(members, key=lambda member: (member.serial, member.name))
+        status = statuses[name]
+        down = None if status.available else status.reason
+        members.append(Member(name, ref.serial, ref.weight, _canonical_lines(ref.lines), down, kind))
+    return sorted(members, key=attrgetter("serial", "name"))
+
+
+@lru_cache(4096)
+def _canonical_lines(lines: tuple[str, ...]) -> frozenset[str]:
+    return frozenset(map(canonical, lines))
 
 
 def _all_addresses(domain: AccessDomain, members: Members, config: Config) -> Choice:

@@ -207,7 +207,7 @@ class Ranker:
         if kind != Pool.kind:
             return [name]
         pool = self.config.pools[name]
-        addresses = CandidateList.of(pool, self._members(pool, line), self.config)
+        addresses = CandidateList(pool, self._members(pool, line), self.config)
         return [one.name for one in addresses.pick(addresses.best(chain(line)), parent_lines=False).members]
 
     def _time_of(self, kind: str, name: str, line: str) -> float:

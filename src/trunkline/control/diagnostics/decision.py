@@ -243,7 +243,7 @@ def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[s
     if not any(one.available for one in others):
         return None
     drained = [Member(ref.pool, ref.serial, ref.weight, lines_of[ref.pool], Reason("disabled"), "pool") for ref in own]
-    with_line, without = (CandidateList.of(domain, some, config) for some in ([*others, *drained], others))
+    with_line, without = (CandidateList(domain, some, config) for some in ([*others, *drained], others))
     found = [
         tuple(one.name for one in candidates.pick(best, parent_lines=domain.parent_lines).members)
         for candidates, best in ((with_line, line), (without, without.best(lines)))

@@ -41,7 +41,7 @@ def with_times(choice: Choice, domain: AccessDomain, config: Config, measure: Me
     if not choice.pools:
         return choice, not_chosen
     pools = tuple(
-        replace(pool, steps=explained(pool.steps, config.pools[pool.name], pool.name, pool.addresses[0].name))
+        pool._replace(steps=explained(pool.steps, config.pools[pool.name], pool.name, pool.addresses[0].name))
         if pool.name
         else pool
         for pool in choice.pools
