@@ -8,6 +8,8 @@ from collections.abc import Mapping
 from dataclasses import fields
 from functools import cache
 from http import HTTPStatus
+from itertools import groupby, islice
+from types import GenericAlias
 from typing import Any
 
 from fastapi import Request, Response
@@ -25,6 +27,9 @@ from trunkline.node.node import Node
 
 MAX_BYTES_IN_LOOP = 8192
 """Parsing a body of this size takes less time than handing it to a thread."""
+
+BATCH_SIZE = 200
+"""Elements of a response that are encoded at once, in less than a millisecond."""
 
 ZONE_FILE = "text/dns"
 """The media type of a zone file (RFC 4027)."""
@@ -134,13 +139,13 @@ def json_response(body: bytes | memoryview, etag: int | str | None = None, statu
 
 
 async def respond_in_parts(value: Any, *, etag: int | None = None) -> Response:
-    """Responds with a dataclass that has long lists, such as a plan. It encodes each of their elements on its own in a
+    """Responds with a dataclass that has long lists, such as a plan. It encodes their elements in batches in a
     thread: encoding 100,000 at once would stop all other threads, and so delay health checks."""
     return json_response(await asyncio.to_thread(encode_in_parts, value), etag)
 
 
 def encode_in_parts(value: Any) -> bytes:
-    """A dataclass as JSON, with each element of its tuples encoded on its own."""
+    """A dataclass as JSON, with its tuples encoded in batches."""
     members = [
         b'"%b":%b' % (field.name.encode(), _encode_elements(getattr(value, field.name))) for field in fields(value)
     ]
@@ -148,9 +153,14 @@ def encode_in_parts(value: Any) -> bytes:
 
 
 def _encode_elements(value: Any) -> bytes:
-    if isinstance(value, tuple):
-        return b"[%b]" % b",".join(encode(element, type(element)) for element in value)
-    return encode(value, type(value))
+    if not isinstance(value, tuple):
+        return encode(value, type(value))
+    batches = []
+    for element_type, elements in groupby(value, type):
+        while batch := list(islice(elements, BATCH_SIZE)):
+            array = encode(batch, GenericAlias(list, element_type))
+            batches.append(array[1:-1])
+    return b"[%b]" % b",".join(batches)
 
 
 def encode(value: Any, shape: Any) -> bytes:

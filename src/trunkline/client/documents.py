@@ -197,7 +197,7 @@ def read_documents(text: str, source: str = "text") -> list[Document]:
 def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:
     """Documents by section, as in a file or a request."""
     sections: dict[str, list[Json]] = {section: [] for section in SECTIONS}
-    body_of_settings = cache(_body_of)  # many access domains share their settings
+    body_of_settings = cache(Part.without_defaults)  # many access domains share their settings
     for document in documents:
         if isinstance(document, AccessDomain):
             body = {"name": document.name}
@@ -205,13 +205,9 @@ def sections_of(documents: Iterable[Document]) -> dict[str, list[Json]]:
                 body["remark"] = document.remark
             body |= body_of_settings(document.settings)
         else:
-            body = _body_of(document)
+            body = document.without_defaults()
         sections[SECTION_OF[document.kind]].append(body)
     return {section: bodies for section, bodies in sections.items() if bodies}
-
-
-def _body_of(part: Part) -> Json:
-    return part.model_dump(mode="json", exclude_defaults=True)
 
 
 def _json_content(body: Json) -> dict[str, Any]:

@@ -95,7 +95,7 @@ class SharedSettings(SteeringSettings):
     @cached_property
     def pool_names(self) -> tuple[str, ...]:
         """The names of the pools, each once."""
-        return tuple(dict.fromkeys(ref.pool for ref in self.pools))
+        return tuple(dict.fromkeys([ref.pool for ref in self.pools]))
 
 
 class OncePerSettings:

@@ -131,6 +131,10 @@ class Config:
             found = self._sorted[kind] = sorted(self._index.kinds.get(kind, ()))
         return found
 
+    def of_kind(self, kind: str) -> Mapping[str, Document]:
+        """The documents of a kind, by key."""
+        return self._index.kinds.get(kind, _NOTHING)
+
     def count(self, kind: str) -> int:
         """The number of documents of a kind."""
         return len(self._index.kinds.get(kind, ()))
@@ -255,6 +259,11 @@ class Config:
 
     def dependents(self, keys: Iterable[Key]) -> set[Key]:
         """These documents and all that refer to them, directly or indirectly."""
+        names = self.dependent_names(keys)
+        return {(kind, name) for kind in names for name in names[kind]}
+
+    def dependent_names(self, keys: Iterable[Key]) -> dict[str, set[str]]:
+        """The `dependents` by kind, which is faster for very many."""
         names = names_by_kind(keys)
         for kind in _WITH_DEPENDENTS:
             if kind not in names:
@@ -268,7 +277,7 @@ class Config:
                 for name in names[kind]:
                     for referrer_kind, referrer in self.referrers(kind, name):
                         names.setdefault(referrer_kind, set()).add(referrer)
-        return {(kind, name) for kind in names for name in names[kind]}
+        return names
 
     def zone_of(self, name: str) -> Zone | None:
         """The hosted zone of a domain name: the closest enclosing one."""
@@ -301,9 +310,13 @@ def differences(before: Config, after: Config, kinds: Collection[str] | None = N
 
     If `after` was derived from `before` in a few steps, only documents in these steps are compared.
     """
-    touched = set[Key]().union(*_touched(before, after))
-    found = touched if kinds is None else [key for key in touched if key[0] in kinds]
-    return {key for key in found if before.documents.get(key) is not after.documents.get(key)}
+    touched: set[Key] = set()
+    for keys in _touched(before, after):
+        touched.update(keys if kinds is None else [key for key in keys if key[0] in kinds])
+    old_document = before.documents.get
+    new_document = after.documents.get
+    touched.difference_update([key for key in touched if old_document(key) is new_document(key)])
+    return touched
 
 
 def count_changes(before: Config, after: Config) -> int:
@@ -319,13 +332,22 @@ def _touched(before: Config, after: Config) -> Sequence[Collection[Key]]:
     return before.documents, after.documents
 
 
-def affected_keys(before: Config, after: Config) -> set[Key]:
-    """The documents that differ, and all that refer to them in either config, directly or indirectly."""
+def affected_names(before: Config, after: Config) -> dict[str, set[str]]:
+    """By kind, the keys of the documents that differ, and of all that refer to them in either config, directly or
+    indirectly."""
     changed = differences(before, after)
+    names = after.dependent_names(changed)
     existed = [key for key in changed if key in before.documents]
-    return before.dependents(existed) | after.dependents(changed)
+    for kind, former_names in before.dependent_names(existed).items():
+        names.setdefault(kind, set()).update(former_names)
+    return names
+
+
+def affected_keys(before: Config, after: Config) -> set[Key]:
+    """The `affected_names` with their kinds."""
+    return {(kind, name) for kind, names in affected_names(before, after).items() for name in names}
 
 
 def affected_domains(before: Config, after: Config) -> set[str]:
     """Keys of the access domains whose answers may differ, including deleted ones."""
-    return {key for kind, key in affected_keys(before, after) if kind == AccessDomain.kind}
+    return affected_names(before, after).get(AccessDomain.kind, set())

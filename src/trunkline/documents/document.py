@@ -91,6 +91,11 @@ class Part(BaseModel):
                 value.compact()
         return self
 
+    def without_defaults(self) -> dict[str, Any]:
+        """The JSON data of the fields that do not have their default. Faster than `model_dump`."""
+        data: dict[str, Any] = self.__pydantic_serializer__.to_python(self, mode="json", exclude_defaults=True)
+        return data
+
     def model_copy(self, *, update: Mapping[str, Any] | None = None, deep: bool = False) -> Self:
         """A copy with other values, which must be valid. It is compact, and has no cached properties."""
         if deep:

@@ -41,8 +41,10 @@ def names_by_kind(keys: Iterable[Key]) -> dict[str, set[str]]:
 
 
 def in_order(keys: Iterable[Key]) -> list[Key]:
-    """The distinct keys by kind, and then by name. For very many keys this is several times as fast as sorted()."""
-    names = names_by_kind(keys)
+    """The keys by kind, and then by name. For very many keys this is several times as fast as sorted()."""
+    names: defaultdict[str, list[str]] = defaultdict(list)
+    for kind, name in keys:
+        names[kind].append(name)
     return [(kind, name) for kind in sorted(names) for name in sorted_in_steps(names[kind])]
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 
 from dns.rdatatype import RdataType
 
@@ -12,7 +12,7 @@ from trunkline.documents.contact_group import DOMAIN_EVENTS
 from trunkline.documents.dns_name import parse_name
 from trunkline.documents.document import Document
 from trunkline.documents.field_problem import FieldProblem, FieldProblems, findings
-from trunkline.documents.index import in_order
+from trunkline.documents.large_sort import sorted_in_steps
 from trunkline.documents.pool import Address, Pool
 from trunkline.documents.reference import Share
 from trunkline.documents.settings import DEFAULT_SETTINGS, Settings
@@ -42,24 +42,28 @@ def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Documen
     """The documents that may have new warnings; all of them without `changed`."""
     if changed is None:
         return config.documents.values()
-    changed_keys = set(changed)
-    affected = config.dependents(changed_keys)
-    changed_zones = {name for kind, name in changed_keys if kind == Zone.kind}
+    affected = config.dependent_names(changed)
+    changed_zones = set(affected.get(Zone.kind, ()))  # a zone is no dependent of other documents
     if changed_zones:
-        for key in config.documents.keys() - affected:
-            zone = _enclosing_zone(key, config)
-            if zone and zone.name in changed_zones:
-                affected.add(key)
-        affected.update(affected_through_hosts(changed_zones, config))
-    return [config.documents[key] for key in in_order(affected) if key in config.documents]
+        for kind, key in (*_inside_zones(changed_zones, config), *affected_through_hosts(changed_zones, config)):
+            affected.setdefault(kind, set()).add(key)
+    documents: list[Document] = []
+    for kind in sorted(affected):
+        existing = config.of_kind(kind)
+        documents += [existing[key] for key in sorted_in_steps(affected[kind]) if key in existing]
+    return documents
 
 
-def _enclosing_zone(key: Key, config: Config) -> Zone | None:
-    """The zone of an access domain, or the parent zone of a zone."""
-    kind, name = key
-    if kind == AccessDomain.kind:
-        return config.zone_of(config.access_domains[name].name)
-    return config.zone_of(name.partition(".")[2]) if kind == Zone.kind else None
+def _inside_zones(zones: Container[str], config: Config) -> Iterator[Key]:
+    """The access domains of these zones, and their child zones."""
+    for key, domain in config.access_domains.items():
+        zone = config.zone_of(domain.name)
+        if zone and zone.name in zones:
+            yield AccessDomain.kind, key
+    for name in config.zones:
+        parent = config.zone_of(name.partition(".")[2])
+        if parent and parent.name in zones:
+            yield Zone.kind, name
 
 
 def _of_document(
@@ -118,7 +122,7 @@ def _of_access_domain(
 def _of_steering(domain: SteeringSettings, config: Config) -> FieldProblems:
     yield from _of_members("pools", domain, domain.pools)
     pools = [config.pools[ref.pool] for ref in domain.pools]
-    policies = (domain.policy, *(pool.policy for pool in pools))
+    policies = [domain.policy] + [pool.policy for pool in pools]
     if domain.parent_lines and not any(find_policy(name).by_line for name in policies):
         yield FieldProblem("parent_lines", Reason("parent_lines_ignored", policies=policies_with("by_line")))
     if domain.all_down_records and domain.all_down != "records":
@@ -141,19 +145,20 @@ def _of_alerts(domain: SteeringSettings) -> FieldProblems:
 
 def _of_other_records(domain: AccessDomain, zone: Zone, config: Config) -> FieldProblems:
     """Other records of the zone at the same name, and DNAME records above it."""
-    others: list[str] = []
+    other_types = set(_other_access_domains(domain, config))
     if zone.contents.dnames or not zone.contents.has_none_at(domain.name):
         name = parse_name(domain.name)
         if above := above_in(name, zone.contents.dnames):
             yield FieldProblem("name", Reason("dname_above", above=above, name=domain.name))
-        others = sorted(type_.name for type_ in zone.contents.sets.get(name, {}) if type_ not in ALLOWED_WITH_CNAME)
-    others += _other_access_domains(domain, config)
-    types = tuple(sorted({*others} - {domain.type})) if others else ()
-    if not types:
+        other_types.update(type_.name for type_ in zone.contents.sets.get(name, {}) if type_ not in ALLOWED_WITH_CNAME)
+    other_types.discard(domain.type)
+    if not other_types:
         return
+    types = tuple(sorted(other_types))
     if domain.type == "CNAME":
         yield FieldProblem("type", Reason("hides_records", types=types, name=domain.name, zone=zone.name))
-    elif field := next((field for _, field in cname_targets(domain, config)), None):
+    elif targets := list(cname_targets(domain, config)):
+        _, field = targets[0]
         yield FieldProblem(field, Reason("cname_hides_records", types=types, name=domain.name, zone=zone.name))
 
 
@@ -173,13 +178,18 @@ def _of_shared_alias(domain: AccessDomain, zone: Zone, config: Config) -> FieldP
 def _other_access_domains(domain: AccessDomain, config: Config) -> list[str]:
     """Types of other access domains at the same name that lead to other targets. Clients query A and AAAA
     separately."""
-    known = config.access_domains
-    keys = [f"{domain.name}/{type_}" for type_ in ANSWERS_WITH if type_ != domain.type]
-    others = [known[key] for key in keys if key in known and known[key].enabled]
-    if not others:
-        return []
-    names = {name for name, _ in cname_targets(domain, config)}
-    return [one.type for one in others if {name for name, _ in cname_targets(one, config)} != names]
+    types: list[str] = []
+    for type_ in ANSWERS_WITH:
+        other = config.access_domains.get(f"{domain.name}/{type_}")
+        if other is domain or other is None or not other.enabled:
+            continue
+        if _target_names(other, config) != _target_names(domain, config):
+            types.append(type_)
+    return types
+
+
+def _target_names(domain: AccessDomain, config: Config) -> set[str]:
+    return {name for name, _ in cname_targets(domain, config)}
 
 
 def _of_members(field: str, owner: SteeringSettings | Pool, members: Sequence[Share]) -> FieldProblems:

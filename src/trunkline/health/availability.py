@@ -15,6 +15,7 @@ from functools import cache, cached_property
 from trunkline.documents.access_domain import SteeringSettings
 from trunkline.documents.config import Config, Key
 from trunkline.documents.copy_on_write import with_changes
+from trunkline.documents.index import names_by_kind
 from trunkline.documents.pool import Address, Override, Pool
 from trunkline.health.by_line import ByLine, for_all_clients, for_client, main_lines
 from trunkline.health.observation import Task
@@ -99,6 +100,11 @@ class Status:
         return self.reason == DISABLED
 
 
+UNMONITORED_ADDRESS = Status(Health.OK_NO_MONITOR, True, NOT_MONITORED)
+HEALTHY_POOL = Status(Health.OK, True, ALL_ADDRESSES_AVAILABLE)
+"""The usual statuses, which very many addresses and pools share."""
+
+
 @dataclass(frozen=True)
 class Availability:
     """The status of every address and every pool, by name."""
@@ -134,13 +140,19 @@ class Availability:
 
         `keys` must contain all documents that changed, and all that refer to them.
         """
-        changed = {name for kind, name in keys if kind == Address.kind}
-        kept = config.addresses
-        found = {name: address_status(kept[name], config, verdicts) for name in changed if name in kept}
-        addresses = with_changes(self.addresses, found, changed - found.keys())
-        concerned = {name for kind, name in keys if kind == Pool.kind}
-        pools = {name: pool_status(config.pools[name], config, addresses) for name in concerned if name in config.pools}
-        return Availability(addresses, with_changes(self.pools, pools, concerned - pools.keys()))
+        names = names_by_kind(keys)
+        address_names = names.get(Address.kind, set())
+        pool_names = names.get(Pool.kind, set())
+        address_statuses = {
+            name: address_status(config.addresses[name], config, verdicts)
+            for name in address_names
+            if name in config.addresses
+        }
+        addresses = with_changes(self.addresses, address_statuses, address_names - address_statuses.keys())
+        pool_statuses = {
+            name: pool_status(config.pools[name], config, addresses) for name in pool_names if name in config.pools
+        }
+        return Availability(addresses, with_changes(self.pools, pool_statuses, pool_names - pool_statuses.keys()))
 
     def with_statuses(self, config: Config, given: Mapping[str, Status]) -> Availability:
         """Replaces the status of some addresses, such as those that the brake holds, and updates their pools."""
@@ -181,6 +193,8 @@ def tasks_of(address: Address, config: Config) -> tuple[Task, ...]:
 def address_status(address: Address, config: Config, verdicts: Verdicts) -> Status:
     """The status of an address, with that for each line if they differ."""
     if not address.monitors:
+        if address.enabled and address.mode == "auto" and address.name not in config.overrides:
+            return UNMONITORED_ADDRESS
         return _address_status(address, config, Health.OK_NO_MONITOR, NOT_MONITORED)
     found = [(task, verdicts.get(task, UNKNOWN)) for task in tasks_of(address, config)]
     status = _address_status(address, config, *_health(address, found))
@@ -271,6 +285,8 @@ def _reason_of_success(verdicts: Sequence[tuple[Task, Verdict]]) -> Reason:
 
 def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
     """The status of a pool, with that for each line if they differ."""
+    if _is_healthy(pool, config, addresses):
+        return HEALTHY_POOL
     statuses = {ref.address: addresses[ref.address] for ref in pool.addresses}
     status = _pool_status(pool, config, statuses)
     differing = [address.lines for address in statuses.values() if address.is_split]
@@ -284,6 +300,15 @@ def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> 
         if status.health is Health.OK
         else status
     )
+
+
+def _is_healthy(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> bool:
+    """Whether the pool is enabled, and has only enabled addresses that are available on all lines."""
+    for ref in pool.addresses:
+        status = addresses[ref.address]
+        if status.lines or not status.available or not config.addresses[ref.address].enabled:
+            return False
+    return pool.enabled and bool(pool.addresses)
 
 
 def _on_lines(lines: Sequence[str], addresses: Mapping[str, Status]) -> Mapping[str, Status]:

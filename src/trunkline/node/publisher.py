@@ -16,7 +16,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.config import Config, Key, affected_keys
+from trunkline.documents.config import Config, Key, affected_names
 from trunkline.documents.pool import Address, Pool
 from trunkline.engine import Engine
 from trunkline.health.availability import Availability, DomainStatuses, Status, Verdicts
@@ -242,12 +242,13 @@ class Publisher:
 
     def _publish_differences(self, config: Config, verdicts: Verdicts, changed: Collection[str]) -> Published:
         before = self.published
-        found = affected_keys(before.compiled.config, config)
-        reevaluated = {key for key in found if key[0] in (Address.kind, Pool.kind)} | _status_keys(changed, config)
+        affected = affected_names(before.compiled.config, config)
+        reevaluated = {(kind, name) for kind in (Address.kind, Pool.kind) for name in affected.get(kind, ())}
+        reevaluated |= _status_keys(changed, config)
         current = before.current.with_new_documents(config, verdicts, reevaluated)
         kept = self._statuses_to_keep(config, current, changed)
         released = before.held.statuses.keys() - kept.keys() if before.held else ()
-        keys = {key for kind, key in found if kind == AccessDomain.kind} | _domains_of(released, config)
+        keys = affected.get(AccessDomain.kind, set()) | _domains_of(released, config)
         reevaluated |= _status_keys(released, config)
         availability = current.with_statuses(config, kept)
         compiled = before.compiler.recompile(before.compiled, config, availability, keys)

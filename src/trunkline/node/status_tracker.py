@@ -10,6 +10,7 @@ from dataclasses import replace
 from typing import cast
 
 from trunkline.documents.config import Config
+from trunkline.documents.index import names_by_kind
 from trunkline.documents.pool import Address, Pool
 from trunkline.health.availability import Availability, Status
 from trunkline.health.events import StatusChange, StatusRecord, Subject, SubjectKey, alert_event, in_maintenance
@@ -85,32 +86,36 @@ def changed_since(before: Availability, held: Collection[str], update: EngineUpd
     `held` are the addresses that it held before.
     """
     config = update.config
-    now = update.current
-    at = update.at
+    current = update.current
+    reevaluated = names_by_kind(update.reevaluated)
     hold_changed = set(held) ^ set(update.held)
-    found: Statuses = {}
-    for name in sorted({*(name for kind, name in update.reevaluated if kind == Address.kind), *hold_changed}):
-        one = now.addresses.get(name)
-        if one and (_differs(before.addresses.get(name), one) or name in hold_changed):
-            enabled = config.addresses[name].enabled
-            is_held = name in update.held
-            planned = in_maintenance("address", name, config, now)
-            found["address", name] = StatusRecord(
-                one.health, one.available, enabled, one.reason, is_held, at, planned, one.lines
+    records: dict[tuple[int, bool, bool, bool], StatusRecord] = {}
+
+    def record_of(status: Status, enabled: bool, is_held: bool, planned: bool) -> StatusRecord:
+        """One record for all that have the same status object, as the addresses of a large import do."""
+        key = id(status), enabled, is_held, planned
+        if key not in records:
+            records[key] = StatusRecord(
+                status.health, status.available, enabled, status.reason, is_held, update.at, planned, status.lines
             )
-    for name in sorted(name for kind, name in update.reevaluated if kind == Pool.kind):
-        one = now.pools.get(name)
-        if one and _differs(before.pools.get(name), one):
-            enabled = config.pools[name].enabled
-            planned = in_maintenance("pool", name, config, now)
-            found["pool", name] = StatusRecord(
-                one.health, one.available, enabled, one.reason, at=at, planned=planned, lines=one.lines
-            )
-    return found
+        return records[key]
+
+    changed: Statuses = {}
+    for name in sorted(hold_changed.union(reevaluated.get(Address.kind, ()))):
+        status = current.addresses.get(name)
+        if status and (_differs(before.addresses.get(name), status) or name in hold_changed):
+            planned = in_maintenance("address", name, config, current)
+            changed["address", name] = record_of(status, config.addresses[name].enabled, name in update.held, planned)
+    for name in sorted(reevaluated.get(Pool.kind, ())):
+        status = current.pools.get(name)
+        if status and _differs(before.pools.get(name), status):
+            planned = in_maintenance("pool", name, config, current)
+            changed["pool", name] = record_of(status, config.pools[name].enabled, False, planned)
+    return changed
 
 
 def _differs(before: Status | None, now: Status) -> bool:
-    return before is not now and before != now
+    return before is None or (before is not now and before != now)
 
 
 def worth_logging(before: StatusRecord | None, now: StatusRecord) -> bool:

@@ -38,12 +38,12 @@ def _text_of(document: Document) -> str:
 
 @lru_cache(4096)
 def _body_of_settings(settings: SharedSettings) -> Body:
-    return settings.model_dump(mode="json", exclude_defaults=True)
+    return settings.without_defaults()
 
 
 def body_of(document: Document) -> Body:
     """A document as a JSON object."""
-    return document.model_dump(mode="json", exclude_defaults=True)
+    return document.without_defaults()
 
 
 def config_of(contents: Contents, known: Config | None = None) -> Config:

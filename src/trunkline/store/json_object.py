@@ -11,7 +11,9 @@ from trunkline.errors import EntryUnreadable
 Source = tuple[object, ...]
 """Words that say in an error where a text comes from, such as `("pool", "web", "in", path)`."""
 
-_ENCODER = json.JSONEncoder(sort_keys=True, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+_ENCODER = json.JSONEncoder(
+    check_circular=False, sort_keys=True, ensure_ascii=False, allow_nan=False, separators=(",", ":")
+)
 
 
 class JsonObject(Mapping[str, Any]):

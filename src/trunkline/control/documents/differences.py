@@ -62,11 +62,12 @@ def _between(
 
 def _change(key: Key, before: Document | None, after: Document | None) -> DocumentChange:
     kind, name = key
-    if before == after:
+    if before is None and after is not None:
+        return DocumentChange(kind, name, ChangeKind.CREATED, timing=_timing(after))
+    if before is None or before == after:
         return DocumentChange(kind, name, ChangeKind.UNCHANGED)
-    if before is None or after is None:
-        change_kind = ChangeKind.CREATED if before is None else ChangeKind.DELETED
-        return DocumentChange(kind, name, change_kind, timing=_timing(after))
+    if after is None:
+        return DocumentChange(kind, name, ChangeKind.DELETED)
     fields = changed_fields(before, after)
     timing = _timing(after)
     changed_timing = timing if timing != _timing(before) else None

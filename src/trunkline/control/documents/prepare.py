@@ -39,8 +39,15 @@ def prepare(node: Node, change: Change, principal: Principal, present: Config) -
     """
     change.expected.require_of_store(present)
     draft = _with_authors(change.derive(present), present, principal)
-    changed = [document for document in draft.written if document != present.documents.get(key_of(document))]
-    changed_keys = [*map(key_of, changed), *draft.deleted]
+    changed = []
+    changed_keys = []
+    for document in draft.written:
+        key = key_of(document)
+        stored = present.documents.get(key)
+        if stored is None or document != stored:
+            changed.append(document)
+            changed_keys.append(key)
+    changed_keys += draft.deleted
     after = present.changed(changed, draft.deleted, present.revision)
 
     problems = find_new_problems(present, after, None if change.covers_all else changed_keys, draft.put)

@@ -105,7 +105,7 @@ class Contents:
         """The origin and all names in normalized form."""
         return to_text(self.origin), frozenset(to_text(name) for name in self.sets)
 
-    @cached_property
+    @cached_per_object
     def has_wildcards(self) -> bool:
         """Whether a name with records begins with the label *."""
         return any(name.is_wild() for name in self.sets)

@@ -52,7 +52,7 @@ def cname_targets(domain: SteeringSettings, config: Config) -> Iterator[tuple[st
     """The domain names that an access domain may answer with, each with the field that it comes from."""
     for index, ref in enumerate(domain.pools):
         pool = config.pools.get(ref.pool)
-        if pool is None:
+        if pool is None or pool.type != "domain":
             continue
         for member in pool.addresses:
             address = config.addresses.get(member.address)

@@ -50,7 +50,7 @@ def gap_at(name: str, config: Config) -> Gap | None:
             return None
         if wildcard := wildcard_below(parent, config):
             return None if _needs_no_address(child, zone, config) else Gap(child, name, wildcard)
-        if parse_name(f"*.{parent}") in zone.contents.sets:
+        if zone.contents.has_wildcards and parse_name(f"*.{parent}") in zone.contents.sets:
             return None
     return None
 
