@@ -30,8 +30,8 @@ from trunkline.store.sqlite import SqliteStore
 
 HOURS = 24
 HOUR = 30
-etcd_log.TOKENS_LAST = etcd_log.TOKENS_LAST * HOUR // 3600
-etcd_log.LEASE_LASTS = HOUR
+etcd_log.KEY_LIFETIME = etcd_log.KEY_LIFETIME * HOUR // 3600
+etcd_log.LEASE_SHARED_FOR = HOUR
 LIMIT = 100.0
 """Megabytes; etcd takes no more writes when it has 2,000."""
 

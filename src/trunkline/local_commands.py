@@ -225,8 +225,8 @@ def move_store(
     """
     read_store(url, "")
     from trunkline.cli.output import count
-    from trunkline.replication.etcd_source import EtcdUrl
-    from trunkline.replication.etcd_source import move_store as move
+    from trunkline.replication.etcd_url import EtcdUrl
+    from trunkline.replication.etcd_url import move_store as move
 
     with exit_codes():
         copy = move(state / "store.sqlite", EtcdUrl.parse(url), dry_run=dry_run)

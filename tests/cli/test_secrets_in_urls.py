@@ -7,7 +7,7 @@ import typer
 
 from tests.cli.conftest import Run
 from trunkline.cli.node_address import read_token_file, read_url
-from trunkline.replication.etcd_source import PASSWORD, EtcdUrl
+from trunkline.replication.etcd_url import PASSWORD_VARIABLE, EtcdUrl
 from trunkline.runtime.destinations import plain_http_warning, shown_url
 
 SECRET = "s3cr3tmark"
@@ -44,7 +44,7 @@ def test_what_is_no_url_of_a_node(text: str) -> None:
     ],
 )
 def test_the_url_of_etcd(url: str) -> None:
-    with pytest.raises(ValueError, match=f"no URL of etcd .*set the password in {PASSWORD}") as refused:
+    with pytest.raises(ValueError, match=f"no URL of etcd .*set the password in {PASSWORD_VARIABLE}") as refused:
         EtcdUrl.parse(url)
     assert SECRET not in str(refused.value)
 

@@ -15,10 +15,10 @@ from tests.support.memory_store import MemoryStore
 from tests.support.store_primary import StorePrimary, follow, join_etcd, problem
 from tests.support.waiting import wait_until
 from trunkline.errors import BadRequest, StoreNotWritable
-from trunkline.replication import etcd_log, replicated_store
+from trunkline.replication import etcd_checkpoints, replicated_store
 from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog
-from trunkline.replication.etcd_source import EtcdUrl, move_store
+from trunkline.replication.etcd_url import EtcdUrl, move_store
 from trunkline.replication.history import copy_of
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import WriteRequest
@@ -152,7 +152,10 @@ async def join(tmp_path: Path) -> AsyncIterator[Callable[[str], Any]]:
 
 @pytest.mark.parametrize(
     "limits",
-    [{"etcd_source.CHECKPOINT_AFTER": 5, "etcd_log.KEPT": 2}, {"etcd_log.MAX_BYTES": 1}],
+    [
+        {"etcd_source.CHECKPOINT_AFTER": 5, "etcd_checkpoints.RETAINED_WRITES": 2},
+        {"etcd_checkpoints.MAX_DATABASE_BYTES": 1},
+    ],
     ids=["many writes", "large writes"],
 )
 async def test_a_node_joins_by_a_checkpoint_after_old_writes_are_deleted(
@@ -181,16 +184,16 @@ async def test_parts_that_a_failed_node_has_left_in_etcd_are_deleted(
     join: Callable[[str], Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Not those of a large write, or of all documents."""
-    monkeypatch.setattr(etcd_log, "LOST_AFTER", 0.0)
+    monkeypatch.setattr(etcd_checkpoints, "ORPHANED_AFTER", 0.0)
     first = await join("first")
     large = {"text": "x" * 1_500_000}
     await write(first, 1)
-    await first.source.shared.save_checkpoint(await copy_of(first))
+    await first.source.shared.checkpoints.save(await copy_of(first))
     await first.write([Edit("pool", "b", large)], at=1.0, **ACCOUNT)
     log = first.source.shared
     lost = await log._values.put_parts(b"x")
     for count in (3, 2):
-        await log.delete_lost_parts()
+        await log.checkpoints.delete_orphaned_parts()
         assert len(await log._values.all_parts()) == count
     assert not await log._values.parts(**lost)
     assert await body(await join("second")) == [{"n": 1}, large]

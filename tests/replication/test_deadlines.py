@@ -98,7 +98,7 @@ async def test_promotion_gives_up_on_a_node_that_does_not_send_its_newer_writes(
     ahead = MemoryStore()
     await write(ahead, 1, 2)
     with pytest.raises(Conflict, match="sends neither them nor"):
-        await replica.take_writes(Withholding(ahead))
+        await replica.local_copy.take_writes(Withholding(ahead))
 
 
 @pytest.mark.slow

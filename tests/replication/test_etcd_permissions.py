@@ -18,9 +18,9 @@ from tests.support.ports import free_port
 from tests.support.store_primary import join_etcd
 from trunkline.errors import Unreachable
 from trunkline.node.problems import Problems
-from trunkline.replication import etcd_log, etcd_source
+from trunkline.replication import etcd_checkpoints, etcd_source
 from trunkline.replication.etcd_client import EtcdClient
-from trunkline.replication.etcd_compaction import AUTOMATIC_WITHIN, Compaction
+from trunkline.replication.etcd_compaction import MAX_AUTOMATIC_INTERVAL, Compaction
 from trunkline.replication.etcd_log import EtcdLog
 from trunkline.replication.etcd_transaction import Range
 from trunkline.replication.mesh import report_compaction
@@ -82,7 +82,7 @@ async def test_refused_compaction_is_a_node_problem_until_the_user_may_compact(
     etcd: Etcd, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(etcd_source, "CHECKPOINT_AFTER", 3)
-    monkeypatch.setattr(etcd_log, "KEPT", 1)
+    monkeypatch.setattr(etcd_checkpoints, "RETAINED_WRITES", 1)
     store: Any = await join_etcd(tmp_path / "store", EtcdLog(etcd.client, "/trunkline"))
     await write(store, 1, 2, 3)
     await store.source.limit_log()
@@ -100,7 +100,7 @@ async def test_refused_compaction_is_a_node_problem_until_the_user_may_compact(
         patch.setattr(store.source.shared, "is_large", is_large)
         await write(store, 4)
         await store.source.limit_log()
-    assert await store.source.shared.checkpoint() == 3, "another checkpoint would only take more space"
+    assert (await store.source.shared.checkpoints.last()).revision == 3, "another checkpoint would only take more space"
 
     etcd.grant_root()
     await store.source.limit_log()
@@ -122,7 +122,7 @@ async def test_refused_compaction_is_no_problem_while_etcd_compacts_by_itself(et
     await compaction.compact(await etcd.put(), earlier)
     assert not compaction.problem
 
-    clock.now += AUTOMATIC_WITHIN
+    clock.now += MAX_AUTOMATIC_INTERVAL
     await compaction.repeat()
     assert compaction.problem
 

@@ -29,7 +29,7 @@ ACCOUNT: dict[str, Any] = {"by": "ann", "why": "a test", "at": 1.0}
 
 @pytest.fixture(autouse=True)
 def looks_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(etcd_source, "LOOK_EVERY", 0.0)
+    monkeypatch.setattr(etcd_source, "REFUSAL_CHECK_INTERVAL", 0.0)
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from trunkline.replication.history import MAX_BYTES, earlier_writes, next_writes
+from trunkline.replication.history import MAX_RESPONSE_BYTES, earlier_writes, next_writes
 from trunkline.replication.source import digest_of
 from trunkline.store.contract import Edit, StoredChange, Write
 from trunkline.store.json_object import JsonObject, encode
@@ -52,7 +52,7 @@ async def test_a_replica_does_not_get_the_former_version_of_a_large_document(tmp
 @pytest.mark.anyio
 async def test_the_history_of_a_large_document_is_sent_in_small_steps(tmp_path: Path) -> None:
     store = SqliteStore.open(tmp_path / "store.db")
-    many = [f"text {number}" for number in range(MAX_BYTES // 10)]
+    many = [f"text {number}" for number in range(MAX_RESPONSE_BYTES // 10)]
     for version in range(4):
         await store.write([Edit("large", "a", {"many": many, "version": version})], by="ann", why="", at=1.0)
     assert [one.revision for one in await earlier_writes(store, 4)] == [3]

@@ -33,14 +33,14 @@ def etcd(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 async def source(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Any]:
     """A source with COUNT writes, and a step may have the bytes of two or three."""
     if request.param == "a primary":
-        monkeypatch.setattr(history, "MAX_BYTES", 5000)
+        monkeypatch.setattr(history, "MAX_RESPONSE_BYTES", 5000)
         store = MemoryStore()
         for number in range(COUNT):
             edits = [Edit("pool", "a", {"n": number, "text": TEXT})]
             await store.write(edits, by="ann", why="", at=1.0)
         yield StorePrimary(store)
         return
-    monkeypatch.setattr(etcd_log, "MAX_READ", 3000)
+    monkeypatch.setattr(etcd_log, "MAX_READ_BYTES", 3000)
     log = EtcdLog(EtcdClient([request.getfixturevalue("etcd")]), f"/{uuid4()}")
     for number in range(1, COUNT + 1):
         assert (await log.append(write(number), None, await log.head())).head
@@ -70,13 +70,13 @@ async def test_each_step_is_small_and_makes_progress(source: Any) -> None:
 async def test_checkpoint_is_copied_if_it_is_shorter_than_the_writes(
     etcd: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(etcd_log, "MAX_READ", 3000)
-    monkeypatch.setattr(etcd_log, "PART", 5000)
+    monkeypatch.setattr(etcd_log, "MAX_READ_BYTES", 3000)
+    monkeypatch.setattr(etcd_log, "PART_BYTES", 5000)
     log = EtcdLog(EtcdClient([etcd]), f"/{uuid4()}")
     for number in range(1, COUNT + 1):
         assert (await log.append(write(number), None, await log.head())).head
     last = write(COUNT)
-    await log.save_checkpoint(Copy(Contents(COUNT, (StoredDocument("pool", "a", {}, COUNT),)), last))
+    await log.checkpoints.save(Copy(Contents(COUNT, (StoredDocument("pool", "a", {}, COUNT),)), last))
     assert (await log.writes(1, digest_of(write(1)))).forgotten
     assert (await log.writes(COUNT - 2, digest_of(write(COUNT - 2)))).writes[0] == write(COUNT - 1)
     await log.close()

@@ -13,7 +13,7 @@ from tests.support.etcd_process import running_etcd
 from tests.support.slow_connection import SlowConnection
 from tests.support.store_primary import join_etcd
 from trunkline.errors import Unreachable
-from trunkline.replication import etcd_client, etcd_log
+from trunkline.replication import etcd_client, etcd_log, etcd_values
 from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog, Head
 from trunkline.replication.history import copy_of
@@ -45,7 +45,7 @@ async def log(
     request: pytest.FixtureRequest, etcd: str, silent: SlowConnection, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[EtcdLog]:
     """Of that member first."""
-    monkeypatch.setattr(etcd_log, "ANSWER_TIMEOUT", 60.0)
+    monkeypatch.setattr(etcd_values, "READ_BACK_TIMEOUT", 60.0)
     if request.param == "the request is sent again":
         monkeypatch.setattr(etcd_client, "NEXT_MEMBER_AFTER", 0.05)
         monkeypatch.setattr(etcd_client, "TIMEOUT", 60.0)
@@ -89,7 +89,7 @@ async def move_store(log: EtcdLog) -> None:
 
 async def save_checkpoint(log: EtcdLog) -> None:
     for revision in (7, 8):
-        await log.save_checkpoint(copy(revision))
+        await log.checkpoints.save(copy(revision))
         assert await log.copy() == copy(revision)
 
 
@@ -104,7 +104,7 @@ async def test_node_starts_from_a_checkpoint_whose_answer_was_late(log: EtcdLog,
     shared = EtcdLog(EtcdClient([etcd]), log._values.key("")[:-1])
     store = await join_etcd(tmp_path / "a", shared)
     await store.write([edit_of(given.pool("a", []))], by="ann", why="", at=1.0)
-    await log.save_checkpoint(await copy_of(store))
+    await log.checkpoints.save(await copy_of(store))
     joined = await join_etcd(tmp_path / "b", EtcdLog(EtcdClient([etcd]), log._values.key("")[:-1]))
     assert await joined.read() == await store.read()
     await joined.close()

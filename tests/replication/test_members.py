@@ -115,7 +115,7 @@ OWN_SERIAL = zone("example.com", records("@", "SOA", "ns1 admin 2026122201 7200 
 def test_node_of_an_older_release_is_named_if_it_has_other_serials(
     members: Members, documents: list[Document], differ: bool
 ) -> None:
-    node: Any = members._node
+    node: Any = members.node
     node.config = node.config.changed(documents, [], 2)
     old = member("ns2", time.time())
     new = replace(member("ns3", time.time()), asks_to_take_over=True)

@@ -19,7 +19,7 @@ from tests.support.waiting import wait_until
 from trunkline.documents.node_documents import ClusterNode
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict, Unauthorized
-from trunkline.replication import members, mesh, same_name
+from trunkline.replication import members, membership, mesh, same_name
 from trunkline.replication.cluster_watch import ClusterWatch
 from trunkline.replication.exchange import Exchange
 from trunkline.replication.members import Members
@@ -35,7 +35,7 @@ SECOND = "https://ns4.example.com:8443"
 @pytest.fixture(autouse=True)
 def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(mesh, "RETRY_DELAY", 0.01)
-    monkeypatch.setattr(members, "STOP_INTERVAL", 0.01)
+    monkeypatch.setattr(membership, "STOP_INTERVAL", 0.01)
 
 
 @asynccontextmanager
@@ -57,13 +57,13 @@ async def test_node_gets_its_url_back_when_another_one_with_its_name_has_gone(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """While both run, they do not replace each other's URL."""
-    monkeypatch.setattr(mesh, "PrimaryNode", lambda url, secret: Namesake())
+    monkeypatch.setattr(mesh, "RemoteNode", lambda url, secret: Namesake())
     async with registered(tmp_path) as (cluster, member):
         node = member.node
         await cluster.write(ClusterNode(name="ns1", url=SECOND, joined=1.0))
         await wait_until(lambda: any(SECOND in one.message for one in node.problems.present))
         assert node.config.nodes["ns1"].url == SECOND
-        monkeypatch.setattr(mesh, "PrimaryNode", lambda url, secret: Renamed())
+        monkeypatch.setattr(mesh, "RemoteNode", lambda url, secret: Renamed())
         await wait_until(lambda: node.config.nodes["ns1"].url == FIRST and not node.problems.present)
 
 
@@ -95,12 +95,12 @@ async def test_replica_that_was_removed_while_it_was_away_gets_its_token_back(tm
 async def test_node_that_runs_is_not_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str) -> None:
     """A running node would join again within seconds. This also holds for a primary that has taken over from this
     node, and so no longer fetches reports here."""
-    monkeypatch.setattr(members, "FETCHES_WITHIN", 0.0)
+    monkeypatch.setattr(members, "MAX_FETCH_INTERVAL", 0.0)
     async with Cluster(tmp_path).running() as (member, *_):
         member.members.queue_for(name)
         member.members.role = NodeRole.REPLICA
         with pytest.raises(Conflict, match=f"{name} still runs.*: stop it first"):
-            await member.members.remove(name, ANN)
+            await membership.remove(member.members, name, ANN)
         assert name in member.node.config.nodes
 
 
@@ -116,19 +116,19 @@ async def test_stopped_node_is_removed_with_its_token(
         if sign == "it is silent":
             monkeypatch.setattr(members, "SILENT_AFTER", 0.0)
         elif sign == "it fetches no reports":
-            monkeypatch.setattr(members, "FETCHES_WITHIN", 0.0)
+            monkeypatch.setattr(members, "MAX_FETCH_INTERVAL", 0.0)
             member.members.queue_for("ns3")
         else:
             urls = {name: f"http://127.0.0.1:{free_port()}" for name in ("ns1", "ns3")}
             await cluster.write(*(ClusterNode(name=name, url=url, joined=1.0) for name, url in urls.items()))
             await wait_until(lambda: member.node.config.nodes["ns3"].url)
-        await member.members.remove("ns3", ANN)
+        await membership.remove(member.members, "ns3", ANN)
         assert not {"ns3", "local-ns3"} & {*member.node.config.nodes, *member.node.config.tokens}
 
 
 @pytest.mark.anyio
 async def test_node_and_its_clone_are_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(same_name, "BOTH_FOR", 0.0)
+    monkeypatch.setattr(same_name, "MIN_OVERLAP", 0.0)
     cluster = Cluster(tmp_path)
     async with cluster.running() as (first, second, _):
         watching = asyncio.create_task(ClusterWatch(first.node, first.members).run())
@@ -145,7 +145,7 @@ async def test_second_primary_is_reported_until_a_promotion_decides(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Such as a clone of the primary that was started with another name."""
-    monkeypatch.setattr(same_name, "BOTH_FOR", 0.0)
+    monkeypatch.setattr(same_name, "MIN_OVERLAP", 0.0)
     cluster = Cluster(tmp_path)
     async with cluster.running() as (first, *_):
         watching = asyncio.create_task(ClusterWatch(first.node, first.members).run())
@@ -165,7 +165,7 @@ async def test_two_replicas_of_the_same_name_do_not_replace_each_others_url(tmp_
     async with Cluster(tmp_path).running() as (first, *_):
         one, other = (replace(Members(first.node).this(), name="ns4", url=url) for url in (FIRST, SECOND))
         for replica in (one, other, one, other):
-            await first.members.join_with(replica)
+            await membership.join_with_replica(first.members, replica)
         assert first.node.config.nodes["ns4"].url == SECOND
         assert [write.by for write in await first.store.history(kind=ClusterNode.kind, key="ns4")] == ["ns1"] * 2
 

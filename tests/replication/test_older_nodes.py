@@ -12,11 +12,14 @@ from pydantic import Field
 from tests.replication.in_process_cluster import Cluster
 from tests.support.in_process_node import NodeHarness
 from tests.support.waiting import wait_until
+from trunkline.control.roles import Principal
 from trunkline.documents.document import Document, Part
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.node_documents import ClusterNode, NodeSchema
 from trunkline.documents.settings import Settings
+from trunkline.documents.token import Role
 from trunkline.replication.members import Members
+from trunkline.replication.membership import announce_schema, remove
 from trunkline.replication.schema import (
     DIFFS,
     LAST_UNANNOUNCED_VERSION,
@@ -178,7 +181,7 @@ async def test_removing_a_lost_node_ends_the_refusal_and_deletes_its_schema(
         members = Members(harness.node)
         await join(harness, NodeSchema(name="old", digest="other", rules={"settings": ({},)}))
         assert members.schemas.unreadable_by_others([STALE])
-        await members.remove("old", by="a test")
+        await remove(members, "old", Principal("ann", Role.ADMIN))
         assert not members.schemas.unreadable_by_others([STALE])
         assert not harness.node.config.node_schemas
 
@@ -188,7 +191,7 @@ async def test_each_node_stores_its_schema_once(tmp_path: Path) -> None:
     async with cluster.running() as nodes:
         before = await cluster.store.revision()
         for member in (*nodes, *nodes):
-            await member.members.announce_schema()
+            await announce_schema(member.members)
         assert await cluster.store.revision() == before + len(nodes)
         stored = nodes[-1].node.config.node_schemas
     assert [Schema(schema.rules, schema.features).digest for schema in stored.values()] == [own_schema().digest] * 3

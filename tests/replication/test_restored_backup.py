@@ -90,7 +90,7 @@ async def test_writes_that_a_restored_node_makes_by_itself_wait_for_the_other_no
     for store in (first, second):
         await store.write(list(map(edit_of, nodes)), **ACCOUNT)
     await write(second, 2)
-    monkeypatch.setattr(roles, "CONFIRMED_WITHIN", 0.0)
+    monkeypatch.setattr(roles, "CONFIRMATION_DELAY", 0.0)
     first = await join("ns1")
     with pytest.raises(StoreNotWritable, match="old backup"):
         await write(first, 3)

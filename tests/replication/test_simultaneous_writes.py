@@ -22,7 +22,7 @@ from trunkline.control.documents.new_problems import check_again
 from trunkline.documents.document import Document
 from trunkline.errors import Conflict, DocumentError, StillReferenced, StoreUnreadable
 from trunkline.node.node import Node
-from trunkline.replication import etcd_values, history, mesh
+from trunkline.replication import etcd_offers, history, mesh
 from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_log import EtcdLog
 from trunkline.store.contract import IdempotencyKey
@@ -200,7 +200,7 @@ async def test_change_of_all_documents_includes_earlier_writes_that_have_not_arr
     await put(writers.near, SPARE, **ACCOUNT)
     await writers.agree()
     store: Any = writers.far.store
-    arriving = store._copying
+    arriving = store.local_copy._copying
     catch_up = store.catch_up
 
     async def arrive(_: Node | None = None) -> None:
@@ -244,7 +244,7 @@ async def test_write_ends_though_others_write_during_each_check(
 
 @pytest.mark.slow
 async def test_large_offer_leaves_nothing_in_etcd(equal_writers: Writers, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(etcd_values, "MAX_OFFERED", 10)
+    monkeypatch.setattr(etcd_offers, "MAX_OFFER_BYTES", 10)
     equal_writers.first.append(puts(OTHER))
     await put(equal_writers.far, SPARE, **ACCOUNT)
     log: Any = equal_writers.far.store

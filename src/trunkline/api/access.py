@@ -13,7 +13,7 @@ from trunkline.control.tokens import authenticate
 from trunkline.errors import BadRequest
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
-from trunkline.replication.same_name import OWN_URL, PROCESS
+from trunkline.replication.same_name import OWN_URL, PROCESS_HEADER
 
 _bearer = HTTPBearer(auto_error=False, description="a token from `trunkline token create`")
 
@@ -32,7 +32,7 @@ async def authenticated_caller(
 ) -> Principal:
     """The holder of the token in the request; raises Unauthorized. Raises BadRequest if this process sent the request,
     because a node that follows itself would wait for itself."""
-    sending_process = request.headers.get(PROCESS)
+    sending_process = request.headers.get(PROCESS_HEADER)
     if sending_process and sending_process == request.app.state.members.process:
         raise BadRequest(Reason(OWN_URL))
     principal = await authenticate(node, credentials.credentials if credentials else None)

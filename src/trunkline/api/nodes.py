@@ -11,6 +11,7 @@ from trunkline.api.activity import MAX_WAIT, until_shutdown
 from trunkline.api.router import V1Router
 from trunkline.control.roles import ADMINS, REPLICAS, VIEWERS
 from trunkline.replication.members import Members
+from trunkline.replication.membership import remove
 from trunkline.replication.promote import promote
 from trunkline.results.nodes import Member, Promoted, RemovedNode
 
@@ -48,7 +49,7 @@ async def promote_node(
 async def remove_node(request: Request, name: str, caller: Caller) -> RemovedNode:
     """The node's location no longer counts for health checks; 409 if it still runs. Takes up to 15 seconds if the node
     has just stopped, and its machine does not answer either."""
-    return RemovedNode(name, await members_of(request).remove(name, caller))
+    return RemovedNode(name, await remove(members_of(request), name, caller))
 
 
 def members_of(request: Request) -> Members:

@@ -30,8 +30,9 @@ from trunkline.replication.history import (
     used_tokens,
     write_for_other,
 )
-from trunkline.replication.primary import PROMOTION, SINCE, TAKES_OVER
+from trunkline.replication.membership import join_with_replica
 from trunkline.replication.promote import roles_of
+from trunkline.replication.remote_node import MEMBER, PROMOTION, SINCE_HEADER, TAKE_OVER_HEADER
 from trunkline.replication.source import REQUEST, Copy, Writes
 from trunkline.results.nodes import Member, NodeRole
 from trunkline.runtime.threads import is_set_within
@@ -43,17 +44,15 @@ router = V1Router("replication")
 
 T = TypeVar("T")
 
-CLOCK_DIFFERENCE = 60.0
+MAX_CLOCK_LEAD = 60.0
 """Seconds by which the clock of another node may be ahead."""
-
-MEMBER = TypeAdapter(Member)
 
 
 @router.add(
     "GET /replication/documents", REPLICAS, "The configuration with secrets, and the last write", response_model=Copy
 )
 async def read_copy(node: ThisNode) -> Response:
-    """For a new replica, or one that was away for longer than the history lasts."""
+    """For a new replica, or a replica that was away for longer than the history lasts."""
     return await asyncio.to_thread(respond, await copy_of(node.store))
 
 
@@ -83,21 +82,21 @@ async def read_earlier_writes(
     node: ThisNode, before: Annotated[int, Query(ge=1, description="the first revision in the replica's history")]
 ) -> Response:
     """Newest first. With them the replica has the full history, even if this node is lost."""
-    found = await earlier_writes(node.store, before)
-    return await asyncio.to_thread(respond, found, shape=tuple[Write, ...])
+    writes = await earlier_writes(node.store, before)
+    return await asyncio.to_thread(respond, writes, shape=tuple[Write, ...])
 
 
 @router.add("POST /replication/writes", REPLICAS, "Execute a write for a replica")
 async def write(request: Request, node: ThisNode) -> Revision:
     """The replica has checked the write against its own configuration, which was at revision `expected`."""
-    asked = await _read(request, REQUEST)
-    await asyncio.to_thread(_refuse_unreadable, asked.edits)
-    return await write_for_other(node, asked)
+    forwarded = await _read(request, REQUEST)
+    await asyncio.to_thread(_refuse_unreadable, forwarded.edits)
+    return await write_for_other(node, forwarded)
 
 
 @router.add("GET /replication/revision", REPLICAS, "The revision of the last write")
 async def read_revision(node: ThisNode) -> Revision:
-    """For a replica that is about to change something, so that it has all writes before."""
+    """A replica reads it before it makes a change, to wait until it has all earlier writes."""
     return await node.store.revision()
 
 
@@ -107,25 +106,25 @@ async def read_written(
     token: Annotated[str, Query(min_length=1, max_length=64)],
     digest: Annotated[str, Query(max_length=64)],
 ) -> Write | None:
-    """Null if there is none."""
+    """Null if no write was made with this idempotency key."""
     return await node.store.written_with(IdempotencyKey(token, digest))
 
 
 @router.add("GET /replication/promotions", REPLICAS, "The writes that made a node the primary")
 async def read_promotions(node: ThisNode) -> tuple[Write, ...]:
-    """The oldest first, as far as the history goes back. By them an old primary finds the writes that only it has."""
+    """Oldest first, as far as the history goes back. A former primary uses them to find writes that only it has."""
     return await promotions(node.store)
 
 
 @router.add("POST /replication/promotion", REPLICAS, "Send the last promotion, and read the last that this node knows")
 async def exchange_promotion(request: Request, node: ThisNode) -> Promotion | None:
-    """Null if there was none. A primary that learns of a later promotion stops accepting writes."""
+    """Null if there was no promotion. A primary that learns of a later promotion stops accepting writes."""
     promotion = await _read(request, PROMOTION)
     roles = roles_of(node)
     if promotion and promotion.node != node.place and promotion.replaces(roles.promotion):
         async with node.writing:
             await roles.learn(promotion)
-    if promotion and TAKES_OVER in request.headers:
+    if promotion and TAKE_OVER_HEADER in request.headers:
         roles.release(promotion)
     return roles.promotion
 
@@ -139,14 +138,16 @@ async def note_replica(request: Request, node: ThisNode) -> tuple[Member, ...]:
     if replica.name == node.place:
         members.note_running(replica)
         raise Conflict(f"both nodes are named {node.place}: start the replica with another --place")
-    is_known = replica.name in node.config.nodes
+    is_listed = replica.name in node.config.nodes
     is_joining = replica.role is NodeRole.REPLICA and members.role is not NodeRole.REPLICA
-    if is_joining and (is_known or replica.revision <= await node.store.revision()):
-        await members.join_with(replica)  # else this node lost documents, and must not write before that is decided
-    nodes = tuple(sorted(members.present(), key=lambda one: one.name != node.place))
-    members.note_sent(nodes[0].revision)
-    members.note(replica)  # after `present`, which may name another process of that name
-    return nodes
+    # If an unlisted replica is ahead, this node has lost documents, and must not write until an operator has decided.
+    if is_joining and (is_listed or replica.revision <= await node.store.revision()):
+        await join_with_replica(members, replica)
+    own_status = members.this()
+    others = sorted(members.others(), key=lambda member: member.name)
+    members.note_sent(own_status.revision)
+    members.note(replica)  # after `others`, which may have the status of another process with that name
+    return own_status, *others
 
 
 @router.add(
@@ -165,9 +166,10 @@ async def read_reports(
     wait: Annotated[float, Query(ge=0, le=MAX_WAIT, description="seconds to wait for the first one")] = 0,
 ) -> Response:
     """Each report is returned once."""
-    queue = members_of(request).queue_for(name)
+    members = members_of(request)
+    queue = members.queue_for(name)
     if anew:
-        members_of(request).requeue(name)
+        members.requeue(name)
     if not queue.due.is_set():
         await until_shutdown(request, is_set_within(queue.due, wait))
     return await asyncio.to_thread(respond, queue.take(node.applied), shape=tuple[Reports, ...])
@@ -182,7 +184,7 @@ async def read_reports(
 async def read_line_table(node: ThisNode) -> Response:
     """Empty for the built-in table, which every node has. A header says when it was chosen."""
     archive, since = await read_shared_table(node)
-    return Response(archive, headers={SINCE: repr(since)}, media_type="application/x-tar")
+    return Response(archive, headers={SINCE_HEADER: repr(since)}, media_type="application/x-tar")
 
 
 @router.add("POST /replication/line_table", REPLICAS, "Use the line table of a replica")
@@ -193,8 +195,8 @@ async def take_line_table(
         float, Query(ge=0, allow_inf_nan=False, description="when it was chosen, in seconds since the epoch")
     ],
 ) -> float:
-    """Only if it was chosen later than this node's; returns when the one that counts now was chosen."""
-    if since > time.time() + CLOCK_DIFFERENCE:
+    """The table is used only if it was chosen later than this node's table. Returns when the newer one was chosen."""
+    if since > time.time() + MAX_CLOCK_LEAD:
         raise BadRequest("the line table was chosen in the future: set the clocks of both nodes")
     try:
         await take_shared_table(node, await read_bytes(request), since, "a replica")
@@ -204,18 +206,21 @@ async def take_line_table(
 
 
 def _refuse_unreadable(edits: Sequence[Edit]) -> None:
-    """What a store holds must be readable, or the node would not start again."""
+    """Raises BadRequest for edits that this node could not read from its store: it would not start again."""
     try:
         require_distinct(edits)
-        for one in edits:
-            if one.kind in KINDS and one.body is not None and document_of(one.kind, one.key, one.body).key != one.key:
-                raise ValueError(f"{one.kind} {one.key} has another name in its body")
+        for edit in edits:
+            if edit.kind not in KINDS or edit.body is None:
+                continue
+            document = document_of(edit.kind, edit.key, edit.body)
+            if document.key != edit.key:
+                raise ValueError(f"{edit.kind} {edit.key} has another name in its body")
     except (ValueError, StoreUnreadable) as error:
         raise BadRequest(f"this is not a valid write of a replica: {error}") from None
 
 
-async def _read(request: Request, kind: TypeAdapter[T]) -> T:
+async def _read(request: Request, shape: TypeAdapter[T]) -> T:
     try:
-        return await asyncio.to_thread(kind.validate_json, await read_bytes(request))
+        return await asyncio.to_thread(shape.validate_json, await read_bytes(request))
     except ValidationError as error:
         raise BadRequest(f"this is not a valid message of a replica: {error}") from None

@@ -11,41 +11,47 @@ class AnswersDigest:
     """Computes digests, and caches the parts that did not change between snapshots. Not thread-safe."""
 
     def __init__(self) -> None:
-        self._of_names: dict[tuple[bytes, int], tuple[Steered, int]] = {}
-        self._plans: dict[int, tuple[Plan, bytes]] = {}
-        self._last: tuple[Snapshot, str] | None = None
+        self._name_hashes: dict[tuple[bytes, int], tuple[Steered, int]] = {}
+        self._plan_digests: dict[int, tuple[Plan, bytes]] = {}
+        """Each plan with its digest, by the `id` of the plan."""
+        self._last_snapshot: Snapshot | None = None
+        self._last_digest = ""
 
     def of(self, snapshot: Snapshot) -> str:
-        """16 hexadecimal digits. They do not depend on the order of the answers. The names of the same snapshot are
-        read only once, although nodes compare their digests each second."""
-        if self._last is None or self._last[0] is not snapshot:
-            self._last = snapshot, self._compute(snapshot)
-        return self._last[1]
+        """The digest as 16 hexadecimal digits, which do not depend on the order of the answers. The names of a snapshot
+        are read only once, although nodes compare their digests each second."""
+        if snapshot is not self._last_snapshot:
+            self._last_digest = self._compute(snapshot)
+            self._last_snapshot = snapshot
+        return self._last_digest
 
     def _compute(self, snapshot: Snapshot) -> str:
-        former = self._of_names
-        self._of_names = {}
-        used = {id(one.plan) for one in snapshot.steered.values()}
-        self._plans = {number: one for number, one in self._plans.items() if number in used}
+        former_hashes = self._name_hashes
+        self._name_hashes = {}
+        used_plans = {id(steered.plan) for steered in snapshot.steered.values()}
+        self._plan_digests = {plan_id: entry for plan_id, entry in self._plan_digests.items() if plan_id in used_plans}
         total = 0
         for key, steered in snapshot.steered.items():
-            known = former.get(key)
-            one = known[1] if known and known[0] is steered else self._hash(steered)
-            self._of_names[key] = steered, one
-            total ^= one
+            former, name_hash = former_hashes.get(key, (None, 0))
+            if former is not steered:
+                name_hash = self._hash(steered)
+            self._name_hashes[key] = steered, name_hash
+            total ^= name_hash
         return f"{total:016x}"
 
     def _hash(self, steered: Steered) -> int:
         answers = repr((steered.name, steered.type, steered.ttl, steered.answers)).encode()
-        return int.from_bytes(hashlib.sha256(answers + self._plan(steered.plan)).digest()[:8])
+        digest = hashlib.sha256(answers + self._plan_digest(steered.plan)).digest()
+        return int.from_bytes(digest[:8])
 
-    def _plan(self, plan: Plan) -> bytes:
+    def _plan_digest(self, plan: Plan) -> bytes:
         """The digest of a plan; cached, because many names share one plan."""
-        known = self._plans.get(id(plan))
-        if known is None or known[0] is not plan:
+        cached_plan, digest = self._plan_digests.get(id(plan), (None, b""))
+        if cached_plan is not plan:
             text = ",".join(map(str, plan.answer_of_class)).encode()
-            known = self._plans[id(plan)] = plan, hashlib.sha256(text).digest()
-        return known[1]
+            digest = hashlib.sha256(text).digest()
+            self._plan_digests[id(plan)] = plan, digest
+        return digest
 
 
 class RecentDigests:
@@ -57,7 +63,7 @@ class RecentDigests:
 
     def add(self, digest: str, now: float) -> None:
         """Adds the current digest, and forgets old ones. `now` is a monotonic time."""
-        recent = {one: at for one, at in self._last_seen.items() if now - at < self._seconds}
+        recent = {earlier: seen_at for earlier, seen_at in self._last_seen.items() if now - seen_at < self._seconds}
         self._last_seen = {**recent, digest: now}
 
     def __contains__(self, digest: object) -> bool:

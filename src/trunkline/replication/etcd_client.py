@@ -15,7 +15,7 @@ import httpx
 
 from trunkline.client.tls import CLIENT_CERTIFICATE, tls_context
 from trunkline.errors import TrunklineError, Unauthorized, Unreachable
-from trunkline.replication.etcd_transaction import Item, Range, Result, Transaction, encoded, items_of
+from trunkline.replication.etcd_transaction import Item, Range, Result, Transaction, encoded, ranges_in, reads_of
 from trunkline.runtime.threads import is_set_within
 
 TIMEOUT = 6.0
@@ -35,28 +35,33 @@ NO_SPACE = 8
 COMPACTED = 11
 UNAUTHENTICATED = 16  # a missing or expired token
 
-FINAL = {INVALID_ARGUMENT, UNKNOWN_LEASE, PERMISSION_DENIED, NO_SPACE, COMPACTED}
+FINAL_CODES = {INVALID_ARGUMENT, UNKNOWN_LEASE, PERMISSION_DENIED, NO_SPACE, COMPACTED}
 """The codes that all members would return."""
 
-OUTDATED = ("revision of auth store is old", "revision in header is old", "invalid auth token", "user name is empty")
-"""Parts of the messages of etcd about a token that is not valid any more, or missing."""
+OUTDATED_TOKEN = (
+    "revision of auth store is old",
+    "revision in header is old",
+    "invalid auth token",
+    "user name is empty",
+)
+"""Parts of etcd's messages about a token that is no longer valid, or missing."""
 
-IS_OFF = "authentication is not enabled"
+AUTHENTICATION_OFF = "authentication is not enabled"
 
 
 POLL_INTERVAL = 1.0
-"""Seconds between reads of the key: a member without connection to the others sends no events."""
+"""Seconds between reads of a watched key: a member without a connection to the others sends no events."""
 
-WATCH_AGAIN_AFTER = 0.1
-"""Seconds until the request is sent again after it has ended."""
+WATCH_RETRY_DELAY = 0.1
+"""Seconds until a watch request is sent again after it has ended."""
 
 
-MAX_QUOTED = 200
+MAX_QUOTED_LENGTH = 200
 """Characters of a response in plain text that an error quotes."""
 
 
 class EtcdRefusal(Unreachable):
-    """All members would refuse this request. `code` is one of FINAL, and `problem` has the words of one member."""
+    """All members would refuse this request. `code` is in FINAL_CODES, and `problem` is the message of one member."""
 
     def __init__(self, problem: str, code: int) -> None:
         super().__init__(f"etcd refuses this: {problem}")
@@ -67,7 +72,7 @@ class EtcdRefusal(Unreachable):
 @dataclass(frozen=True, slots=True)
 class _Response:
     """The response of one member. If it refused the request or failed, `problem` says why. `final_code` is set if all
-    others would refuse it too."""
+    other members would refuse the request too."""
 
     body: Any
     problem: str = ""
@@ -75,11 +80,11 @@ class _Response:
 
 
 class _Transport(httpx.AsyncHTTPTransport):
-    """Also raises ConnectError for a connection that a member closes as soon as it is made. AnyIO, which httpx uses,
-    raises AttributeError then."""
+    """Raises ConnectError if a member closes a connection as soon as it is made. AnyIO, which httpx uses, raises
+    AttributeError in that case."""
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
-        """See httpx."""
+        """Sends a request."""
         try:
             return await super().handle_async_request(request)
         except AttributeError as error:
@@ -91,7 +96,8 @@ class EtcdClient:
 
     def __init__(self, urls: Sequence[str], user: str = "", password: str = "") -> None:
         self.urls = tuple(urls)
-        self._http = httpx.AsyncClient(timeout=TIMEOUT, transport=_Transport(verify=_trusted(urls), trust_env=False))
+        transport = _Transport(verify=_tls_verification(urls), trust_env=False)
+        self._http = httpx.AsyncClient(timeout=TIMEOUT, transport=transport)
         self._login = EtcdLogin(self._http, user, password)
         self._last_member = 0
 
@@ -101,19 +107,24 @@ class EtcdClient:
         await self._http.aclose()
 
     async def get(self, key: str) -> Item:
-        """One key."""
-        (found,), _ = await self.read(Range(key))
-        return found[0] if found else Item(key, b"", 0)
+        """Reads one key."""
+        items = await self.items(Range(key))
+        return items[0] if items else Item(key, b"", 0)
+
+    async def items(self, keys: Range) -> Sequence[Item]:
+        """Reads the keys in a range."""
+        (items,), _ = await self.read(keys)
+        return items
 
     async def read(self, *ranges: Range) -> tuple[Sequence[Sequence[Item]], int]:
-        """The keys of several ranges at the same time, and the etcd revision."""
-        found = await self._request("/v3/kv/txn", {"success": [{"request_range": one.body()} for one in ranges]})
-        return [items_of(one["response_range"]) for one in found["responses"]], int(found["header"]["revision"])
+        """Reads several ranges at one etcd revision. Returns the keys of each range, and that revision."""
+        response = await self._request("/v3/kv/txn", {"success": reads_of(ranges)})
+        return ranges_in(response), int(response["header"]["revision"])
 
     async def transact(self, transaction: Transaction) -> Result:
-        """Makes a transaction, once. After Unreachable it may have been made, or may still be: see `EtcdLog.append`."""
-        found = await self._request("/v3/kv/txn", transaction.body())
-        return transaction.result(found)
+        """Sends a transaction. After Unreachable it may have been committed, or still be: see `EtcdValues.commit`."""
+        response = await self._request("/v3/kv/txn", transaction.body())
+        return transaction.result(response)
 
     async def put(self, key: str, value: bytes) -> None:
         """Writes a key that no other client writes."""
@@ -124,17 +135,24 @@ class EtcdClient:
         await self._request("/v3/kv/deleterange", keys.body())
 
     async def lease(self, seconds: int) -> int:
-        """Creates a lease that expires after that time, and returns its id."""
-        return int((await self._request("/v3/lease/grant", {"TTL": seconds}))["ID"])
+        """Creates a lease that expires after so many seconds, and returns its id."""
+        response = await self._request("/v3/lease/grant", {"TTL": seconds})
+        return int(response["ID"])
 
     async def used_bytes(self) -> int:
         """The size of the database of the member that responds; 0 if this user may not know it."""
-        return int((await self._status()).get("dbSizeInUse", 0))
+        status = await self._status()
+        return int(status.get("dbSizeInUse", 0))
 
     async def alarms(self) -> Sequence[str]:
-        """The codes of the alarms of all members, such as NOSPACE. With one, none of them takes writes."""
-        errors = (await self._status()).get("errors", ())
-        return [one.partition("alarm:")[2].strip() for one in errors if "alarm:" in one]
+        """The codes of the alarms of all members, such as NOSPACE. During an alarm, no member takes writes."""
+        status = await self._status()
+        codes = []
+        for error in status.get("errors", ()):
+            _, is_alarm, code = error.partition("alarm:")
+            if is_alarm:
+                codes.append(code.strip())
+        return codes
 
     async def compact(self, revision: int) -> None:
         """Removes the history of all keys before an etcd revision."""
@@ -151,24 +169,23 @@ class EtcdClient:
         return True
 
     async def _status(self) -> Any:
-        """Empty if it is refused: some versions of etcd show it only to the role root."""
+        """The status of a member; empty if it is refused. Some versions of etcd show it only to the role root."""
         try:
             return await self._request("/v3/maintenance/status", {})
         except EtcdRefusal:
             return {}
 
     async def watch(self, key: str, since: int) -> AsyncIterator[Any]:
-        """What a member reports of a key from that etcd revision on, or from now on if it is 0. Ends when the member
-        closes the connection."""
+        """What a member reports of a key from the etcd revision `since` on, or from now on if that is 0. Ends when the
+        member closes the connection."""
         url = self.urls[self._last_member]
         body = {"create_request": {"key": encoded(key), "start_revision": since}}
         timeout = httpx.Timeout(TIMEOUT, read=None)
         with suppress(httpx.HTTPError, ValueError):
             headers = await self._login.headers(url)
-            async with self._http.stream(
-                "POST", f"{url}/v3/watch", json=body, headers=headers, timeout=timeout
-            ) as lines:
-                async for line in lines.aiter_lines():
+            request = self._http.stream("POST", f"{url}/v3/watch", json=body, headers=headers, timeout=timeout)
+            async with request as response:
+                async for line in response.aiter_lines():
                     if result := json.loads(line).get("result"):
                         yield result
 
@@ -197,8 +214,8 @@ class EtcdClient:
                         problems.add(response.problem)
                         await asyncio.sleep(RETRY_DELAY)
         except TimeoutError:
-            first = min(problems, default="no member answers")  # always the same, or each attempt would be logged
-            raise Unreachable(f"etcd does not answer: {first}") from None
+            problem = min(problems, default="no member answers")  # a changing message would be logged each time
+            raise Unreachable(f"etcd does not answer: {problem}") from None
         finally:
             for request in requests:
                 request.cancel()
@@ -210,22 +227,24 @@ class EtcdClient:
             response = await self._http.post(url + path, json=body, headers=headers)
             result = _json_of(response)
         except httpx.HTTPError as error:
-            return _Response(None, f"{url}: {str(error) or 'the connection closed: does it use TLS, as the URL says?'}")
+            problem = str(error) or "the connection closed: does it use TLS, as the URL says?"
+            return _Response(None, f"{url}: {problem}")
         if response.is_success:
             self._last_member = number
             return _Response(result)
         message = result.get("message", response.reason_phrase)
-        code = PERMISSION_DENIED if "permission denied" in message else result.get("code")  # some have no code
-        is_final = not self._login.is_outdated(headers, result) and code in FINAL
+        code = PERMISSION_DENIED if "permission denied" in message else result.get("code")  # it may have no code
+        is_final = not self._login.is_outdated(headers, result) and code in FINAL_CODES
         return _Response(None, f"{url}: {message}", code if is_final else 0)
 
 
 def _json_of(response: httpx.Response) -> Any:
     """The object in a response. Raises HTTPError with the text of any other response, and its likely cause."""
     with suppress(ValueError):
-        if isinstance(body := response.json(), dict):
+        body = response.json()
+        if isinstance(body, dict):
             return body
-    text = " ".join(response.text.split())[:MAX_QUOTED]
+    text = " ".join(response.text.split())[:MAX_QUOTED_LENGTH]
     if "CommonName" in text:
         remedy = f"with a login, the certificate in {CLIENT_CERTIFICATE} must have no common name"
     else:
@@ -233,66 +252,69 @@ def _json_of(response: httpx.Response) -> Any:
     raise httpx.HTTPError(f"HTTP {response.status_code} {text!r}: {remedy}")
 
 
-def _trusted(urls: Sequence[str]) -> Any:
-    """The certificates are only loaded if a URL uses TLS."""
+def _tls_verification(urls: Sequence[str]) -> Any:
+    """The argument `verify` of httpx. Certificates are only loaded if a URL uses TLS."""
     return tls_context() if any(url.startswith("https://") for url in urls) else False
 
 
 class EtcdLogin:
-    """The account at one etcd cluster. Without a user no token is needed. Tokens expire, and those of the type JWT with
-    each change of users and roles."""
+    """The account at one etcd cluster. Without a user, no token is needed. Tokens expire after some time, and JWT
+    tokens also with each change of users and roles."""
 
     def __init__(self, http: httpx.AsyncClient, user: str, password: str) -> None:
         self._http = http
         self._account = {"name": user, "password": password}
         self._token: str | None = None
-        self._running: dict[str, asyncio.Task[None]] = {}
-        """By member. etcd compares passwords slowly, so all requests wait for the same answer."""
+        self._logins: dict[str, asyncio.Task[None]] = {}
+        """The running logins, by member. etcd compares passwords slowly, so all requests wait for the same login."""
 
     async def headers(self, url: str) -> Mapping[str, str]:
-        """With a token, for which the member at that URL is asked if there is none. Raises Unauthorized."""
+        """The headers with the token. Without a token, first logs in at the member at that URL. Raises Unauthorized."""
         if not self._account["name"]:
             return {}
         if self._token is None:
-            if url not in self._running:
-                self._running[url] = task = asyncio.create_task(self._log_in(url))
-                task.add_done_callback(lambda done: self._end(url, done))
-            await asyncio.shield(self._running[url])
+            if url not in self._logins:
+                login = asyncio.create_task(self._log_in(url))
+                login.add_done_callback(lambda ended: self._forget_login(url, ended))
+                self._logins[url] = login
+            await asyncio.shield(self._logins[url])
         return {"Authorization": self._token} if self._token else {}
 
     async def close(self) -> None:
-        """Ends what is still running."""
-        running = [*self._running.values()]
-        for one in running:
-            one.cancel()
-        if running:
-            await asyncio.wait(running)
+        """Cancels the running logins."""
+        logins = list(self._logins.values())
+        for login in logins:
+            login.cancel()
+        if logins:
+            await asyncio.wait(logins)
 
-    def _end(self, url: str, done: asyncio.Task[None]) -> None:
-        del self._running[url]
-        if not done.cancelled():
-            done.exception()  # whoever waited has it
+    def _forget_login(self, url: str, login: asyncio.Task[None]) -> None:
+        del self._logins[url]
+        if not login.cancelled():
+            login.exception()  # keeps asyncio from logging an error that the waiting requests have raised
 
     async def _log_in(self, url: str) -> None:
         response = await self._http.post(f"{url}/v3/auth/authenticate", json=self._account)
-        found = _json_of(response)
-        message = found.get("message", "")
-        if found.get("code") == INVALID_ARGUMENT:
+        body = _json_of(response)
+        message = body.get("message", "")
+        if body.get("code") == INVALID_ARGUMENT:
             raise Unauthorized(f"etcd refuses the user {self._account['name']}: {message}")
-        if not (response.is_success or IS_OFF in message):
+        if not (response.is_success or AUTHENTICATION_OFF in message):
             raise httpx.HTTPError(f"the login failed: {message}")
-        self._token = found.get("token", "")
+        self._token = body.get("token", "")
 
-    def is_outdated(self, used: Mapping[str, str], error: Mapping[str, Any]) -> bool:
-        """Whether a request failed because of the token in these headers. The next one logs in again."""
-        is_refused = error.get("code") == UNAUTHENTICATED or any(one in error.get("message", "") for one in OUTDATED)
-        if is_refused and used.get("Authorization", "") == (self._token or ""):
+    def is_outdated(self, headers: Mapping[str, str], error: Mapping[str, Any]) -> bool:
+        """Whether a request failed because of the token in its headers. If so, the next request logs in again."""
+        message = error.get("message", "")
+        is_refused = error.get("code") == UNAUTHENTICATED or any(part in message for part in OUTDATED_TOKEN)
+        is_current_token = headers.get("Authorization", "") == (self._token or "")
+        if is_refused and is_current_token:
             self._token = None
         return is_refused and bool(self._account["name"])
 
 
 class EtcdWatch:
-    """Notices changes of a key, by one request that stays open. Call `close` in the end."""
+    """Notices changes of a key through one request that stays open. Call `close` at the end."""
 
     def __init__(self, etcd: EtcdClient, key: str) -> None:
         self._etcd = etcd
@@ -303,20 +325,20 @@ class EtcdWatch:
         self._last_since = 0
 
     async def wait(self, since: int, within: float) -> None:
-        """Returns when the key may have changed, or after `within` seconds. `since` is the etcd revision after that of
-        its last known change. A key that is older, because etcd has lost its data or was restored, has changed too.
-        """
+        """Returns when the key may have changed, or after `within` seconds. `since` is the etcd revision that follows
+        the last known change. A key that is older, because etcd has lost its data or was restored, has changed too."""
         if since < self._last_since:
-            await self.close()  # what it has reported is from before that loss
+            await self.close()  # the watch has reported changes from before that loss
         self._last_since = since
-        until = time.monotonic() + within
-        while self._changed < since and (left := until - time.monotonic()) > 0:
+        deadline = time.monotonic() + within
+        while self._changed < since and time.monotonic() < deadline:
             self._event.clear()
             if self._following is None:
                 self._following = asyncio.create_task(self._follow(since))
-            if await is_set_within(self._event, min(left, POLL_INTERVAL)):
+            if await is_set_within(self._event, min(deadline - time.monotonic(), POLL_INTERVAL)):
                 continue
-            if (await self._etcd.get(self._key)).changed != since - 1:
+            item = await self._etcd.get(self._key)
+            if item.changed != since - 1:
                 await self.close()  # the next request goes to the member that has just answered
                 return
 
@@ -332,12 +354,14 @@ class EtcdWatch:
         while True:
             with suppress(TrunklineError):
                 async for result in self._etcd.watch(self._key, since):
-                    events = [int(one["kv"]["mod_revision"]) for one in result.get("events", ())]
-                    if events or not since:  # what happened before the request is not known
-                        self._changed = max(self._changed, *events, 0 if since else int(result["header"]["revision"]))
+                    revisions = [int(event["kv"]["mod_revision"]) for event in result.get("events", ())]
+                    if not since:  # the key may have changed at any time before this request
+                        revisions.append(int(result["header"]["revision"]))
+                    if revisions:
+                        self._changed = max(self._changed, *revisions)
                         since = self._changed + 1
                         self._event.set()
                     if result.get("canceled"):  # such as for a revision that was compacted
                         since = 0
                         break
-            await asyncio.sleep(WATCH_AGAIN_AFTER)
+            await asyncio.sleep(WATCH_RETRY_DELAY)

@@ -1,6 +1,6 @@
 """Removes the former values of keys from etcd, which keeps them until its history is compacted.
 
-Current versions of etcd let only the role root do that. For other users etcd has to compact by itself.
+Current versions of etcd let only the role root do that. For other users, etcd has to compact by itself.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from collections.abc import Callable
 from trunkline.reasons.reason import Reason
 from trunkline.replication.etcd_client import COMPACTED, EtcdClient, EtcdRefusal
 
-AUTOMATIC_WITHIN = 3 * 3600.0
+MAX_AUTOMATIC_INTERVAL = 3 * 3600.0
 """Seconds within which an etcd that compacts by itself does so again. The manual recommends one hour."""
 
 
@@ -24,12 +24,12 @@ class Compaction:
         self._key = key
         self._clock = clock
         self._refusal: Reason | None = None
-        self._wanted = 0
+        self._target_revision = 0
         """The etcd revision before which history is not needed."""
-        self._oldest = 0
-        """An etcd revision that exists only because of the refusal."""
+        self._marker_revision = 0
+        """An etcd revision that exists only because compaction was refused. If it is gone, etcd has compacted."""
         self._compacted_by_etcd = -math.inf
-        """When this node last found that history was compacted without it."""
+        """When this node last found that etcd had compacted by itself."""
 
     @property
     def is_pending(self) -> bool:
@@ -39,15 +39,15 @@ class Compaction:
     @property
     def problem(self) -> Reason | None:
         """Why etcd's database keeps growing; None if it does not."""
-        compacts_by_itself = self._clock() - self._compacted_by_etcd < AUTOMATIC_WITHIN
+        compacts_by_itself = self._clock() - self._compacted_by_etcd < MAX_AUTOMATIC_INTERVAL
         return None if compacts_by_itself else self._refusal
 
     async def compact(self, revision: int, earlier: int) -> None:
         """Removes the history before an etcd revision. If that is refused, the `earlier` revision shows whether etcd
         compacts by itself. Raises Unreachable."""
         if not self.is_pending:
-            self._oldest = earlier
-        self._wanted = revision
+            self._marker_revision = earlier
+        self._target_revision = revision
         await self._attempt()
 
     async def repeat(self) -> None:
@@ -57,15 +57,15 @@ class Compaction:
 
     async def _attempt(self) -> None:
         try:
-            await self._etcd.compact(self._wanted)
+            await self._etcd.compact(self._target_revision)
         except EtcdRefusal as refusal:
-            if refusal.code != COMPACTED:  # which means that another node was faster
+            if refusal.code != COMPACTED:  # COMPACTED means that another node was faster
                 await self._note_refusal(refusal)
                 return
         self._refusal = None
 
     async def _note_refusal(self, refusal: EtcdRefusal) -> None:
-        if await self._etcd.has_revision(self._key, self._oldest):
+        if await self._etcd.has_revision(self._key, self._marker_revision):
             self._refusal = Reason("etcd_not_compacted", error=refusal.problem)
         else:
             self._compacted_by_etcd = self._clock()

@@ -28,29 +28,39 @@ class Range:
     names_only: bool = False
 
     def body(self) -> Any:
-        """The part of a request that names them."""
-        end = {"range_end": encoded(self.end)} if self.end else {}
-        limit = {"limit": self.limit} if self.limit else {}
-        keys_only = {"keys_only": True} if self.names_only else {}
-        return {"key": encoded(self.first), **end, **limit, **keys_only}
+        """The range as a part of a request."""
+        body: dict[str, Any] = {"key": encoded(self.first)}
+        if self.end:
+            body["range_end"] = encoded(self.end)
+        if self.limit:
+            body["limit"] = self.limit
+        if self.names_only:
+            body["keys_only"] = True
+        return body
 
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """`made` is the etcd revision of the changes, 0 if there are none. `found` has the keys of each range."""
+    """The result of a transaction. `committed_at` is the etcd revision of its changes, 0 if it was not committed.
+    `ranges` has the keys of each range that it read; it is empty if the result was found by reading back."""
 
-    made: int
-    found: Sequence[Sequence[Item]]
+    committed_at: int
+    ranges: Sequence[Sequence[Item]]
+
+    def items(self, position: int) -> Sequence[Item]:
+        """The keys of the range at a position; none if that range was not read."""
+        return self.ranges[position] if position < len(self.ranges) else ()
 
 
 @dataclass(frozen=True, slots=True)
 class Transaction:
-    """Writes all keys in `put`, and deletes others, if each key in `unchanged` was last changed at the etcd revision
-    given there. Then it reads the ranges in `then`, or else those in `otherwise`.
+    """Writes the keys in `put` and deletes the keys in `delete`, if each key in `unchanged` was last changed at its
+    etcd revision. On success it reads the ranges in `then`. On failure it reads the ranges in `otherwise`, and runs the
+    transaction `instead`.
 
-    A request whose response is late is sent again, and the second one finds the changes of the first. So `proof` is one
-    of the keys, with a value that no other transaction writes: if it is there, this transaction was made. Keys in
-    `leases` are deleted when their lease expires. `instead` is made if this one is not.
+    A request whose response is late is sent again, and the second request finds the changes of the first. So `proof` is
+    one of the keys, with a value that no other transaction writes: if etcd has that value, this transaction was
+    committed. Keys in `leases` are deleted when their lease expires.
     """
 
     unchanged: Mapping[str, int]
@@ -63,45 +73,46 @@ class Transaction:
     instead: Transaction | None = None
 
     def body(self) -> Any:
-        """The request."""
+        """The transaction as a request."""
         compare = [
             {"key": encoded(key), "target": "MOD", "result": "EQUAL", "mod_revision": revision}
             for key, revision in self.unchanged.items()
         ]
-        changes = [
-            *({"request_put": self._put(key, value)} for key, value in self.put.items()),
-            *({"request_delete_range": {"key": encoded(key)}} for key in self.delete),
-        ]
-        instead = [{"request_txn": self.instead.body()}] if self.instead else []
-        return {
-            "compare": compare,
-            "success": [*changes, *_reads(self.then)],
-            "failure": [*_reads([Range(self.proof), *self.otherwise]), *instead],
-        }
+        puts = [{"request_put": self._put(key, value)} for key, value in self.put.items()]
+        deletions = [{"request_delete_range": {"key": encoded(key)}} for key in self.delete]
+        failure = reads_of([Range(self.proof), *self.otherwise])
+        if self.instead:
+            failure.append({"request_txn": self.instead.body()})
+        return {"compare": compare, "success": [*puts, *deletions, *reads_of(self.then)], "failure": failure}
 
     def result(self, response: Any) -> Result:
-        """What the response says."""
-        found = [items_of(one["response_range"]) for one in response["responses"] if "response_range" in one]
+        """Interprets the response of etcd."""
+        ranges = ranges_in(response)
         if response.get("succeeded"):
-            return Result(int(response["header"]["revision"]), found)
-        proof, *others = found
-        made = sum(one.changed for one in proof if one.value == self.put[self.proof])
-        return Result(made, [] if made else others)
+            return Result(int(response["header"]["revision"]), ranges)
+        proof_items, *other_ranges = ranges
+        for item in proof_items:
+            if item.value == self.put[self.proof]:
+                return Result(item.changed, [])
+        return Result(0, other_ranges)
 
     def _put(self, key: str, value: bytes) -> Any:
         return {"key": encoded(key), "value": encoded(value), "lease": self.leases.get(key, 0)}
 
 
-def _reads(ranges: Sequence[Range]) -> list[Any]:
-    return [{"request_range": one.body()} for one in ranges]
+def reads_of(ranges: Sequence[Range]) -> list[Any]:
+    """The operations of a transaction that read these ranges."""
+    return [{"request_range": keys.body()} for keys in ranges]
 
 
-def items_of(response: Any) -> tuple[Item, ...]:
-    """The keys in the response to such a request, in order."""
-    return tuple(
-        Item(b64decode(one["key"]).decode(), b64decode(one.get("value", "")), int(one["mod_revision"]))
-        for one in response.get("kvs", ())
-    )
+def ranges_in(response: Any) -> list[Sequence[Item]]:
+    """The keys of each range in the response to a transaction, in order."""
+    ranges = [part["response_range"] for part in response["responses"] if "response_range" in part]
+    return [[_item_of(pair) for pair in keys.get("kvs", ())] for keys in ranges]
+
+
+def _item_of(pair: Any) -> Item:
+    return Item(b64decode(pair["key"]).decode(), b64decode(pair.get("value", "")), int(pair["mod_revision"]))
 
 
 def encoded(value: str | bytes) -> str:

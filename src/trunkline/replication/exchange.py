@@ -9,7 +9,6 @@ the remaining reports then decide.
 from __future__ import annotations
 
 import asyncio
-import time
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 
@@ -19,81 +18,76 @@ from trunkline.errors import Conflict, TrunklineError, Unauthorized
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.replication.members import Members
-from trunkline.replication.primary import PrimaryNode
-from trunkline.replication.report_queue import ReportQueue
+from trunkline.replication.remote_node import RemoteNode
+from trunkline.replication.report_queue import ReportQueue, current_reports
 from trunkline.replication.same_name import NAME_TAKEN, can_connect
 from trunkline.results.nodes import Member, NodeRole
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
 
-GAP = 0.05
+REPORT_INTERVAL = 0.05
 """Seconds between two messages with reports. Reports that arrive in between are sent together."""
 
-STATUS_GAP = 0.1
-"""The same for messages with the status, which changes with each write."""
+MIN_STATUS_INTERVAL = 0.1
+"""The shortest time in seconds between two status messages. The status changes with each write."""
 
 RETRY_DELAY = 1.0
-"""Seconds between attempts while the primary cannot be reached."""
+"""Seconds between attempts while the other node cannot be reached."""
 
-MAX_GAP = 1.0
-"""The longest time in seconds between two status messages while one of the nodes is behind."""
+MAX_LAG_INTERVAL = 1.0
+"""The longest time in seconds between two status messages while a node is behind."""
 
 HEARTBEAT = 5.0
 """Seconds between two status messages while nothing changes."""
 
 
-DELAY = 0.2
-"""Seconds within which those for several zones are passed on together."""
-
-KEPT = 100
-"""Zones of which the last NOTIFY is sent."""
-
-
 class Exchange:
     """The loops that exchange everything except documents with one other node."""
 
-    def __init__(self, node: Node, members: Members, primary: PrimaryNode, *, sends: bool = True) -> None:
-        """`sends`: this node sends its reports, because the other one does not fetch them."""
+    def __init__(self, node: Node, members: Members, other: RemoteNode, *, sends: bool = True) -> None:
+        """With `sends`, this node sends its reports and its line table, because the other node does not fetch them."""
         self._node = node
         self._members = members
-        self._primary = primary
+        self._other = other
         self._sends = sends
-        self._queue = ReportQueue(of=(node.place,))
-        self._gap = GAP
-        self._failing: set[str] = set()
+        self._queue = ReportQueue(only=(node.place,))
+        self._lag_interval = REPORT_INTERVAL
+        """Seconds until the next status message while a node is behind. It grows while nothing changes."""
+        self._failing_steps: set[str] = set()
 
     async def run(self) -> None:
-        """Until cancelled."""
-        sending = [self._send_reports] if self._sends else []
-        listeners = [self._queue.put] if self._sends else []
-        self._node.report_listeners.extend(listeners)
+        """Runs until cancelled."""
+        steps = [self._send_status, self._receive_reports]
+        if self._sends:
+            steps.append(self._send_reports)
+            self._node.report_listeners.append(self._queue.put)
         try:
             async with asyncio.TaskGroup() as group:
-                for step in (self._send_status, self._receive_reports, *sending):
+                for step in steps:
                     group.create_task(self._repeat(step))
         finally:
-            for one in listeners:
-                self._node.report_listeners.remove(one)
+            if self._sends:
+                self._node.report_listeners.remove(self._queue.put)
 
     async def _repeat(self, step: Callable[[bool], Awaitable[None]]) -> None:
-        """Repeats a step. Its argument is True at the start and after an error. Only the first of several errors is
+        """Repeats a step, whose argument is True at the start and after an error. Only the first of several errors is
         logged."""
         restarted = True
         while True:
             try:
                 await step(restarted)
                 restarted = False
-                self._failing.discard(step.__name__)
+                self._failing_steps.discard(step.__name__)
             except TrunklineError as error:
-                if not self._failing:
-                    log.info(f"nothing is exchanged with {self._primary.name}: {self._explained(error)}")
+                if not self._failing_steps:
+                    log.info(f"nothing is exchanged with {self._other.name}: {self._explained(error)}")
                 restarted = True
-                self._failing.add(step.__name__)
+                self._failing_steps.add(step.__name__)
                 await asyncio.sleep(RETRY_DELAY)
 
     def _explained(self, error: TrunklineError) -> str:
-        """Equal nodes know each other's tokens from the documents that they share. The store of a replica
-        says what to do about its token."""
+        """The error for the log. Equal nodes know each other's tokens from the documents that they share. A replica
+        needs no remedy in this message, because its store reports one."""
         if not isinstance(error, Unauthorized):
             return str(error)
         is_equal = self._members.role is NodeRole.EQUAL
@@ -102,63 +96,69 @@ class Exchange:
 
     async def _send_status(self, restarted: bool) -> None:
         changes = self._node.changes
-        other, *more = await self._send_own_status()
-        self._members.note(other, more)
-        await self._share_table(other.table_since)
+        sender, *relayed = await self._send_own_status()
+        self._members.note(sender, relayed)
+        await self._share_table(sender.table_since)
         is_settled = not self._members.lagging(self._node.config.revision)
-        is_changed = await self._node.wait_for_change(changes, HEARTBEAT if is_settled else self._gap)
-        self._gap = GAP if is_settled or is_changed else min(1.2 * self._gap, MAX_GAP)
-        await asyncio.sleep(STATUS_GAP)
+        has_changed = await self._node.wait_for_change(changes, HEARTBEAT if is_settled else self._lag_interval)
+        if is_settled or has_changed:
+            self._lag_interval = REPORT_INTERVAL
+        else:
+            self._lag_interval = min(1.2 * self._lag_interval, MAX_LAG_INTERVAL)
+        await asyncio.sleep(MIN_STATUS_INTERVAL)
 
     async def _send_own_status(self) -> tuple[Member, ...]:
-        """See PrimaryNode.note. The primary, to which a replica also sends its reports, refuses one that has its name.
-        People would not notice that."""
+        """See RemoteNode.note. A primary refuses a replica that has the same name. The replica reports that as a
+        problem, because operators would not notice it otherwise."""
         problems = self._node.problems
-        is_replica = self._members.role is NodeRole.REPLICA and self._sends
-        this = self._members.this()
+        reports_taken_name = self._members.role is NodeRole.REPLICA and self._sends
+        status = self._members.this()
         try:
-            found = await self._primary.note(this)
+            statuses = await self._other.note(status)
         except Conflict:
-            if is_replica:
-                problems.report(NAME_TAKEN, Reason(NAME_TAKEN, name=self._node.place, url=self._primary.url))
+            if reports_taken_name:
+                problems.report(NAME_TAKEN, Reason(NAME_TAKEN, name=self._node.place, url=self._other.url))
             raise
-        self._members.note_sent(this.revision)
-        if is_replica:
+        self._members.note_sent(status.revision)
+        if reports_taken_name:
             problems.clear(NAME_TAKEN)
-        return found
+        return statuses
 
-    async def _share_table(self, since: float) -> None:
-        """Makes both nodes use the line table that was selected last. `since` is when the other node's was."""
-        here_since = self._node.line_tables.chosen_since
-        if since > here_since:
-            await take_shared_table(self._node, *await self._primary.line_table(), self._primary.name)
-        elif self._sends and since < here_since:
-            await self._primary.send_line_table(*await read_shared_table(self._node))
+    async def _share_table(self, others_since: float) -> None:
+        """Makes both nodes use the line table that was selected last. `others_since` is when the other node's table was
+        selected."""
+        own_since = self._node.line_tables.chosen_since
+        if others_since > own_since:
+            archive, since = await self._other.line_table()
+            await take_shared_table(self._node, archive, since, self._other.name)
+        elif self._sends and others_since < own_since:
+            archive, since = await read_shared_table(self._node)
+            await self._other.send_line_table(archive, since)
 
     async def _send_reports(self, restarted: bool) -> None:
         if restarted:
-            self._queue.put([report for reports in self._node.health.reports.values() for report in reports.values()])
+            self._queue.put(current_reports(self._node))
         await self._queue.due.wait()
         for reports in self._queue.take(self._node.applied):
-            await self._primary.report(reports)
-        await asyncio.sleep(GAP)
+            await self._other.report(reports)
+        await asyncio.sleep(REPORT_INTERVAL)
 
     async def _receive_reports(self, restarted: bool) -> None:
-        for reports in await self._primary.reports(self._node.place, anew=restarted):
+        for reports in await self._other.reports(self._node.place, anew=restarted):
             accept_reports(self._node, reports, pass_on=False)
-        await asyncio.sleep(GAP)
+        await asyncio.sleep(REPORT_INTERVAL)
 
 
 class Exchanges:
-    """Runs one Exchange for each other node that this one can connect to. `url` is the URL of this node. `connect`
-    creates a client for the node at a URL. The nodes that are `left_out`, by name, are connected in another way."""
+    """Runs one Exchange for each other node that this node can connect to. `url` is the URL of this node. `connect`
+    creates a client for the node at a URL. `left_out` returns the names of nodes that are connected in another way."""
 
     def __init__(
         self,
         node: Node,
         members: Members,
         url: str,
-        connect: Callable[[str], PrimaryNode],
+        connect: Callable[[str], RemoteNode],
         left_out: Callable[[], frozenset[str]] = frozenset,
     ) -> None:
         self._node = node
@@ -168,7 +168,7 @@ class Exchanges:
         self._left_out = left_out
 
     async def run(self) -> None:
-        """Until cancelled."""
+        """Runs until cancelled."""
         running: dict[tuple[str, str], asyncio.Task[None]] = {}
         async with asyncio.TaskGroup() as group:
             while True:
@@ -184,9 +184,9 @@ class Exchanges:
                 await self._node.wait_for_change(changes, HEARTBEAT)
 
     def _others(self) -> Mapping[str, str]:
-        """The URL of each other node that this one can connect to."""
+        """The URL of each other node that this node can connect to."""
         left_out = self._left_out() | {self._node.place}
-        others = {name: one.url for name, one in self._node.config.nodes.items() if name not in left_out}
+        others = {name: entry.url for name, entry in self._node.config.nodes.items() if name not in left_out}
         return {name: url for name, url in others.items() if can_connect(self._url, url)}
 
 
@@ -204,44 +204,3 @@ async def take_shared_table(node: Node, archive: bytes, since: float, origin: st
         loaded = await asyncio.to_thread(node.line_tables.add, archive)
         is_used = await use_table(node, loaded, since)
     log.info(f"{'using' if is_used else 'waiting with'} the line table of {origin}: {loaded.table.version}")
-
-
-class NotifiedZones:
-    """Passes NOTIFY messages on, with the status of nodes, to the one that transfers secondary zones for all others.
-
-    `compare` is called with each zone for which this or another node got a NOTIFY.
-    """
-
-    def __init__(self, node: Node, members: Members, compare: Callable[[str], None]) -> None:
-        self._node = node
-        self._members = members
-        self._compare = compare
-        self._handled: dict[tuple[str, str], float] = {}
-        self._sending: asyncio.TimerHandle | None = None
-        members.listeners.append(self._take)
-
-    def notify(self, zone: str) -> None:
-        """A primary server sent a NOTIFY to this node."""
-        if self._members.is_alerting():
-            self._compare(zone)
-            return
-        known = self._members.notified
-        known.pop(zone, None)
-        known[zone] = time.time()
-        if len(known) > KEPT:
-            del known[next(iter(known))]
-        if self._sending is None:
-            self._sending = asyncio.get_running_loop().call_later(DELAY, self._send)
-
-    def _send(self) -> None:
-        self._sending = None
-        self._node.send_status()
-
-    def _take(self) -> None:
-        """Another node has sent its status."""
-        if self._members.is_alerting():
-            received = {(one.name, zone): at for one in self._members.others() for zone, at in one.notified.items()}
-            for (name, zone), at in received.items():
-                if self._handled.get((name, zone)) != at:
-                    self._compare(zone)
-            self._handled = received

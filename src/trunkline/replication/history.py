@@ -1,11 +1,10 @@
-"""What a primary does for its replicas: reads documents and writes from its store, and makes their writes."""
+"""What a primary does for its replicas: it reads documents and writes from its store, and makes their writes."""
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial
-from itertools import accumulate, takewhile
 
 from trunkline.control.documents.new_problems import check_again
 from trunkline.documents.node_documents import Promotion
@@ -21,113 +20,139 @@ from trunkline.store.text_diff import diff_of
 from trunkline.store.text_parts import LARGE_TEXT_LENGTH
 
 MAX_PROMOTIONS = 100
+"""Promotions in one response."""
 
-AT_ONCE = 100
-"""Maximum number of writes in one response."""
+MAX_WRITES = 100
+"""Writes in one response."""
 
-
-MAX_BYTES = 2_000_000
-"""Of the documents in one response with writes."""
+MAX_RESPONSE_BYTES = 2_000_000
+"""The size of the documents in one response with writes."""
 
 MAX_CHANGES = 2000
 """Changes in one response with earlier writes."""
 
+MAX_KEYS = 2000
+"""Idempotency keys in one response with documents or writes."""
 
-MAX_TOKENS, FEW_TOKENS = 2000, 20
-"""Client tokens in one response: with documents or writes, and without."""
+MAX_IDLE_KEYS = 20
+"""Idempotency keys in one response without writes."""
 
 
 async def copy_of(store: Store) -> Copy:
     """All current documents and the last write."""
     contents = await store.read()
     last = await store.history(limit=1, before=contents.revision + 1)
-    tokens = await store.newest_tokens(MAX_TOKENS) if isinstance(store, SqliteStore | ReplicatedStore) else ()
-    return Copy(contents, last[0] if last else None, tokens)
+    keys = await store.newest_tokens(MAX_KEYS) if isinstance(store, SqliteStore | ReplicatedStore) else ()
+    return Copy(contents, last[0] if last else None, keys)
 
 
 async def used_tokens(store: Store, after: Revision, writes: Sequence[Write]) -> tuple[UsedToken, ...]:
-    """The client tokens for a replica that gets these writes after that revision. It already has some of those used at
-    that revision, but perhaps not all: writes without effect make no new one."""
+    """The idempotency keys for a replica that gets the `writes` after a revision. The keys of that revision are
+    included, because writes without effect may have added more of them since the replica got it."""
     if not isinstance(store, SqliteStore | ReplicatedStore):
         return ()
-    last = writes[-1].revision if writes else after
-    return await store.tokens_between(after, last, MAX_TOKENS if writes else FEW_TOKENS)
+    if not writes:
+        return await store.tokens_between(after, after, MAX_IDLE_KEYS)
+    return await store.tokens_between(after, writes[-1].revision, MAX_KEYS)
 
 
 async def is_known(store: Store, revision: Revision, digest: str) -> bool:
-    """Whether the history still contains that write. Raises Conflict if the write of that revision is another one."""
-    if revision > (present := await store.revision()):
-        raise older_source(present, revision)
+    """Whether the history still contains a write. Raises Conflict if it has a different write of that revision."""
+    newest = await store.revision()
+    if revision > newest:
+        raise older_source(newest, revision)
     if revision == 0:
         return True
-    found = [one for one in await store.history(limit=1, before=revision + 1) if one.revision == revision]
-    if found and digest_of(found[0]) != digest:
+    writes = await store.history(limit=1, before=revision + 1)
+    if not writes or writes[0].revision != revision:
+        return False
+    if digest_of(writes[0]) != digest:
         raise Conflict(Reason("source_has_others", revision=revision))
-    return bool(found)
+    return True
 
 
 async def earlier_writes(store: Store, before: Revision) -> tuple[Write, ...]:
-    """The last writes before that revision, newest first: at most AT_ONCE, and no more than have MAX_CHANGES and
-    MAX_BYTES in all, unless a single one has more."""
-    counted = await store.history(limit=AT_ONCE, before=before, changes=1)
-    sizes = accumulate(len(one.changes) + one.left_out for one in counted)
-    found = await store.history(limit=max(sum(size <= MAX_CHANGES for size in sizes), 1), before=before)
-    fitting = takewhile(lambda size: size <= MAX_BYTES, accumulate(map(_size_of, found)))
-    return found[: max(len([*fitting]), 1)]
+    """The last writes before a revision, newest first: at most MAX_WRITES, with at most MAX_CHANGES and
+    MAX_RESPONSE_BYTES in all, unless a single write has more."""
+    summaries = await store.history(limit=MAX_WRITES, before=before, changes=1)
+    change_counts = (len(write.changes) + write.left_out for write in summaries)
+    writes = await store.history(limit=_count_within(change_counts, MAX_CHANGES), before=before)
+    return writes[: _count_within(map(_size_of, writes), MAX_RESPONSE_BYTES)]
+
+
+def _count_within(sizes: Iterable[int], limit: int) -> int:
+    """How many of the first sizes stay within a limit together; at least 1."""
+    count = 0
+    total = 0
+    for size in sizes:
+        total += size
+        if total > limit:
+            break
+        count += 1
+    return max(count, 1)
 
 
 async def promotions(store: Store) -> tuple[Write, ...]:
     """The writes that made a node the primary, with all their changes, oldest first."""
-    found = await store.history(kind=Promotion.kind, limit=MAX_PROMOTIONS)
-    return tuple([(await store.history(limit=1, before=one.revision + 1))[0] for one in reversed(found)])
+    writes: list[Write] = []
+    for promotion in reversed(await store.history(kind=Promotion.kind, limit=MAX_PROMOTIONS)):
+        writes.extend(await store.history(limit=1, before=promotion.revision + 1))
+    return tuple(writes)
 
 
-def older_source(found: Revision, revision: Revision) -> Conflict:
-    """The error for a replica at `revision` that follows a node at an earlier one."""
-    return Conflict(Reason("source_is_older", found=found, revision=revision))
+def older_source(source_revision: Revision, replica_revision: Revision) -> Conflict:
+    """The error for a replica that follows a node with an earlier revision than its own."""
+    return Conflict(Reason("source_is_older", found=source_revision, revision=replica_revision))
 
 
 async def next_writes(store: Store, after: Revision) -> tuple[Write, ...]:
-    """The writes after that revision: at most AT_ONCE, and of at most MAX_BYTES unless a single one has more. A slow
-    connection then keeps what it has transferred."""
-    count = min(await store.revision() - after, AT_ONCE)
-    watch: AsyncIterator[Write] = store.watch(after)
-    found: list[Write] = []
+    """The writes after a revision: at most MAX_WRITES, and at most MAX_RESPONSE_BYTES unless a single write has more.
+    So a replica with a slow connection keeps what it has transferred."""
+    count = min(await store.revision() - after, MAX_WRITES)
+    watch = store.watch(after)
+    writes: list[Write] = []
     size = 0
     for _ in range(count):
         write = await anext(watch)
         write = replace(write, changes=tuple(map(_without_large_before, write.changes)))
         size += _size_of(write)
-        if found and size > MAX_BYTES:
+        if writes and size > MAX_RESPONSE_BYTES:
             break
-        found.append(write)
-    return tuple(found)
+        writes.append(write)
+    return tuple(writes)
 
 
 def _without_large_before(change: StoredChange) -> StoredChange:
-    """A replica has the former version itself."""
+    """The change without the former version of a large object, which a replica has itself."""
     is_large = diff_of(change) is not None or _size(change.before) >= LARGE_TEXT_LENGTH
     return replace(change, before={}) if is_large else change
 
 
 def _size_of(write: Write) -> int:
-    return sum(_size(one.before) + _size(one.after) for one in write.changes)
+    return sum(_size(change.before) + _size(change.after) for change in write.changes)
 
 
 def _size(body: Body | None) -> int:
     return len(body.text) if isinstance(body, JsonObject) else 0
 
 
-async def write_for_other(node: Node, asked: WriteRequest) -> Revision:
-    """Makes the write. Raises Conflict if it does not fit the documents, which may be newer than those at that node."""
+async def write_for_other(node: Node, request: WriteRequest) -> Revision:
+    """Makes the write of another node. Raises Conflict if it does not fit this node's documents, which may be newer."""
     async with node.writing:
-        expected = asked.expected
-        recheck = partial(check_again, node, asked.edits) if asked.rechecked else None
-        if recheck and not (asked.token and await node.store.written_with(asked.token)):
+        expected = request.expected
+        recheck = partial(check_again, node, request.edits) if request.rechecked else None
+        if recheck and not (request.token and await node.store.written_with(request.token)):
             newest = await node.store.revision()
-            expected = newest if newest == expected else await recheck(newest)  # it may take long for a large zone
+            if newest != expected:  # checking a large zone may take long
+                expected = await recheck(newest)
         revision = await node.store.write(
-            asked.edits, by=asked.by, why=asked.why, at=asked.at, expected=expected, token=asked.token, recheck=recheck
+            request.edits,
+            by=request.by,
+            why=request.why,
+            at=request.at,
+            expected=expected,
+            token=request.token,
+            recheck=recheck,
         )
         await node.wait_for_revision(revision, published=False)
     return revision

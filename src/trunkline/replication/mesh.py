@@ -6,7 +6,7 @@ import asyncio
 import time
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from trunkline.control.documents.new_problems import check_again
 from trunkline.control.internal_documents import create_internal_documents
@@ -17,9 +17,11 @@ from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
 from trunkline.replication.exchange import Exchanges
 from trunkline.replication.members import Members
-from trunkline.replication.primary import PrimaryNode
+from trunkline.replication.membership import join
+from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.same_name import NAME_TAKEN, can_connect, refuses_connections
+from trunkline.replication.source import WriteRequest
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.supervise import restart_on_error
 
@@ -31,8 +33,8 @@ NOT_COMPACTED = "etcd_not_compacted"
 RETRY_DELAY = 5.0
 """Seconds between checks that this node is in the shared documents."""
 
-LOOK_EVERY = 1.0
-"""Seconds between looks for the store while it is not open."""
+POLL_INTERVAL = 1.0
+"""Seconds between checks whether the store is open, and whether etcd's history is compacted."""
 
 
 class Mesh:
@@ -46,7 +48,7 @@ class Mesh:
         members.role = NodeRole.EQUAL
 
     async def run(self) -> None:
-        """Until cancelled."""
+        """Runs until cancelled."""
         async with asyncio.TaskGroup() as group:
             group.create_task(restart_on_error(self._register, "registration of this node"))
             group.create_task(restart_on_error(partial(make_offered_writes, self._node), "writes for other nodes"))
@@ -58,26 +60,31 @@ class Mesh:
         """Adds this node to the shared documents, and adds it again if it was removed."""
         is_registered = False
         while True:
-            known = self._node.config.nodes.get(self._node.place)
-            is_replaced = known is not None and known.url != self._url and is_registered
-            if known and is_replaced and await self._has_namesake(known.url):  # each would replace the URL forever
-                self._node.problems.report(NAME_TAKEN, Reason(NAME_TAKEN, name=known.name, url=known.url))
+            entry = self._node.config.nodes.get(self._node.place)
+            is_replaced = is_registered and entry is not None and entry.url != self._url
+            if entry and is_replaced and await self._has_namesake(entry.url):
+                # If this node wrote its URL again, the two nodes would replace each other's URL forever.
+                self._node.problems.report(NAME_TAKEN, Reason(NAME_TAKEN, name=entry.name, url=entry.url))
             elif self._node.config.revision:
-                if known is None:
-                    await self._restore_token()
-                if known is None or known.url != self._url:
-                    joined = known.joined if known else time.time()
-                    await self._members.join([ClusterNode(name=self._node.place, url=self._url, joined=joined)])
+                await self._write_entry(entry)
                 is_registered = True
                 self._node.problems.clear(NAME_TAKEN)
             await asyncio.sleep(RETRY_DELAY)
 
+    async def _write_entry(self, entry: ClusterNode | None) -> None:
+        """Lists this node with its URL in the shared documents, unless the present `entry` does."""
+        if entry is None:
+            await self._restore_token()
+        if entry is None or entry.url != self._url:
+            joined = entry.joined if entry else time.time()
+            await join(self._members, [ClusterNode(name=self._node.place, url=self._url, joined=joined)])
+
     async def _has_namesake(self, url: str) -> bool:
-        """Whether the node at that URL has the name of this one. If it cannot be asked, it may have."""
+        """Whether the node at a URL has the name of this node. True if that node may run, but cannot be asked."""
         if not can_connect(self._url, url):
             return True
         try:
-            await PrimaryNode(url, self._secret).note(self._members.this())
+            await RemoteNode(url, self._secret).note(self._members.this())
         except Conflict:
             return True
         except TrunklineError:
@@ -85,42 +92,53 @@ class Mesh:
         return False
 
     async def _restore_token(self) -> None:
-        """The token of this node was revoked if the node was removed while it could not be reached."""
+        """Stores the token of this node again. It was revoked if the node was removed while it was unreachable."""
         async with self._node.writing:
             await create_internal_documents(self._node.store, self._secret, local_name(self._node.place))
 
 
-def _connect(secret: str, url: str) -> PrimaryNode:
-    return PrimaryNode(url, secret)
+def _connect(secret: str, url: str) -> RemoteNode:
+    return RemoteNode(url, secret)
 
 
 async def make_offered_writes(node: Node) -> None:
-    """Makes the writes that nodes far from etcd offer, until cancelled. What does not fit is left to those nodes.
+    """Makes the writes that nodes far from etcd offer, until cancelled. A write that fails is left to its node.
 
-    They do not wait for `node.writing`, but go before the next writes of this node: those are always faster.
+    Offered writes do not wait for `node.writing`, because this node's own writes would always be faster.
     """
     while True:
-        with suppress(StoreUnreadable):
-            if source := _etcd_of(node):
-                asked = await source.next_offer()
-                recheck = partial(check_again, node, asked.edits) if asked.rechecked else None
-                account: Any = {"by": asked.by, "why": asked.why, "at": asked.at, "token": asked.token}
-                with suppress(TrunklineError):
-                    await node.store.write(asked.edits, expected=asked.expected, recheck=recheck, **account)
+        source = _etcd_of(node)
+        if source:
+            with suppress(StoreUnreadable):  # the store is closed
+                await _make_offered_write(node, await source.next_offer())
                 continue
-        await asyncio.sleep(LOOK_EVERY)
+        await asyncio.sleep(POLL_INTERVAL)
+
+
+async def _make_offered_write(node: Node, offered: WriteRequest) -> None:
+    recheck = partial(check_again, node, offered.edits) if offered.rechecked else None
+    with suppress(TrunklineError):
+        await node.store.write(
+            offered.edits,
+            by=offered.by,
+            why=offered.why,
+            at=offered.at,
+            expected=offered.expected,
+            token=offered.token,
+            recheck=recheck,
+        )
 
 
 async def report_compaction(node: Node) -> None:
     """Reports a problem while etcd keeps history that this node may not remove, until cancelled."""
     while True:
         if source := _etcd_of(node):
-            node.problems.note(NOT_COMPACTED, source.shared.compaction.problem)
-        await asyncio.sleep(LOOK_EVERY)
+            node.problems.note(NOT_COMPACTED, source.shared.checkpoints.compaction.problem)
+        await asyncio.sleep(POLL_INTERVAL)
 
 
 def _etcd_of(node: Node) -> EtcdSource | None:
-    """None while the store is not open."""
+    """The source of the node's store; None while the store is not open."""
     from trunkline.replication.etcd_source import EtcdSource  # loads an HTTP client, which most nodes do not need
 
     with suppress(StoreUnreadable):

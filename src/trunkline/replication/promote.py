@@ -1,4 +1,4 @@
-"""Makes a node the primary: the present one hands over after its last write, or is replaced if it is gone."""
+"""Makes a node the primary. The present primary hands over after its last write, or is replaced if it is gone."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from trunkline.documents.node_documents import Promotion
 from trunkline.errors import Conflict, NotFound, TrunklineError, Unreachable
 from trunkline.node.node import Node
 from trunkline.replication.members import Members
-from trunkline.replication.primary import PrimaryNode
+from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.roles import NodeRoles
 from trunkline.replication.source import digest_of
@@ -20,16 +20,17 @@ from trunkline.store.contract import Revision
 
 T = TypeVar("T")
 
-MOVES_WITHIN = 30.0
+TAKEOVER_TIMEOUT = 30.0
 """Seconds in which a replica gets the last writes of the primary that hands over to it."""
 
 
 async def promote(node: Node, members: Members, name: str, *, force: bool) -> Promoted:
-    """Makes that node the primary. If the present one cannot be reached, only the node itself can do so, and takes the
-    writes that others have. `force`: also if the present one refuses, or without writes that cannot be taken."""
+    """Makes the node `name` the primary. If the present primary cannot be reached, only that node itself can do so, and
+    takes the writes that other nodes have. With `force` it does so even if the present primary refuses, or if some
+    writes cannot be taken."""
     roles = roles_of(node)
     if not roles.is_primary and name != node.place:
-        if roles.store.refusal:  # nobody knows where the primary is
+        if roles.store.refusal:  # the URL of the primary is not known
             raise Conflict(roles.store.refusal)
         return Promoted(name, await roles.primary.promote(name))
     async with node.writing:
@@ -45,20 +46,21 @@ async def promote(node: Node, members: Members, name: str, *, force: bool) -> Pr
 
 
 def roles_of(node: Node) -> NodeRoles:
-    """Those of a primary and its replicas; Conflict if the node shares its documents in another way."""
-    if isinstance(node.store, ReplicatedStore) and node.store.roles:
+    """The roles of a primary and its replicas. Raises Conflict if the node shares its documents through etcd."""
+    if isinstance(node.store, ReplicatedStore) and isinstance(node.store.roles, NodeRoles):
         return node.store.roles
     raise Conflict("these nodes share their configuration through etcd: all are equal, and none is the primary")
 
 
 async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) -> Revision:
-    """Ends this node's time as the primary; the other one decides when this returns."""
-    found = {one.name: one for one in members.present()}.get(name)
-    if found is None:
+    """Ends this node's time as the primary. When this returns, the other node makes the writes."""
+    successor = next((member for member in members.present() if member.name == name), None)
+    if successor is None:
         raise NotFound(f"there is no node {name}: `trunkline show nodes` lists them")
-    if not (found.reachable and found.promotable):
-        why = "its trunkline is too old for that: upgrade it first" if found.reachable else "it cannot be reached"
-        raise Conflict(f"{name} cannot become the primary: {why}")
+    if not successor.reachable:
+        raise Conflict(f"{name} cannot become the primary: it cannot be reached")
+    if not successor.promotable:
+        raise Conflict(f"{name} cannot become the primary: its trunkline is too old for that: upgrade it first")
     if roles.newer:
         raise Conflict(
             f"{node.place} has an older configuration than other nodes: run `trunkline promote` at {node.place} first"
@@ -68,15 +70,15 @@ async def _hand_over(node: Node, members: Members, roles: NodeRoles, name: str) 
         await roles.node_at(url).revision()
     except TrunklineError as error:
         raise Conflict(f"{name} cannot become the primary: {error}") from error
-    promotion = _next(roles.promotion, name, url)
-    otherwise = _next(promotion, node.place, members.url) if found.asks_to_take_over else None
-    revision = await roles.hand_over(promotion, otherwise)
+    promotion = _next_promotion(roles.promotion, name, url)
+    fallback = _next_promotion(promotion, node.place, members.url) if successor.asks_to_take_over else None
+    revision = await roles.hand_over(promotion, fallback)
     await node.wait_for_revision(revision, published=False)
     return revision
 
 
 async def _has_handed_over(roles: NodeRoles, name: str, *, force: bool) -> bool:
-    """Has the primary hand over to this node; False if it is gone, or refuses and that does not matter."""
+    """Asks the primary to hand over to this node. Returns False if the primary is gone, or refuses despite `force`."""
     if not roles.position.url:
         return False
     primary = roles.primary
@@ -93,8 +95,8 @@ async def _has_handed_over(roles: NodeRoles, name: str, *, force: bool) -> bool:
             return True
         if force:
             return False
-        if isinstance(error, Unreachable) and await _answers(primary):
-            return False  # it is a replica too, of a primary that is gone
+        if isinstance(error, Unreachable) and await _responds(primary):
+            return False  # that node is a replica too, and its primary is gone
         if isinstance(error, Unreachable):
             raise Conflict(
                 f"the connection to {primary.name} broke while it handed over: run the command again. If that cannot "
@@ -105,18 +107,18 @@ async def _has_handed_over(roles: NodeRoles, name: str, *, force: bool) -> bool:
             "without the writes that only it has"
         ) from error
     try:
-        async with asyncio.timeout(MOVES_WITHIN):
+        async with asyncio.timeout(TAKEOVER_TIMEOUT):
             while not roles.is_primary:
                 await roles.moved.wait()
     except TimeoutError:
         raise Conflict(
-            f"{primary.name} has handed over, but its last writes have not reached this node within {MOVES_WITHIN:g} "
-            "s: this node is the primary as soon as they have"
+            f"{primary.name} has handed over, but its last writes have not reached this node within "
+            f"{TAKEOVER_TIMEOUT:g} s: this node is the primary as soon as they have"
         ) from None
     return True
 
 
-async def _answers(node: PrimaryNode) -> bool:
+async def _responds(node: RemoteNode) -> bool:
     try:
         await node.revision()
     except TrunklineError:
@@ -125,16 +127,16 @@ async def _answers(node: PrimaryNode) -> bool:
 
 
 async def _replace(node: Node, members: Members, roles: NodeRoles, *, force: bool) -> tuple[Revision, tuple[str, ...]]:
-    """Makes this node the primary without the present one. Returns the revision from which on it decides, and the nodes
-    that could not be reached."""
+    """Makes this node the primary without the present primary. Returns the revision from which on this node makes the
+    writes, and the nodes that could not be reached."""
     urls = members.urls
     replaced = roles.position.url
     others = OtherNodes(roles, {name: roles.node_at(url) for name, url in urls.items()}, force=force)
-    promotion = _next(await others.newest_promotion(), node.place, members.url)
+    promotion = _next_promotion(await others.newest_promotion(), node.place, members.url)
     former = {name for name, url in urls.items() if url == replaced}
     if not force:
         _refuse_if_behind(members, roles, others, former)
-    if not (force and roles.is_primary):  # an outdated primary keeps its documents then
+    if not (force and roles.is_primary):  # with `force`, an outdated primary keeps its documents
         await others.take_writes(promotion)
     revision = await roles.promote(promotion)
     await node.wait_for_revision(revision, published=False)
@@ -142,8 +144,11 @@ async def _replace(node: Node, members: Members, roles: NodeRoles, *, force: boo
 
 
 def _refuse_if_behind(members: Members, roles: NodeRoles, others: OtherNodes, former: Collection[str]) -> None:
-    """A node that cannot be reached may have got the last writes of the former primary. Some of these nodes have sent
-    their status a moment ago. A primary with an old backup has asked them all at its start."""
+    """Raises Conflict if a node that cannot be reached may have writes that this node lacks.
+
+    A replica may have got the last writes of the `former` primary, as its last status may show. A primary with an old
+    backup knows from its start how far the other nodes are.
+    """
     if roles.newer:
         if roles.newer > others.newest:
             raise Conflict(
@@ -151,27 +156,30 @@ def _refuse_if_behind(members: Members, roles: NodeRoles, others: OtherNodes, fo
                 "give --force to keep the configuration of this node"
             )
         return
-    replicas = [one for one in members.present() if one.role is NodeRole.REPLICA and one.reachable]
-    ahead = {one.name for one in replicas if one.revision > others.newest}
-    if unknown := sorted(ahead | others.silent - set(former)):
+    replicas = [member for member in members.present() if member.role is NodeRole.REPLICA and member.reachable]
+    ahead = {replica.name for replica in replicas if replica.revision > others.newest}
+    silent_replicas = others.silent - set(former)
+    if unknown := sorted(ahead | silent_replicas):
         raise Conflict(
             f"{', '.join(unknown)} cannot be reached, and may have writes that this node would not get: run "
             "the command again when that works, or give --force to continue without them"
         )
 
 
-def _next(last: Promotion | None, name: str, url: str) -> Promotion:
-    return Promotion(node=name, url=url, term=last.term + 1 if last else 1, at=time.time())
+def _next_promotion(last: Promotion | None, name: str, url: str) -> Promotion:
+    term = last.term + 1 if last else 1
+    return Promotion(node=name, url=url, term=term, at=time.time())
 
 
 class OtherNodes:
-    """Gives a node that replaces the primary the writes that it lacks: the others that share its documents, by name.
+    """The other nodes, from which a node that replaces the primary takes the writes that it lacks.
 
-    Those that cannot be reached are `silent`. If one cannot give its writes for another reason, the methods raise
-    Conflict; with `force` they leave it out. `newest` is the last revision of all that were asked, including this node.
+    `silent` are the names of the nodes that cannot be reached. If a node cannot give its writes for another reason, the
+    methods raise Conflict; with `force` they leave it out. `newest` is the last revision of this node and all that were
+    asked.
     """
 
-    def __init__(self, roles: NodeRoles, nodes: Mapping[str, PrimaryNode], *, force: bool = False) -> None:
+    def __init__(self, roles: NodeRoles, nodes: Mapping[str, RemoteNode], *, force: bool = False) -> None:
         self._roles = roles
         self._nodes = dict(nodes)
         self._force = force
@@ -179,55 +187,59 @@ class OtherNodes:
         self.newest: Revision = 0
 
     async def newest_promotion(self) -> Promotion | None:
-        """The last one that any node knows. Also checks that each has the same history as this node, as far as both
-        go: later it would be too late to refuse."""
+        """The last promotion that any node knows. Also checks that each node has the same history as this node, as far
+        as both go: later it would be too late to refuse."""
         self.newest = await self._roles.store.revision()
         newest = self._roles.promotion
-        for found in await self._ask(lambda one: one.exchange_promotion(self._roles.promotion)):
-            newest = found if found and found.replaces(newest) else newest
-        await self._ask(self._require_common_history)  # last: `force` leaves out nodes that must learn of the next one
+        for promotion in await self._ask(lambda other: other.exchange_promotion(self._roles.promotion)):
+            if promotion and promotion.replaces(newest):
+                newest = promotion
+        # This comes last, because `force` drops nodes with another history, which must still learn of the promotion.
+        await self._ask(self._require_common_history)
         return newest
 
     async def take_writes(self, promotion: Promotion) -> None:
-        """Copies all writes that this node lacks. `promotion` is what it will write then. The others learn of it first:
-        they must get no more writes from a former primary that only they can reach."""
+        """Copies all writes that this node lacks, before it writes `promotion`. The other nodes learn of the promotion
+        first, so that they get no more writes from a former primary that only they can reach."""
         if promotion.url:
-            messages = [one.exchange_promotion(promotion) for one in self._nodes.values()]
+            messages = [other.exchange_promotion(promotion) for other in self._nodes.values()]
             await asyncio.gather(*messages, return_exceptions=True)  # a slow node learns of it later
-        async with self._roles.store.not_following():
-            for one in [*self._nodes.values()]:
-                await self._ask(self._roles.store.take_writes, one)
+        store = self._roles.store
+        async with store.not_following():
+            for other in list(self._nodes.values()):
+                await self._ask(store.local_copy.take_writes, only=other)
 
-    async def _ask(self, call: Callable[[PrimaryNode], Awaitable[T]], only: PrimaryNode | None = None) -> list[T]:
-        """What each of them returns, or only that one."""
-        asked = {name: one for name, one in self._nodes.items() if only in (None, one)}
-        found = await asyncio.gather(*map(call, asked.values()), return_exceptions=True)
-        answers = list[T]()
-        for name, answer in zip(asked, found, strict=True):
-            if not isinstance(answer, BaseException):
-                answers.append(answer)
-                continue
-            if isinstance(answer, Unreachable):
-                self.silent.add(name)
-            elif not (self._force and isinstance(answer, TrunklineError)):
-                raise _refusal(name, answer) from answer
-            del self._nodes[name]
-        return answers
+    async def _ask(self, call: Callable[[RemoteNode], Awaitable[T]], only: RemoteNode | None = None) -> list[T]:
+        """Makes a call for each node, or for `only` one node. Returns the results, and drops the nodes that fail."""
+        asked = {name: other for name, other in self._nodes.items() if only is None or other is only}
+        outcomes = await asyncio.gather(*map(call, asked.values()), return_exceptions=True)
+        results = []
+        for name, outcome in zip(asked, outcomes, strict=True):
+            if isinstance(outcome, BaseException):
+                self._drop(name, outcome)
+            else:
+                results.append(outcome)
+        return results
 
-    async def _require_common_history(self, other: PrimaryNode) -> None:
+    def _drop(self, name: str, error: BaseException) -> None:
+        """Leaves out a node whose call failed, or raises if the promotion must not continue without that node."""
+        if not isinstance(error, TrunklineError):
+            raise error
+        if isinstance(error, Unreachable):
+            self.silent.add(name)
+        elif not self._force:
+            raise Conflict(
+                f"the writes of {name} cannot be taken over: {error}. Promote that node, or give --force to continue "
+                "without the writes that only it has"
+            ) from error
+        del self._nodes[name]
+
+    async def _require_common_history(self, other: RemoteNode) -> None:
         """Raises Conflict unless one of the two nodes has all writes of the other."""
-        revisions = await other.revision(), await self._roles.store.revision()
-        last = min(revisions)
-        self.newest = max(self.newest, *revisions)
-        for own in await self._roles.store.history(limit=1, before=last + 1):
-            if own.revision == last:
-                await other.require_write(last, digest_of(own))
-
-
-def _refusal(name: str, error: BaseException) -> BaseException:
-    if not isinstance(error, TrunklineError):
-        return error
-    return Conflict(
-        f"the writes of {name} cannot be taken over: {error}. Promote that node, or give --force to continue without "
-        "the writes that only it has"
-    )
+        others_revision = await other.revision()
+        own_revision = await self._roles.store.revision()
+        self.newest = max(self.newest, others_revision, own_revision)
+        common_revision = min(others_revision, own_revision)
+        for write in await self._roles.store.history(limit=1, before=common_revision + 1):
+            if write.revision == common_revision:
+                await other.require_write(common_revision, digest_of(write))

@@ -11,6 +11,7 @@ from dataclasses import replace
 from trunkline.documents.config import Config
 from trunkline.documents.failover_time import lasts
 from trunkline.health.observation import Report, Task
+from trunkline.node.node import Node
 from trunkline.probes.agent_protocol import MAX_REPORTS, CheckReport, Reports
 from trunkline.results.checks import TaskState
 
@@ -18,49 +19,60 @@ from trunkline.results.checks import TaskState
 class ReportQueue:
     """The newest unsent report of each location and task. `due` is set while there are any.
 
-    `of` are the locations to send; if it is None, all except `but` are sent.
+    It takes the reports of the locations in `only`. If that is None, it takes all except the `excluded` locations.
     """
 
-    def __init__(self, *, of: Container[str] | None = None, but: Container[str] = ()) -> None:
+    def __init__(self, *, only: Container[str] | None = None, excluded: Container[str] = ()) -> None:
         self.due = asyncio.Event()
-        self._of = of
-        self._but = but
+        self._only = only
+        self._excluded = excluded
         self._reports: dict[tuple[str, Task], Report] = {}
 
     def put(self, reports: Collection[Report]) -> None:
-        """Adds reports. Each replaces an earlier one of the same location and task."""
-        for one in reports:
-            wanted = one.place not in self._but if self._of is None else one.place in self._of
-            if wanted and (one.unable or one.state is not TaskState.NO_DATA):
-                self._reports[one.place, one.task] = one
+        """Adds reports. Each replaces an earlier report of the same location and task."""
+        for report in reports:
+            has_news = report.unable or report.state is not TaskState.NO_DATA
+            if has_news and self._is_wanted(report.place):
+                self._reports[report.place, report.task] = report
         if self._reports:
             self.due.set()
+
+    def _is_wanted(self, location: str) -> bool:
+        if self._only is None:
+            return location not in self._excluded
+        return location in self._only
 
     def take(self, config: Config) -> tuple[Reports, ...]:
         """Removes and returns all reports, as one message for each location."""
         now = time.time()
-        found = defaultdict[str, list[CheckReport]](list)
-        for (place, task), report in self._reports.items():
+        by_location: dict[str, list[CheckReport]] = defaultdict(list)
+        for (location, task), report in self._reports.items():
             address = config.addresses.get(task.address)
-            ends = _ends(report, config)
-            if address and (ends > now or _may_stand(report, config, now)) and len(found[place]) < MAX_REPORTS:
-                sent = replace(report, expires=ends)
-                found[place].append(CheckReport.of(sent, address.endpoint, now, with_reason=True))
+            expires = _expiry_at_others(report, config)
+            counts = expires > now or _may_stand(report, config, now)
+            if address and counts and len(by_location[location]) < MAX_REPORTS:
+                sent = replace(report, expires=expires)
+                by_location[location].append(CheckReport.of(sent, address.endpoint, now, with_reason=True))
         self._reports.clear()
         self.due.clear()
-        return tuple(Reports(place=place, reports=tuple(reports)) for place, reports in found.items() if reports)
+        return tuple(Reports(place=location, reports=tuple(sent)) for location, sent in by_location.items() if sent)
+
+
+def current_reports(node: Node) -> list[Report]:
+    """All reports that a node has, from all locations."""
+    return [report for reports in node.health.reports.values() for report in reports.values()]
 
 
 def _may_stand(report: Report, config: Config, now: float) -> bool:
     """Whether an expired report may still decide for its line, by the settings or for the policy `fastest`. A node that
-    has just joined needs it too."""
+    has just joined needs such a report too."""
     do_lines_decide = config.settings.by_line or bool(config.rankings)
     return do_lines_decide and now - report.checked < config.settings.stale_seconds
 
 
-def _ends(report: Report, config: Config) -> float:
-    """When it stops counting at other nodes. At this one it may count for longer: after a restart earlier reports count
-    anew, until the locations report again."""
+def _expiry_at_others(report: Report, config: Config) -> float:
+    """When a report stops counting at other nodes. At this node it may count for longer: after a restart, earlier
+    reports count anew until the locations report again."""
     monitor = config.monitors.get(report.task.monitor)
     if monitor is None or report.unable or not report.checked:
         return report.expires

@@ -1,4 +1,4 @@
-"""Which of several nodes makes the writes, and how that changes."""
+"""Which of several nodes makes the writes, and how another node takes over."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from trunkline.documents.node_documents import NO_SKIP, ClusterNode, Promotion, 
 from trunkline.errors import Conflict, NotReady, StoreUnreadable, TrunklineError, Unauthorized
 from trunkline.reasons.reason import Reason, text
 from trunkline.replication.history import older_source
-from trunkline.replication.primary import QUICK, PrimaryNode
+from trunkline.replication.remote_node import ROLE_TIMEOUT, RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.unreplicated import give_up_own_writes
 from trunkline.results.nodes import NodeRole
@@ -20,7 +20,7 @@ from trunkline.runtime.logs import log
 from trunkline.store.contract import Contents, Revision
 from trunkline.store.document_codec import edit_of
 
-CONFIRMED_WITHIN = 5.0
+CONFIRMATION_DELAY = 5.0
 """Seconds that writes wait after the start of a primary, until it is known whether another node was promoted."""
 
 HANDOVER_TIMEOUT = 10.0
@@ -52,21 +52,21 @@ class NodeRoles:
 
     primary ─── another node was promoted ──► replica ─── the last write names this node ──► taking over
        ▲                                         ▲                                                │
-       │                                         └─── the former primary goes on ─────────────────┤
+       │                                         └─── the former primary continues ───────────────┤
        └───────────── the former primary agrees ──────────────────────────────────────────────────┘
 
-    The newest Promotion document names the primary, for all nodes. A planned switch is a write of this document: the
-    old primary makes it as its last write, and the new one makes all later ones.
+    The newest Promotion document names the primary, for all nodes. A planned switch is a write of this document: it is
+    the last write of the former primary, and the new primary makes all later writes.
 
-    position      the role of this node, and the URL of the primary if that is another one
-    moved         is set, and replaced by a new event, when the role changes
+    position      the role of this node, and the URL of the primary if that is another node
+    moved         is set, and replaced with a new event, when the role changes
     newer         the last revision of other nodes, if they have newer documents than this primary; else 0
     """
 
-    primary: PrimaryNode
+    primary: RemoteNode
     """The node that is followed."""
 
-    def __init__(self, store: ReplicatedStore, node: str, follow: str, connect: Callable[[str], PrimaryNode]) -> None:
+    def __init__(self, store: ReplicatedStore, node: str, follow: str, connect: Callable[[str], RemoteNode]) -> None:
         """`follow` is the URL of the primary before any promotion, empty if this node is the primary. `connect` creates
         a client for the node at a URL."""
         self.store = store
@@ -78,7 +78,7 @@ class NodeRoles:
         self.moved = asyncio.Event()
         self.newer: Revision = 0
         self._ahead: dict[str, Revision] = {}
-        """The other nodes with newer documents. What is known of one stays true while it cannot be reached."""
+        """The revisions of the nodes with newer documents. A node's entry stays while it cannot be reached."""
         self._successor: Promotion | None = None
         """A new primary that may still have to get the last writes, before it can be followed."""
         self._released: Promotion | None = None
@@ -91,26 +91,27 @@ class NodeRoles:
         return self.position.role is NodeRole.PRIMARY
 
     async def start(self) -> None:
-        """Takes the role of this node, and begins to follow the primary if that is another one."""
+        """Takes the role of this node, and begins to follow the primary if that is another node."""
         self._set_role(_promotion_in(await self.store.read(Promotion.kind)))
-        nodes = {one.key: str(one.body.get("url", "")) for one in (await self.store.read(ClusterNode.kind)).documents}
-        if self.is_primary and len(nodes) > 1:
+        listed = await self.store.read(ClusterNode.kind)
+        urls = {entry.key: str(entry.body.get("url", "")) for entry in listed.documents}
+        if self.is_primary and len(urls) > 1:
             self.store.writable.clear()
-            self._confirming = asyncio.create_task(self._confirm({name: url for name, url in nodes.items() if url}))
+            self._confirming = asyncio.create_task(self._confirm(urls))
         await self.store.start()
 
     async def _confirm(self, urls: Mapping[str, str]) -> None:
-        """Lets writes begin after some time if other nodes are silent. First asks them for newer documents: a store
-        from a backup would make writes of its own at once."""
+        """Lets writes begin after some time if other nodes are silent. First asks them for newer documents, because a
+        store from a backup would otherwise make writes of its own at once."""
         try:
-            await self.compare({name: self.node_at(url) for name, url in urls.items() if name != self.node})
-            await asyncio.sleep(CONFIRMED_WITHIN)
+            await self.compare({name: self.node_at(url) for name, url in urls.items() if url and name != self.node})
+            await asyncio.sleep(CONFIRMATION_DELAY)
         except Exception:
             log.exception("internal error while querying other nodes for a newer configuration")
         self.store.writable.set()
 
     def confirm(self) -> None:
-        """All other nodes were asked, as far as they can be reached: writes need not wait any more."""
+        """Lets writes begin, because all other nodes were asked, as far as they can be reached."""
         if self._confirming and not self._confirming.done():
             self._confirming.cancel()
             self.store.writable.set()
@@ -121,7 +122,7 @@ class NodeRoles:
             await asyncio.wait({self._confirming})
 
     async def close(self) -> None:
-        """Ends what is still running. Writes that wait find the store closed."""
+        """Ends all tasks. Writes that wait find the store closed."""
         await self._end_confirming()
         self.store.writable.set()
 
@@ -131,14 +132,14 @@ class NodeRoles:
         self.position = position_of(self.node, self._follow, promotion)
         self.store.refusal = None
         self.newer = 0
-        if url := self.position.url:
-            self.primary = self.node_at(url)
+        if self.position.url:
+            self.primary = self.node_at(self.position.url)
         elif promotion and not self.is_primary:
             self.store.refusal = text(
                 f"{promotion.node} is the primary now, and its URL is unknown: restart this node with --follow "
                 "and that URL"
             )
-        self.store.follow(self.primary if url else None)
+        self.store.follow(self.primary if self.position.url else None)
         moved = self.moved
         self.moved = asyncio.Event()
         moved.set()
@@ -150,16 +151,16 @@ class NodeRoles:
         async with self._changing():
             return await self._write_promotion(promotion)
 
-    async def hand_over(self, promotion: Promotion, otherwise: Promotion | None) -> Revision:
-        """Makes another node the primary. The document that names it is the last write made here; later ones wait until
-        it has taken over. If it does not do so in time, `otherwise` keeps this node the primary, and this raises
-        Conflict. Without `otherwise` it may take over at any time."""
+    async def hand_over(self, promotion: Promotion, fallback: Promotion | None) -> Revision:
+        """Makes another node the primary. The promotion is the last write of this node; later writes wait until the
+        other node has taken over. If it does not do so in time, this node writes `fallback` to remain the primary, and
+        raises Conflict. Without `fallback`, the other node may take over at any time."""
         async with self._changing():
             revision = await self._write_promotion(promotion)
             if await self._wait_for_successor(promotion):
                 return revision
-            if otherwise and self._released != promotion:
-                await self._write_promotion(otherwise)
+            if fallback and self._released != promotion:
+                await self._write_promotion(fallback)
                 raise Conflict(
                     f"{promotion.node} has not taken over within {HANDOVER_TIMEOUT:g} s: {self.node} is still the "
                     "primary"
@@ -170,12 +171,12 @@ class NodeRoles:
         )
 
     def release(self, promotion: Promotion) -> None:
-        """Called when the new primary asks whether it may take over: from now on this node does not go on by itself."""
+        """Agrees that the new primary takes over. From now on, this node does not write its fallback."""
         if promotion == self.promotion:
             self._released = promotion
 
     async def learn(self, promotion: Promotion) -> None:
-        """Applies a promotion that another node reported. Ignores it if a newer one is known."""
+        """Applies a promotion that another node reported. Ignores it if a newer promotion is known."""
         if promotion.node == self.node or not promotion.replaces(self.promotion):
             return  # a promotion of this node counts when it has copied all writes up to it
         log.warning(f"{promotion.node} was made the primary")
@@ -183,16 +184,16 @@ class NodeRoles:
             await self.promote(promotion)  # a restart must not forget it
             return
         async with self.store.not_following():
-            self._set_role(promotion)  # the document comes with the others
+            self._set_role(promotion)  # the promotion itself arrives with the primary's writes
             self._successor = promotion
-            with suppress(TrunklineError):  # or it is tried again while following
+            with suppress(TrunklineError):  # `copy_next` tries again
                 await give_up_own_writes(self.store, self.primary)
         self.store.writable.set()
 
     @asynccontextmanager
     async def _changing(self) -> AsyncIterator[None]:
-        """Writes wait meanwhile."""
-        await self._end_confirming()  # it would let them begin
+        """Makes writes wait, and copies nothing, while the role changes."""
+        await self._end_confirming()  # that task would let writes begin
         try:
             async with self.store.not_following():
                 self.store.writable.clear()
@@ -202,12 +203,12 @@ class NodeRoles:
 
     async def _write_promotion(self, promotion: Promotion) -> Revision:
         former = self.promotion
-        why = f"{promotion.node} is the primary"
+        reason = f"{promotion.node} is the primary"
         self._set_role(promotion)
         try:
-            await self.store.save()
+            await self.store.local_copy.save()
             edits = [edit_of(promotion), edit_of(await self._serial_skip(promotion))]
-            revision = await self.store.local.write(edits, by=promotion.node, why=why, at=promotion.at)
+            revision = await self.store.local.write(edits, by=promotion.node, why=reason, at=promotion.at)
         except StoreUnreadable:
             self._set_role(former)
             raise
@@ -215,17 +216,19 @@ class NodeRoles:
         return revision
 
     async def _serial_skip(self, promotion: Promotion) -> SerialSkip:
-        """What to write together with a promotion: a former primary that did not hand over may have given its next
-        revisions to other records."""
-        found = [SerialSkip.model_validate(one.body) for one in (await self.store.read(SerialSkip.kind)).documents]
-        present = found[0] if found else NO_SKIP
+        """The SerialSkip to write together with a promotion. A former primary that did not hand over may have given its
+        next revisions to other records."""
+        stored = (await self.store.read(SerialSkip.kind)).documents
+        skip = SerialSkip.model_validate(stored[0].body) if stored else NO_SKIP
         is_handed_over = promotion.node != self.node
-        return present.model_copy(update={"term": promotion.term}) if is_handed_over else present.raised(promotion.term)
+        if is_handed_over:
+            return skip.model_copy(update={"term": promotion.term})
+        return skip.raised(promotion.term)
 
     async def _wait_for_successor(self, promotion: Promotion) -> bool:
         """Waits until the new primary has copied all writes, for at most HANDOVER_TIMEOUT. Returns whether it has."""
-        until = time.monotonic() + HANDOVER_TIMEOUT
-        while self.position.url and time.monotonic() < until:
+        deadline = time.monotonic() + HANDOVER_TIMEOUT
+        while self.position.url and time.monotonic() < deadline:
             with suppress(TrunklineError):  # copying writes starts after this, and reports the error
                 if await self.primary.exchange_promotion(promotion) == promotion:
                     return True
@@ -235,26 +238,27 @@ class NodeRoles:
     # Following the primary
 
     async def copy_next(self) -> None:
-        """Copies the next writes of the primary, after a change of role if the last ones contain a promotion."""
+        """Copies the next writes of the primary. If the last writes contained a promotion, first changes the role."""
         await self._take_promotion()
         if self._successor:
             await self._wait_for_successor(self._successor)
             self._successor = None
-        if not self.position.url:  # this node became the primary, or does not know where that is
+        if not self.position.url:  # this node became the primary, or does not know the primary's URL
             return
+        local_copy = self.store.local_copy
         try:
-            await self.store.copy_next(self.primary)
+            await local_copy.copy_next(self.primary)
         except Conflict:
             if not await give_up_own_writes(self.store, self.primary):
                 raise
         except Unauthorized:  # also if the other node has a new store, which knows no tokens
-            found = await self.primary.public_revision()
-            if found is not None and found < self.store.copied:
-                raise older_source(found, self.store.copied) from None
+            primary_revision = await self.primary.public_revision()
+            if primary_revision is not None and primary_revision < local_copy.revision:
+                raise older_source(primary_revision, local_copy.revision) from None
             raise Unauthorized(Reason("follow_token_refused")) from None
 
     async def _take_promotion(self) -> None:
-        """Applies the promotion in the copied documents, if it is a new one."""
+        """Applies the promotion in the copied documents, if it is new."""
         promotion = _promotion_in(await self.store.read(Promotion.kind))
         if promotion and promotion.replaces(self.promotion):
             if promotion.node == self.node and self.position.url:
@@ -263,47 +267,50 @@ class NodeRoles:
             self._successor = promotion
 
     async def _confirmed_by_former(self, promotion: Promotion) -> Promotion:
-        """The promotion that counts. The former primary goes on if this node does not ask it in time. Writes wait for
-        the answer: sent to the former primary, they would come back."""
+        """Asks the former primary for the promotion that counts: it stays the primary if this node does not ask in
+        time. Writes wait for the response, because the former primary would send them back."""
         self.store.writable.clear()
         try:
-            counts = await self.primary.take_over(promotion)
+            confirmed = await self.primary.take_over(promotion)
         finally:
             self.store.writable.set()
-        if counts is None or promotion.replaces(counts):
+        if confirmed is None or promotion.replaces(confirmed):
             raise NotReady(f"{self.primary.name} does not know yet that this node is the primary")
-        return counts
+        return confirmed
 
     # Newer documents at other nodes, as after an old backup was restored at the primary
 
-    async def compare(self, others: Mapping[str, PrimaryNode]) -> None:
-        """Asks the other nodes, given by name, for their revisions. While one of them is ahead, this primary refuses
+    async def compare(self, others: Mapping[str, RemoteNode]) -> None:
+        """Asks the other nodes, given by name, for their revisions. While any of them is ahead, this primary refuses
         writes."""
         if self.is_primary:
-            await asyncio.gather(*(self._ask(name, other) for name, other in others.items()))
-        if self.is_primary:
-            own = await self.store.revision()
-            ahead = {name: revision for name, revision in self._ahead.items() if revision > own}
+            await asyncio.gather(*(self._ask_revision(name, other) for name, other in others.items()))
+        if self.is_primary:  # the role may have changed during the requests
+            own_revision = await self.store.revision()
+            ahead = {name: revision for name, revision in self._ahead.items() if revision > own_revision}
             self.newer = max(ahead.values(), default=0)
-            older = Reason("primary_is_older", nodes=tuple(sorted(ahead)), newest=self.newer, revision=own)
+            older = Reason("primary_is_older", nodes=tuple(sorted(ahead)), newest=self.newer, revision=own_revision)
             self.store.refusal = older if ahead else None
 
-    async def _ask(self, name: str, other: PrimaryNode) -> None:
+    async def _ask_revision(self, name: str, other: RemoteNode) -> None:
         with suppress(TrunklineError, TimeoutError):
-            async with asyncio.timeout(QUICK):
+            async with asyncio.timeout(ROLE_TIMEOUT):
                 self._ahead[name] = await self._revision_ahead(other)
 
-    async def _revision_ahead(self, other: PrimaryNode) -> Revision:
-        """The revision of another node; 0 if it has nothing that counts. After a promotion it may still have writes
-        that it is about to give up."""
+    async def _revision_ahead(self, other: RemoteNode) -> Revision:
+        """The revision of another node; 0 if it has no newer writes that count. After a promotion, it may still have
+        writes that it is about to give up."""
         revision = await other.revision()
         if revision <= await self.store.revision():
             return 0
-        changes = [one for write in await other.promotions() for one in write.changes if one.kind == Promotion.kind]
-        known = Promotion.model_validate(changes[-1].after) if changes else None
-        return 0 if self.promotion and self.promotion.replaces(known) else revision
+        changes = [change for write in await other.promotions() for change in write.changes]
+        bodies = [change.after for change in changes if change.kind == Promotion.kind]
+        others_promotion = Promotion.model_validate(bodies[-1]) if bodies else None
+        if self.promotion and self.promotion.replaces(others_promotion):
+            return 0
+        return revision
 
 
 def _promotion_in(contents: Contents) -> Promotion | None:
     """The promotion in these documents, if there is one."""
-    return next((Promotion.model_validate(one.body) for one in contents.documents), None)
+    return Promotion.model_validate(contents.documents[0].body) if contents.documents else None

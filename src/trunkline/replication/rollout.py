@@ -18,10 +18,10 @@ from trunkline.runtime.logs import log
 RETRY_DELAY = 1.0
 """Seconds until a node that did not answer correctly checks itself again."""
 
-ANNOUNCED_WITHIN = 1.0
+ANNOUNCE_TIMEOUT = 1.0
 """Seconds that a first node waits until another node knows which documents it is about to use."""
 
-INTERVAL = 60.0
+IDLE_INTERVAL = 60.0
 """Seconds between checks while nothing changes."""
 
 
@@ -31,55 +31,56 @@ class Rollout:
     def __init__(self, node: Node, members: Members) -> None:
         self._node = node
         self._members = members
-        self._seen: WaitingTable | None = None
-        """The line table that waited last, and the first nodes that were unreachable when it was chosen."""
-        self._skipped: Collection[str] = ()
+        self._last_waiting_table: WaitingTable | None = None
+        self._skipped_for_table: Collection[str] = ()
+        """The first nodes that were unreachable when the waiting line table was chosen."""
         node.staged.first_nodes = self
         members.listeners.append(node.review_documents)
 
     def unreachable(self, at: float) -> frozenset[str]:
         """See staged_documents.FirstNodes."""
-        gone = self._members.silent_since(at)
-        return frozenset(name for name in self._names if name in gone or name not in self._node.config.nodes)
+        silent = self._members.silent_since(at)
+        return frozenset(name for name in self._first_nodes if name in silent or name not in self._node.config.nodes)
 
     def missed(self, revision: int) -> frozenset[str]:
         """See staged_documents.FirstNodes."""
-        return self._members.silent_before(revision) & frozenset(self._names)
+        return self._members.silent_before(revision) & frozenset(self._first_nodes)
 
     async def announce(self, revision: int) -> None:
         """See staged_documents.FirstNodes."""
-        if any(one.reachable for one in self._members.others()):
+        if any(member.reachable for member in self._members.others()):
             await self._node.notify_change(frozenset())  # sends the status
-            await self._members.wait_until_sent(revision, ANNOUNCED_WITHIN)
+            await self._members.wait_until_sent(revision, ANNOUNCE_TIMEOUT)
 
     def choose(self, waiting: Sequence[WaitingRevision]) -> WaitingRevision | Reason:
         """See staged_documents.FirstNodes."""
-        return choose_revision(waiting, self._names, self._members.others())
+        return choose_revision(waiting, self._first_nodes, self._members.others())
 
     async def run(self) -> None:
         """Runs until cancelled. On a first node, checks each new revision and sets `Members.checked`."""
         while True:
             changes = self._node.changes
-            is_settled = await self._check()
-            is_settled &= await self._review_table()
-            await self._node.wait_for_change(changes, INTERVAL if is_settled else RETRY_DELAY)
+            is_checked = await self._check()
+            is_table_settled = await self._review_table()
+            delay = IDLE_INTERVAL if is_checked and is_table_settled else RETRY_DELAY
+            await self._node.wait_for_change(changes, delay)
 
     async def _check(self) -> bool:
-        """Queries this node with the published revision. Returns False if it has to be repeated."""
-        if self._node.place not in self._names:
+        """Queries this node with the published revision. Returns False if the check has to be repeated."""
+        if self._node.place not in self._first_nodes:
             self._members.failure = ""
             return True
         members = self._members
         failure = str(self._node.failure or "")
         before = (members.checked, members.table_checked, members.failure)
-        present = self._answered
-        if not failure and present != (members.checked, members.table_checked):
+        in_use = self._in_use
+        if not failure and in_use != (members.checked, members.table_checked):
             try:
                 await query_self(self._node)
             except NotReady as error:
                 failure = str(error)
-            if not failure and self._answered == present:
-                members.checked, members.table_checked = present
+            if not failure and self._in_use == in_use:
+                members.checked, members.table_checked = in_use
         members.failure = failure
         if before != (members.checked, members.table_checked, members.failure):
             await self._node.notify_change(frozenset())
@@ -89,18 +90,20 @@ class Rollout:
         """Uses the waiting line table as soon as the first nodes answer correctly with it. Returns False if it still
         waits."""
         node = self._node
-        waiting = self._node.line_tables.waiting
-        is_new = waiting != self._seen
-        self._seen = waiting
+        waiting = node.line_tables.waiting
+        is_new = waiting != self._last_waiting_table
+        self._last_waiting_table = waiting
         if waiting is None:
             node.staged.note_table(None, is_new=is_new)
             return True
         if is_new:
-            self._skipped = self.unreachable(waiting.since) if node.must_wait else ()
-            if self._skipped:
-                log.warning(f"the line table does not wait for {', '.join(sorted(self._skipped))}: it was unreachable")
-        others = self._members.others()
-        reason = why_table_waits(waiting.since, self._skipped, self._names, others) if node.must_wait else None
+            self._skipped_for_table = self.unreachable(waiting.since) if node.must_wait else ()
+            if self._skipped_for_table:
+                names = ", ".join(sorted(self._skipped_for_table))
+                log.warning(f"the line table does not wait for {names}: it was unreachable")
+        reason = None
+        if node.must_wait:
+            reason = why_table_waits(waiting.since, self._skipped_for_table, self._first_nodes, self._members.others())
         node.staged.note_table(reason, is_new=is_new)
         return reason is None and await self._use(waiting)
 
@@ -119,11 +122,12 @@ class Rollout:
         return True
 
     @property
-    def _answered(self) -> tuple[int, float]:
+    def _in_use(self) -> tuple[int, float]:
+        """The revision that this node answers from, and when the line table in use was chosen."""
         return self._node.publisher.compiled.config.revision, self._node.line_tables.in_use_since
 
     @property
-    def _names(self) -> Sequence[str]:
+    def _first_nodes(self) -> Sequence[str]:
         return self._node.config.settings.rollout.first
 
 
@@ -132,42 +136,47 @@ def choose_revision(
 ) -> WaitingRevision | Reason:
     """Returns the newest of the waiting revisions that this node may publish, or the reason why it may publish none.
 
-    All `first` nodes must answer correctly with it, except those that were unreachable when it was written. If one of
-    the `others` has already published it, this node does so too, so that all nodes give the same answers.
+    All `first` nodes must answer correctly from it, except nodes that were unreachable when it was written. If a node
+    that is not first has already published it, this node does so too, so that all nodes give the same answers.
     """
-    known = {one.name: one for one in others if one.reachable}
-    followers = [one for name, one in known.items() if name not in first]
+    reachable = {member.name: member for member in others if member.reachable}
+    followers = [member for name, member in reachable.items() if name not in first]
     for revision in reversed(waiting):
-        awaited = [known.get(name) for name in first if name not in revision.skipped]
-        is_checked = all(one and revision.includes(one.checked) for one in awaited)
-        if is_checked or any(revision.includes(one.published) for one in followers):
+        awaited = [reachable.get(name) for name in first if name not in revision.skipped]
+        is_checked = all(member and revision.includes(member.checked) for member in awaited)
+        if is_checked or any(revision.includes(member.published) for member in followers):
             return revision
-    return _why_not(waiting[-1], first, known)
+    return _why_not(waiting[-1], first, reachable)
 
 
 def why_table_waits(
     since: float, skipped: Collection[str], first: Collection[str], others: Iterable[Member]
 ) -> Reason | None:
-    """Why this node may not use the line table that was chosen at that time; None if it may. The same rules count."""
-    known = {one.name: one for one in others if one.reachable}
-    if any(one.table_in_use == since for name, one in known.items() if name not in first):
+    """Why this node may not use the line table that was chosen at the time `since`; None if it may. The rules of
+    `choose_revision` apply."""
+    reachable = {member.name: member for member in others if member.reachable}
+    if any(member.table_in_use == since for name, member in reachable.items() if name not in first):
         return None
-    checked = {name for name, one in known.items() if one.table_checked == since}
-    causes = _causes(first, {*skipped, *checked}, known)
+    checked = {name for name, member in reachable.items() if member.table_checked == since}
+    causes = _causes(first, {*skipped, *checked}, reachable)
     return Reason("table_waits", causes=causes) if causes else None
 
 
-def _why_not(newest: WaitingRevision, first: Collection[str], known: Mapping[str, Member]) -> Reason:
-    checked = {name for name, one in known.items() if newest.includes(one.checked)}
-    causes = _causes(first, newest.skipped | checked, known)
+def _why_not(newest: WaitingRevision, first: Collection[str], reachable: Mapping[str, Member]) -> Reason:
+    checked = {name for name, member in reachable.items() if newest.includes(member.checked)}
+    causes = _causes(first, newest.skipped | checked, reachable)
     return Reason("revision_waits", revision=newest.first, causes=causes)
 
 
-def _causes(first: Collection[str], settled: Collection[str], known: Mapping[str, Member]) -> tuple[Reason, ...]:
-    found = []
-    for name in [name for name in first if name not in settled]:
-        if one := known.get(name):
-            found.append(Reason("first_node_behind", node=name, cause=text(one.because) if one.because else None))
+def _causes(first: Collection[str], settled: Collection[str], reachable: Mapping[str, Member]) -> tuple[Reason, ...]:
+    """Why each first node that is not `settled` is still awaited."""
+    causes = []
+    for name in first:
+        if name in settled:
+            continue
+        if member := reachable.get(name):
+            cause = text(member.because) if member.because else None
+            causes.append(Reason("first_node_behind", node=name, cause=cause))
         else:
-            found.append(Reason("first_node_unreachable", node=name))
-    return tuple(found)
+            causes.append(Reason("first_node_unreachable", node=name))
+    return tuple(causes)

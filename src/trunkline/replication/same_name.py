@@ -4,77 +4,90 @@ from __future__ import annotations
 
 import asyncio
 from itertools import combinations
+from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from trunkline.runtime.destinations import is_local
 
 NAME_TAKEN = "node_name_taken"
-"""The code of the problem that another node has the name of this one."""
+"""The code of the problem that another node has the name of this node."""
 
-PROCESS = "X-Trunkline-Process"
+PROCESS_HEADER = "X-Trunkline-Process"
 """The header that identifies the process of the node that sends a request."""
 
 OWN_URL = "own_url"
 """The code of the reason why a node refuses a request of its own."""
 
-BOTH_FOR = 12.0
-"""Seconds for which two processes must have sent messages. A hot upgrade and a restart take less."""
+MIN_OVERLAP = 12.0
+"""Seconds for which two processes must both have sent messages. A hot upgrade and a restart take less."""
 
 FORGET_AFTER = 60.0
-"""Seconds without a message after which a process has ended. Other nodes may pass on that of only one at a time."""
+"""Seconds without a message after which a process has ended. Other nodes may relay only one process at a time."""
 
-
-CONNECTS_WITHIN = 2.0
+CONNECT_TIMEOUT = 2.0
 """Seconds that a machine has to accept or refuse a connection."""
 
 
+class _Period(NamedTuple):
+    """The monotonic times of the first and the last status of a process."""
+
+    first: float
+    last: float
+
+    def overlap(self, other: _Period) -> float:
+        """The seconds that both periods have in common."""
+        return min(self.last, other.last) - max(self.first, other.first)
+
+
 class RunningProcesses:
-    """When each process first and last sent its status, by the name of its node. Times are monotonic."""
+    """When each process sent its status, by the name of its node."""
 
     def __init__(self) -> None:
-        self._times: dict[str, dict[str, tuple[float, float]]] = {}
+        self._periods: dict[str, dict[str, _Period]] = {}
 
     def note(self, name: str, process: str, at: float) -> None:
-        """Adds a message. Releases that do not name their process send none."""
+        """Adds a message at a monotonic time. `process` is empty for releases that do not name their process."""
         if process:
-            known = self._times.setdefault(name, {})
-            first, last = known.get(process, (at, at))
-            known[process] = min(first, at), max(last, at)
+            periods = self._periods.setdefault(name, {})
+            first, last = periods.get(process, (at, at))
+            periods[process] = _Period(min(first, at), max(last, at))
 
     def is_newest(self, name: str, process: str) -> bool:
         """Whether no other process with that name was seen for the first time later."""
-        known = self._times.get(name, {})
-        return not process or all(first <= known[process][0] for first, _ in known.values())
+        periods = self._periods.get(name, {})
+        return not process or all(period.first <= periods[process].first for period in periods.values())
 
     def used_twice(self, now: float) -> tuple[str, ...]:
         """The names that two processes have at the same time."""
-        return tuple(sorted(name for name in self._times if self.at_once(name, now)))
+        return tuple(sorted(name for name in self._periods if self.concurrent(name, now)))
 
-    def at_once(self, name: str, now: float) -> tuple[str, ...]:
-        """The processes that have this name at the same time as another one."""
-        known = {one: times for one, times in self._times.get(name, {}).items() if now - times[1] < FORGET_AFTER}
-        self._times[name] = known
-        pairs = [pair for pair in combinations(known, 2) if _overlap(known[pair[0]], known[pair[1]])]
-        return tuple(sorted({one for pair in pairs for one in pair}))
+    def concurrent(self, name: str, now: float) -> tuple[str, ...]:
+        """The processes that have a name at the same time as another process."""
+        known = self._periods.get(name, {})
+        running = {process: period for process, period in known.items() if now - period.last < FORGET_AFTER}
+        self._periods[name] = running
+        processes: set[str] = set()
+        for first, second in combinations(running, 2):
+            if running[first].overlap(running[second]) >= MIN_OVERLAP:
+                processes.update((first, second))
+        return tuple(sorted(processes))
 
 
-def _overlap(one: tuple[float, float], other: tuple[float, float]) -> bool:
-    return min(one[1], other[1]) - max(one[0], other[0]) >= BOTH_FOR
-
-
-def can_connect(here: str, there: str) -> bool:
-    """Whether the node at one URL can connect to that at the other: a loopback address is of use only on its own
-    machine, and the same one cannot belong to two nodes."""
-    return bool(there) and there != here and (is_local(here) or not is_local(there))
+def can_connect(from_url: str, to_url: str) -> bool:
+    """Whether one node can connect to another. A loopback address is of use only on its own machine, and the same URL
+    cannot belong to two nodes."""
+    if not to_url or to_url == from_url:
+        return False
+    return is_local(from_url) or not is_local(to_url)
 
 
 async def refuses_connections(url: str) -> bool:
-    """Whether the machine answers that nothing listens at this URL. Without an answer it may still run."""
-    found = urlsplit(url)
+    """Whether the machine answers that nothing listens at this URL. Without an answer, the node may still run."""
+    parts = urlsplit(url)
+    default_port = 443 if parts.scheme == "https" else 80
     try:
-        port = found.port or (443 if found.scheme == "https" else 80)
-        async with asyncio.timeout(CONNECTS_WITHIN):
-            _, connection = await asyncio.open_connection(found.hostname, port)
+        async with asyncio.timeout(CONNECT_TIMEOUT):
+            _, connection = await asyncio.open_connection(parts.hostname, parts.port or default_port)
     except ConnectionRefusedError:
         return True
     except (OSError, ValueError):

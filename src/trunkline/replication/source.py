@@ -1,5 +1,5 @@
-"""What a node follows while it does not make the writes alone: the primary, or etcd. And what they send each other, as
-JSON."""
+"""The source that a node follows while it does not make the writes alone, and the JSON messages between the two. The
+source is the primary, or etcd."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from trunkline.store.json_object import encode, quoted
 @dataclass(frozen=True, slots=True)
 class Copy:
     """All objects at one revision. `last` is the write of that revision; None if the store is empty. `tokens` are the
-    last client tokens that were used."""
+    last idempotency keys that were used."""
 
     contents: Contents
     last: Write | None
@@ -27,7 +27,7 @@ class Copy:
 @dataclass(frozen=True, slots=True)
 class Writes:
     """The next writes after a revision. `forgotten` is True if the history no longer has them all. `tokens` are the
-    client tokens that were used since that revision, also by writes without effect."""
+    idempotency keys that were used since that revision, also by writes without effect."""
 
     writes: tuple[Write, ...]
     forgotten: bool = False
@@ -38,8 +38,8 @@ class Writes:
 class WriteRequest:
     """The arguments of Store.write.
 
-    With `rechecked`, the node that makes the write checks it against later documents than those of revision `expected`.
-    One of an earlier release refuses it then, and the sender works it out again.
+    With `rechecked`, the node that makes the write checks it against its newest documents, which may be later than
+    revision `expected`. A node of an earlier release refuses the write in that case, and the sender derives it again.
     """
 
     edits: tuple[Edit, ...]
@@ -52,7 +52,7 @@ class WriteRequest:
 
 
 class Source(Protocol):
-    """The documents that several nodes share, as one of them reaches them. The methods raise Conflict, and another
+    """The documents that several nodes share, as one node reaches them. The methods raise Conflict, or another
     TrunklineError if the source cannot be used. `name` is for logs."""
 
     name: str
@@ -64,13 +64,13 @@ class Source(Protocol):
     async def writes(self, after: Revision, digest: str) -> Writes:
         """The next writes after a revision; waits for some time if there are none yet.
 
-        `digest` identifies the write of that revision in the copy. Raises Conflict if the source has another write of
-        that revision: the copy is then not a copy of this source.
+        `digest` identifies the write of that revision in the copy. Raises Conflict if the source has a different write
+        of that revision: the copy is then not a copy of this source.
         """
         ...
 
     async def earlier_writes(self, before: Revision) -> tuple[Write, ...]:
-        """Some of the writes before that revision, newest first; none if the source knows no earlier ones."""
+        """Some of the writes before a revision, newest first; none if the source knows no earlier writes."""
         ...
 
     async def revision(self) -> Revision:
@@ -86,7 +86,7 @@ class Source(Protocol):
         ...
 
     async def refusal(self) -> Reason | None:
-        """Why it takes no writes, though it can be followed; None if it does."""
+        """Why the source takes no writes, though it can be followed; None if it takes them."""
         ...
 
     async def close(self) -> None:
@@ -101,13 +101,20 @@ WRITE = TypeAdapter(Write)
 WRITTEN: TypeAdapter[Write | None] = TypeAdapter(Write | None)
 
 
-def digest_of(written: Write) -> str:
+def digest_of(write: Write) -> str:
     """Identifies a write. Stores with different histories, as after restoring a backup, have different digests for the
-    same revision."""
-    changes = ",".join(  # as `encode` would write them, without parsing the documents: a zone may have many megabytes
-        f"[{quoted(one.kind)},{quoted(one.key)},{'null' if one.after is None else encode(one.after)}]"
-        for one in written.changes
-    )
-    account = f'"at":{float(written.at)!r},"by":{quoted(written.by)}'
-    text = f'{{{account},"changes":[{changes}],"revision":{written.revision}}}'
-    return hashlib.sha256(text.encode()).hexdigest()
+    same revision.
+
+    It is the SHA-256 of a JSON object as `encode` would write it. The documents are neither parsed nor joined, because
+    a zone may have many megabytes.
+    """
+    digest = hashlib.sha256(f'{{"at":{float(write.at)!r},"by":{quoted(write.by)},"changes":['.encode())
+    separator = ""
+    for change in write.changes:
+        after = "null" if change.after is None else encode(change.after)
+        digest.update(f"{separator}[{quoted(change.kind)},{quoted(change.key)},".encode())
+        digest.update(after.encode())
+        digest.update(b"]")
+        separator = ","
+    digest.update(f'],"revision":{write.revision}}}'.encode())
+    return digest.hexdigest()

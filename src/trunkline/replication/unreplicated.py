@@ -1,5 +1,5 @@
-"""Writes that only the old primary had when another node was promoted: saved in a file that `trunkline plan` and
-`trunkline apply` read, so that an operator can decide about each."""
+"""Writes that only the former primary had when another node was promoted. They are saved in a file that `trunkline
+plan` and `trunkline apply` read, so that an operator can decide about each write."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ import asyncio
 import json
 from collections import deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -14,7 +15,7 @@ from trunkline.documents.kinds import SECTION_OF
 from trunkline.documents.token import Token
 from trunkline.errors import Conflict
 from trunkline.reasons.reason import Reason
-from trunkline.replication.primary import PrimaryNode
+from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.source import digest_of
 from trunkline.runtime.logs import log
@@ -31,99 +32,116 @@ ENTRY = "# revision "
 """Begins the line of each write in the file."""
 
 
-async def give_up_own_writes(store: ReplicatedStore, primary: PrimaryNode) -> bool:
-    """Replaces the documents by those of the new primary, if this node made writes after that was promoted. These
-    writes are saved in a file. Returns False if the histories differ for another reason."""
-    for promoted in await primary.promotions():
-        own = await _own_writes_after(store, promoted)
-        if own is None:
+async def give_up_own_writes(store: ReplicatedStore, primary: RemoteNode) -> bool:
+    """Replaces the documents with those of the new primary, if this node made writes after the promotion. These writes
+    are saved in a file. Returns False if the histories differ for another reason."""
+    for promotion in await primary.promotions():
+        local_history = await _history_around(store, promotion)
+        if local_history is None:
             continue
-        writes = await _not_in_common(store, primary, *own)
+        last_before, later_writes = local_history
+        writes = await _unreplicated(store, primary, last_before, later_writes)
         if not writes:
             continue  # the promotion comes with the next writes
-        copy = await primary.copy()  # first: a failed attempt would leave a file each time
+        copy = await primary.copy()  # before saving, or each failed attempt would leave a file
         await asyncio.to_thread(save_writes, store.local.path.parent, writes, primary.name)
-        await store.replace(copy)
+        await store.local_copy.replace(copy)
         return True
     return False
 
 
-async def _not_in_common(
-    store: ReplicatedStore, primary: PrimaryNode, last: Write, writes: Sequence[Write]
-) -> Sequence[Write]:
-    """These writes, and those before that the new primary does not have either: it may have been restored from a
-    backup, and have made some writes before it was promoted. Raises Conflict if these are too many."""
-    found = deque(writes)
-    before = [last]
-    while before and len(found) < len(writes) + MAX_OWN_REVISIONS:
-        try:
-            await primary.require_write(before[0].revision, digest_of(before[0]))
-        except Conflict:
-            found.appendleft(before[0])
-            before = [*await store.history(limit=1, before=before[0].revision)]
-        else:
-            return found
-    raise Conflict(Reason("source_has_others", revision=found[0].revision))
-
-
-async def _own_writes_after(store: ReplicatedStore, promoted: Write) -> tuple[Write, Sequence[Write]] | None:
-    """The last write before a promotion, and those that this store has in place of that and later, oldest first; None
-    if it has the promotion too. If it does not go as far, the last write of all."""
-    first = promoted.revision
+async def _history_around(store: ReplicatedStore, promotion: Write) -> tuple[Write, Sequence[Write]] | None:
+    """The last write of the store before a promotion, and its writes from the revision of the promotion on, oldest
+    first. None if the store has the promotion too, or if its history does not go back that far."""
+    first = promotion.revision
     if await store.revision() < first:
         newest = await store.history(limit=1)
         return (newest[0], ()) if newest else None
-    found = await store.history(limit=2, before=first + 1)
-    if [one.revision for one in found] != [first, first - 1] or digest_of(found[0]) == digest_of(promoted):
+    writes = await store.history(limit=2, before=first + 1)
+    if [write.revision for write in writes] != [first, first - 1]:
         return None
-    own = await store.history(limit=await store.revision() - first + 1)
-    return found[1], own[::-1]
+    at_promotion, last_before = writes
+    if digest_of(at_promotion) == digest_of(promotion):
+        return None
+    later_writes = await store.history(limit=await store.revision() - first + 1)
+    return last_before, later_writes[::-1]
+
+
+async def _unreplicated(
+    store: ReplicatedStore, primary: RemoteNode, last_before: Write, later_writes: Sequence[Write]
+) -> Sequence[Write]:
+    """The `later_writes`, and the earlier writes that the new primary lacks too: it may have been restored from a
+    backup, and have made some writes before it was promoted. Raises Conflict if it lacks too many."""
+    unreplicated = deque(later_writes)
+    write = last_before
+    for _ in range(MAX_OWN_REVISIONS):
+        with suppress(Conflict):
+            await primary.require_write(write.revision, digest_of(write))
+            return unreplicated
+        unreplicated.appendleft(write)
+        earlier = await store.history(limit=1, before=write.revision)
+        if not earlier:
+            break
+        write = earlier[0]
+    raise Conflict(Reason("source_has_others", revision=unreplicated[0].revision))
 
 
 def save_writes(folder: Path, writes: Sequence[Write], primary: str) -> None:
-    """Writes them to a new file there. What nodes write by themselves does not count."""
-    wanted = [one for one in writes if any(map(_is_for_people, one.changes))]
-    if not wanted:
+    """Saves the writes of operators in a new file in the folder. What nodes write by themselves is left out."""
+    operator_writes = [write for write in writes if any(map(_is_by_operator, write.changes))]
+    if not operator_writes:
         log.info(f"taking over the configuration of {primary}: no write is lost")
         return
     now = datetime.now(UTC)
     path = folder / f"{PREFIX}{now:%Y%m%dT%H%M%S}{SUFFIX}"
     path.touch(mode=0o600)  # documents can contain passwords
-    path.write_text("\n".join(_lines(wanted, path)) + "\n", encoding="utf-8")
-    log.warning(f"{len(wanted)} writes that only this node had are saved in {path}; {primary} never got them")
+    lines = [
+        "# Writes that only this node had when another one was made the primary.",
+        f"# What they would change now: trunkline plan {path}",
+        *map(_comment_on, operator_writes),
+        *_document_lines(operator_writes),
+    ]
+    path.write_text("\n".join(lines) + "\n", encoding="utf-8")
+    log.warning(f"{len(operator_writes)} writes that only this node had are saved in {path}; {primary} never got them")
 
 
 def saved_writes(folder: Path) -> Mapping[Path, int]:
-    """The files there are, and the number of writes in each."""
+    """The files with unreplicated writes in a folder, and the number of writes in each."""
     files = sorted(folder.glob(f"{PREFIX}*{SUFFIX}"))
     return {path: path.read_text(encoding="utf-8").count(f"\n{ENTRY}") for path in files}
 
 
-def _lines(writes: Iterable[Write], path: Path) -> Iterator[str]:
-    """The writes as comments, then each document as the last of them left it."""
-    yield "# Writes that only this node had when another one was made the primary."
-    yield f"# What they would change now: trunkline plan {path}"
-    last: dict[str, dict[str, Body]] = {section: {} for section in SECTION_OF.values()}
-    for one in writes:
-        changes = [change for change in one.changes if _is_for_people(change)]
-        what = ", ".join(f"{change.kind} {change.key}{'' if change.after else ' deleted'}" for change in changes)
-        at = datetime.fromtimestamp(one.at, UTC)
-        yield f"{ENTRY}{one.revision}, {at:%Y-%m-%d %H:%M:%S} UTC, {_line(one.by)}, {_line(one.why)}: {_line(what)}"
-        for change in changes:
-            documents = last.get(SECTION_OF.get(change.kind, ""), {})
-            documents.pop(change.key, None)
-            if change.after:
-                documents[change.key] = change.after
-    for section, documents in last.items():
-        if documents:
-            yield f"{section}:"
-            yield from (f"- {json.dumps(fields_of(body), ensure_ascii=False)}" for body in documents.values())
+def _comment_on(write: Write) -> str:
+    """One line with the time, author, reason and changed objects of a write."""
+    objects = []
+    for change in filter(_is_by_operator, write.changes):
+        suffix = "" if change.after else " deleted"
+        objects.append(f"{change.kind} {change.key}{suffix}")
+    at = datetime.fromtimestamp(write.at, UTC)
+    account = f"{at:%Y-%m-%d %H:%M:%S} UTC, {_one_line(write.by)}, {_one_line(write.why)}"
+    return f"{ENTRY}{write.revision}, {account}: {_one_line(', '.join(objects))}"
 
 
-def _is_for_people(change: StoredChange) -> bool:
+def _document_lines(writes: Iterable[Write]) -> Iterator[str]:
+    """The changed objects in YAML, each as the last write left it."""
+    bodies_by_kind: dict[str, dict[str, Body]] = {kind: {} for kind in SECTION_OF}
+    changes = [change for write in writes for change in write.changes if change.kind in SECTION_OF]
+    for change in changes:
+        bodies = bodies_by_kind[change.kind]
+        bodies.pop(change.key, None)
+        if change.after:
+            bodies[change.key] = change.after
+    for kind, bodies in bodies_by_kind.items():
+        if bodies:
+            yield f"{SECTION_OF[kind]}:"
+        for body in bodies.values():
+            yield f"- {json.dumps(fields_of(body), ensure_ascii=False)}"
+
+
+def _is_by_operator(change: StoredChange) -> bool:
     return change.kind in SECTION_OF or change.kind == Token.kind
 
 
-def _line(text: str) -> str:
-    """Text that may end no comment."""
+def _one_line(text: str) -> str:
+    """The text without line breaks, which would end a comment."""
     return " ".join(text.split())

@@ -12,7 +12,7 @@ from trunkline.documents.node_documents import ClusterNode
 from trunkline.errors import StoreNotWritable, StoreUnreadable, TrunklineError, Unauthorized
 from trunkline.node.documents_file import DOCUMENTS
 from trunkline.reasons.reason import Reason
-from trunkline.replication.primary import PrimaryNode
+from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.roles import NodeRoles
 from trunkline.runtime.logs import log
@@ -45,22 +45,22 @@ async def open_store(settings: Settings) -> Store:
 async def _start(store: ReplicatedStore, settings: Settings) -> bool:
     """Begins to follow other nodes or etcd, if there are any. Returns whether it shares its documents."""
     if settings.store:
-        from trunkline.replication.etcd_source import (
-            EtcdSource,  # loads an HTTP client, which most nodes do not need
-            EtcdUrl,
-        )
+        # These modules load an HTTP client, which most nodes do not need.
+        from trunkline.replication.etcd_source import EtcdSource
+        from trunkline.replication.etcd_url import EtcdUrl
 
         await EtcdSource(EtcdUrl.parse(settings.store).log(), store).start()
         return True
-    store.roles = NodeRoles(store, settings.place, settings.follow, partial(connect, settings))
-    await store.roles.start()
-    return bool(settings.follow or store.roles.promotion)
+    roles = NodeRoles(store, settings.place, settings.follow, partial(connect, settings))
+    store.roles = roles
+    await roles.start()
+    return bool(settings.follow or roles.promotion)
 
 
-def connect(settings: Settings, url: str) -> PrimaryNode:
+def connect(settings: Settings, url: str) -> RemoteNode:
     """The node at that URL. All know the token for the first primary, and those of each other's state folders."""
     secret = settings.follow_token or local_secret(settings.state / TOKEN)
-    return PrimaryNode(url, secret, settings.process)
+    return RemoteNode(url, secret, settings.process)
 
 
 def _is_new(path: Path) -> bool:
@@ -79,7 +79,7 @@ async def _refuse_taken_name(store: Store, settings: Settings) -> None:
         return
     secret = await asyncio.to_thread(local_secret, settings.state / TOKEN)
     try:
-        await PrimaryNode(url, secret).revision()
+        await RemoteNode(url, secret).revision()
     except Unauthorized:
         raise StoreUnreadable(Reason("node_name_taken", name=settings.place, url=url)) from None
     except TrunklineError:

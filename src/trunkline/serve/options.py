@@ -244,7 +244,7 @@ def read_store(url: str, follow: str) -> str:
     if url and follow:
         raise typer.BadParameter("--follow and --store exclude each other: give one of them")
     if url:
-        from trunkline.replication.etcd_source import EtcdUrl
+        from trunkline.replication.etcd_url import EtcdUrl
 
         try:
             EtcdUrl.parse(url)

@@ -20,8 +20,8 @@ from trunkline.control.secondary.follow import SecondaryZones
 from trunkline.errors import Conflict, NotReady, WriteTimeout
 from trunkline.node.node import Node
 from trunkline.replication.cluster_watch import ClusterWatch
-from trunkline.replication.exchange import NotifiedZones
 from trunkline.replication.members import Members
+from trunkline.replication.notified_zones import NotifiedZones
 from trunkline.replication.rollout import Rollout
 from trunkline.runtime.destinations import DEFAULT, Destinations
 from trunkline.runtime.logs import log

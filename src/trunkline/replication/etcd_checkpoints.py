@@ -1,0 +1,120 @@
+"""Checkpoints in etcd: copies of all documents, after which older writes can be deleted. `etcd_log.py` has the keys."""
+
+from __future__ import annotations
+
+import json
+import time
+from dataclasses import dataclass, replace
+
+from trunkline.replication.etcd_client import EtcdClient
+from trunkline.replication.etcd_compaction import Compaction
+from trunkline.replication.etcd_transaction import Item, Range, Transaction
+from trunkline.replication.etcd_values import EtcdValues, encoded_json, id_of_parts, write_key
+from trunkline.replication.source import COPY, Copy
+from trunkline.store.contract import Contents, Revision
+
+RETAINED_WRITES = 1000
+"""Writes that are kept before a checkpoint, so that a node that was offline briefly need not copy all documents."""
+
+MAX_DATABASE_BYTES = 200_000_000
+"""Above this size of etcd's database, all writes in the checkpoint are deleted. etcd's default limit is 2 GB."""
+
+ORPHANED_AFTER = 3600.0
+"""Seconds that a node has to store the key of a large value, after it has stored the parts."""
+
+MAX_DELETED_AT_ONCE = 100
+"""Writes that one request deletes. Thousands would exceed its time limit."""
+
+MAX_SCANNED_AT_ONCE = 10
+"""Keys that one request reads in the search for orphaned parts. Each value may be large."""
+
+
+@dataclass(frozen=True, slots=True)
+class Checkpoint:
+    """The revision of a checkpoint, and the id and number of its parts."""
+
+    revision: Revision = 0
+    id: str = ""
+    count: int = 0
+
+
+class EtcdCheckpoints:
+    """Saves and reads the checkpoint under a key prefix, and deletes what it makes needless."""
+
+    def __init__(self, etcd: EtcdClient, values: EtcdValues) -> None:
+        self._etcd = etcd
+        self._values = values
+        self.compaction = Compaction(etcd, values.key("head"))
+        self._scanned_parts: frozenset[str] = frozenset()
+        """The ids of the values whose parts existed at the last search for orphans."""
+        self._scanned_at = 0.0
+
+    async def last(self) -> Checkpoint:
+        """The last checkpoint; its revision is 0 if there is none."""
+        return _checkpoint_in(await self._values.get("checkpoint"))
+
+    async def read(self) -> Copy:
+        """The documents of the last checkpoint."""
+        checkpoint = await self.last()
+        if not checkpoint.count:
+            return Copy(Contents(0, ()), None)
+        return COPY.validate_json(await self._values.parts(checkpoint.id, checkpoint.count))
+
+    async def store_parts(self, copy: Copy) -> tuple[str, bytes]:
+        """Stores the documents in parts. Returns the id of the parts, and the value for the key `checkpoint`."""
+        parts = await self._values.put_parts(COPY.dump_json(copy))
+        return parts["id"], encoded_json({"revision": copy.contents.revision, **parts})
+
+    async def save(self, copy: Copy) -> None:
+        """Stores all documents, and deletes older writes that are no longer needed."""
+        former = await self._values.get("checkpoint")
+        parts_id, value = await self.store_parts(copy)
+        replacement = Transaction(unchanged={former.key: former.changed}, put={former.key: value}, proof=former.key)
+        result = await self._values.commit(replacement)
+        if not result.committed_at:  # another node was faster
+            await self._values.delete_parts(parts_id)
+            return
+        if former.changed:
+            await self._values.delete_parts(_checkpoint_in(former).id)
+        retained = 0 if await self.is_database_large() else RETAINED_WRITES
+        await self._delete_writes(before=copy.contents.revision - retained)
+        _, etcd_revision = await self._etcd.read(self._values.range("head"))
+        await self.compaction.compact(etcd_revision, earlier=former.changed or 1)
+
+    async def is_database_large(self) -> bool:
+        """Whether etcd's database needs a checkpoint soon."""
+        return await self._etcd.used_bytes() > MAX_DATABASE_BYTES
+
+    async def delete_orphaned_parts(self) -> None:
+        """Deletes the parts of large values whose node failed before it stored their key."""
+        if time.monotonic() < self._scanned_at + ORPHANED_AFTER:
+            return
+        present = await self._values.all_parts()
+        checkpoint = await self.last()
+        orphans = (self._scanned_parts & present) - {checkpoint.id}
+        for first, end in (("writes/", "writes0"), ("requests/", "requests0")):
+            keys = self._values.range(first, end, MAX_SCANNED_AT_ONCE)
+            while orphans and (items := await self._etcd.items(keys)):
+                orphans -= {id_of_parts(item.value) for item in items}
+                keys = replace(keys, first=_key_after(items[-1]))
+        for parts_id in orphans:
+            await self._values.delete_parts(parts_id)
+        self._scanned_parts = present
+        self._scanned_at = time.monotonic()
+
+    async def _delete_writes(self, before: Revision) -> None:
+        """Deletes the writes before a revision, with their parts."""
+        old_writes = self._values.range("writes/", write_key(max(before, 0)), MAX_DELETED_AT_ONCE)
+        while items := await self._etcd.items(old_writes):
+            for item in items:
+                await self._values.discard(item.value)
+            await self._etcd.delete(Range(old_writes.first, _key_after(items[-1])))
+
+
+def _checkpoint_in(item: Item) -> Checkpoint:
+    return Checkpoint(**json.loads(item.value)) if item.changed else Checkpoint()
+
+
+def _key_after(item: Item) -> str:
+    """The lowest key that is greater than the key of an item."""
+    return item.key + "\0"

@@ -1,0 +1,97 @@
+"""Writes that nodes far from etcd's leader offer to the other nodes:
+
+    requests/T    a write with the idempotency key T. The node that makes it deletes this key, and adds tokens/T
+
+While a distant node reads the last write and sends its own, a nearer node makes several writes. So the distant node
+leaves its write in etcd. The nearer node finds it with its own next write, and makes it.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass
+
+from pydantic import ValidationError
+
+from trunkline.errors import TrunklineError
+from trunkline.replication.etcd_client import EtcdClient
+from trunkline.replication.etcd_transaction import Item, Transaction
+from trunkline.replication.etcd_values import EtcdValues
+from trunkline.replication.source import REQUEST, WriteRequest
+from trunkline.store.contract import IdempotencyKey
+
+MAX_OFFER_BYTES = 100_000
+"""Larger requests are stored in parts: together with a write they would exceed the limit of etcd."""
+
+MAX_EARLY_EDITS = 10
+"""Edits of a request that is offered with its first attempt."""
+
+MAX_OFFERS_PER_WRITE = 10
+"""Requests that a node makes for others after a write of its own."""
+
+OFFER_LIFETIME = 180
+"""Seconds after which the request of a failed node is deleted."""
+
+
+@dataclass(frozen=True, slots=True)
+class Offer:
+    """The idempotency key of a request, and the request as it is stored."""
+
+    key: IdempotencyKey
+    value: bytes
+
+
+class EtcdOffers:
+    """The offers under a key prefix."""
+
+    def __init__(self, etcd: EtcdClient, values: EtcdValues) -> None:
+        self._etcd = etcd
+        self._values = values
+        self._lease = 0
+        self.range = values.range("requests/", "requests0", MAX_OFFERS_PER_WRITE)
+
+    async def renew_lease(self) -> None:
+        """Gets the lease without which nothing is offered. Call it more often than OFFER_LIFETIME."""
+        self._lease = 0
+        with suppress(TrunklineError):
+            self._lease = await self._etcd.lease(OFFER_LIFETIME)
+
+    def etcd_key(self, key: IdempotencyKey) -> str:
+        """The key in etcd under which a request is stored."""
+        return self._values.key(f"requests/{key.value}")
+
+    async def prepare(self, request: WriteRequest, *, is_late: bool) -> Offer | None:
+        """The offer to store if a request fails. A large request is only offered if it `is_late`: other nodes were
+        faster in an earlier attempt."""
+        if request.token is None or (len(request.edits) > MAX_EARLY_EDITS and not is_late):
+            return None
+        value = REQUEST.dump_json(request)
+        if len(value) > MAX_OFFER_BYTES and not is_late:
+            return None
+        return Offer(request.token, await self._values.stored(value, MAX_OFFER_BYTES))
+
+    def placing(self, offer: Offer) -> Transaction | None:
+        """The transaction that stores an offer, unless its write was made: a copy of the request may arrive late."""
+        if not self._lease:
+            return None
+        etcd_key = self.etcd_key(offer.key)
+        unused = {self._values.key(f"tokens/{offer.key.value}"): 0}
+        return Transaction(
+            unchanged=unused, put={etcd_key: offer.value}, proof=etcd_key, leases={etcd_key: self._lease}
+        )
+
+    async def withdraw(self, offer: Offer) -> None:
+        """Deletes an offer."""
+        await self._values.delete(f"requests/{offer.key.value}")
+
+    async def discard(self, offer: Offer) -> None:
+        """Deletes the parts of a large offer, when it is withdrawn or its write was made."""
+        with suppress(TrunklineError):
+            await self._values.discard(offer.value)
+
+    async def request_in(self, item: Item) -> WriteRequest | None:
+        """The request that is offered in an item; None if this release cannot read it."""
+        try:
+            return REQUEST.validate_json(await self._values.whole(item.value))
+        except ValidationError:
+            return None

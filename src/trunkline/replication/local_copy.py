@@ -1,0 +1,170 @@
+"""The local store as a copy of a source: which write it has last, and how the next writes get into it."""
+
+from __future__ import annotations
+
+import asyncio
+from collections import deque
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+
+from trunkline.control.documents.new_problems import work_for
+from trunkline.errors import Conflict, StoreNotWritable
+from trunkline.reasons.reason import Reason, reason_of
+from trunkline.replication.source import Copy, Source, digest_of
+from trunkline.runtime.logs import log
+from trunkline.runtime.threads import off_loop
+from trunkline.store.contract import Revision, UsedToken, Write
+from trunkline.store.json_object import JsonObject, encode
+from trunkline.store.sqlite import KnownWrites, SqliteStore
+from trunkline.store.watch import Notifier
+
+COPY_TIMEOUT = 10.0
+"""Seconds that a write waits until it is in the copy. The source has already stored it then."""
+
+OWN_DISK = "own_disk_not_writable"
+"""The code of the reason why the copy cannot be saved."""
+
+
+class LocalCopy:
+    """Adds the writes of a source to the `local` store."""
+
+    def __init__(self, local: SqliteStore) -> None:
+        self._local = local
+        self.revision: Revision = 0
+        """The revision of the last write in the copy."""
+        self.digest = ""
+        """The digest of the last write in the copy."""
+        self.disk_failure: Reason | None = None
+        """Why some writes are only in memory."""
+        self.lacks_history = asyncio.Event()
+        """Set at a start and after all documents were replaced, until the history is complete."""
+        self._progress = Notifier()
+        self._copying = asyncio.Lock()
+        self._unsaved: deque[tuple[KnownWrites, Sequence[UsedToken]]] = deque()
+        """The writes that were copied while the disk is full, with their idempotency keys. The node uses them from
+        memory, or it would keep answering with servers that are taken out meanwhile."""
+        self._last_keys: Sequence[UsedToken] = ()
+
+    @property
+    def is_closed(self) -> bool:
+        """Whether `close` was called."""
+        return self._progress.closed
+
+    def close(self) -> None:
+        """Wakes the callers that wait for a revision."""
+        self._progress.close()
+
+    async def read_position(self) -> None:
+        """Reads `revision` and `digest` from the local store, in which this node may have made writes itself."""
+        if not self._unsaved:
+            for newest in await self._local.history(limit=1):
+                self._advance_to(newest)
+
+    async def wait_for(self, revision: Revision) -> None:
+        """Waits until the copy has a revision, for at most COPY_TIMEOUT."""
+        try:
+            async with asyncio.timeout(COPY_TIMEOUT):
+                while self.revision < revision:
+                    await self._progress.next_event().wait()
+        except TimeoutError:
+            log.warning(f"revision {revision} is written, but has not reached this node after {COPY_TIMEOUT:g} s")
+
+    async def take_writes(self, source: Source) -> None:
+        """Copies the writes that another node has and this node lacks. Raises Conflict if the other node lacks writes
+        of this node."""
+        newest = await source.revision()
+        while self.revision < newest:
+            before = self.revision
+            await self.copy_next(source)
+            if self.revision <= before:
+                raise Conflict(Reason("source_lacks_writes", revision=before))
+
+    async def copy_next(self, source: Source) -> None:
+        """Copies the next writes; waits for some time if there are none yet."""
+        after = self.revision
+        batch = await source.writes(after, self.digest)
+        if batch.forgotten:
+            await self._copy_all(source, after)
+        pending_keys = deque(sorted(batch.tokens, key=lambda used: used.revision))
+        for write in batch.writes:
+            used_keys = []
+            while pending_keys and pending_keys[0].revision <= write.revision:
+                used_keys.append(pending_keys.popleft())
+            await self.add(write, used_keys)
+        if pending_keys and batch.tokens != self._last_keys:
+            await self._local.keep_tokens(tuple(pending_keys))
+        self._last_keys = batch.tokens
+
+    async def _copy_all(self, source: Source, after: Revision) -> None:
+        """Copies all documents, because the source no longer has the writes after a revision."""
+        copy = await source.copy()
+        if copy.last is None or copy.last.revision <= after:  # the same writes would be missing again
+            raise Conflict(Reason("source_lacks_writes", revision=after))
+        log.info(f"{source.name} has no history back to revision {after}: copying the whole configuration")
+        await self.replace(copy)
+
+    async def add(self, write: Write, used_keys: Sequence[UsedToken] = ()) -> None:
+        """Adds a write unless the copy has it already, with the idempotency keys that were used until then."""
+        async with self._copying:
+            if write.revision <= self.revision:
+                return
+            write = await off_loop(partial(_with_texts, write), work_for(write.changes))
+            unsaved = KnownWrites([write])
+            self._unsaved.append((unsaved, used_keys))
+            try:
+                await self._save()
+            except StoreNotWritable as failure:
+                self.disk_failure = Reason(OWN_DISK, error=reason_of(failure))
+                self._local.show(unsaved)
+            except BaseException:
+                self._unsaved.pop()
+                raise
+            self._advance_to(write)
+
+    async def save(self) -> None:
+        """Saves the writes that are only in memory. Raises StoreNotWritable if the disk is still full."""
+        if self._unsaved:
+            async with self._copying:
+                await self._save()
+
+    async def _save(self) -> None:
+        while self._unsaved:
+            (write,), used_keys = self._unsaved[0]
+            if write.revision > await self._local.catch_up():  # else a task that was cancelled has saved it
+                await self._local.copy_write(write, used_keys)
+            self._unsaved.popleft()
+        self.disk_failure = None
+
+    async def replace(self, copy: Copy) -> None:
+        """Replaces all documents."""
+        async with self._copying:
+            if copy.last:
+                await self._local.replace(copy.contents, copy.last, copy.tokens)
+                self._unsaved.clear()
+                self.disk_failure = None
+                self._advance_to(copy.last)
+        self.lacks_history.set()
+
+    async def extend_history(self, source: Source) -> None:
+        """Copies some writes from before the first one in the local history, or clears `lacks_history`."""
+        first = await self._local.first_revision()
+        earlier = await source.earlier_writes(first)
+        if earlier and earlier[0].revision == first - 1:
+            await self._local.prepend_history(earlier)
+        else:
+            self.lacks_history.clear()
+
+    def _advance_to(self, write: Write) -> None:
+        self.revision = write.revision
+        self.digest = digest_of(write)
+        self._progress.notify()
+
+
+def _with_texts(write: Write) -> Write:
+    """The write with its new documents as JSON texts, which both the store and the digest need."""
+    changes = []
+    for change in write.changes:
+        after = None if change.after is None else JsonObject(encode(change.after))
+        changes.append(replace(change, after=after))
+    return replace(write, changes=tuple(changes))

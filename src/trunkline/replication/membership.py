@@ -1,0 +1,105 @@
+"""Adds nodes to the shared documents, and removes them."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Iterable
+
+from trunkline.control.documents.change import Change, Draft
+from trunkline.control.documents.submit import submit
+from trunkline.control.roles import Principal
+from trunkline.control.tokens import local_name
+from trunkline.documents.config import Config
+from trunkline.documents.node_documents import ClusterNode, NodeSchema
+from trunkline.documents.token import Token
+from trunkline.errors import Conflict, NotFound
+from trunkline.replication.members import Members
+from trunkline.replication.same_name import can_connect, refuses_connections
+from trunkline.results.nodes import Member
+from trunkline.store.contract import Revision
+from trunkline.store.document_codec import edit_of
+
+STOP_INTERVAL = 0.5
+"""Seconds between checks whether a node that is to be removed has stopped."""
+
+
+async def join(members: Members, entries: Iterable[ClusterNode]) -> None:
+    """Adds or updates nodes in the shared documents, so that their health reports count."""
+    node = members.node
+    async with node.writing:
+        changed = [entry for entry in entries if node.config.nodes.get(entry.name) != entry]
+        announcements = [members.schemas.announcement(entry.name) for entry in changed]
+        edits = [edit_of(document) for document in (*changed, *announcements) if document]
+        if edits:
+            await node.write(edits, "a node joined", node.place)
+
+
+async def join_with_replica(members: Members, replica: Member) -> None:
+    """Adds this node and one of its replicas to the documents, unless they are listed already.
+
+    Of two replicas with the same name, only the one that started last updates the URL. Otherwise each of their messages
+    would be a write.
+    """
+    node = members.node
+    listed = node.config.nodes
+    members.schemas.note(replica, sender=replica)
+    members.processes.note(replica.name, replica.process, time.monotonic())
+    urls = {node.place: members.url}
+    if replica.name not in listed or members.processes.is_newest(replica.name, replica.process):
+        urls[replica.name] = replica.url
+    entries = []
+    for name, url in urls.items():
+        joined = listed[name].joined if name in listed else time.time()
+        entries.append(ClusterNode(name=name, url=url, joined=joined))
+    await join(members, entries)
+
+
+async def announce_schema(members: Members) -> None:
+    """Stores the schema of this node, if an earlier release has stored a different schema or none."""
+    node = members.node
+    if node.place not in node.config.nodes:
+        return
+    if node.place in members.names_used_twice():
+        return  # the two nodes would overwrite each other's schema forever
+    announcement = members.schemas.announcement(node.place)
+    if announcement:
+        async with node.writing:
+            await node.write([edit_of(announcement)], "a node was upgraded", node.place)
+
+
+async def remove(members: Members, name: str, principal: Principal) -> Revision:
+    """Removes a node that has stopped, so that no node waits for its location; returns the revision.
+
+    The token in its state folder is revoked. Raises Conflict if the node runs, because it would add itself again.
+    """
+    node = members.node
+    if name not in node.config.nodes:
+        raise NotFound(f"there is no node {name}: `trunkline show nodes` lists them")
+    await _wait_until_stopped(members, name)
+
+    def derive(present: Config) -> Draft:
+        keys = [(ClusterNode.kind, name), (NodeSchema.kind, name), (Token.kind, local_name(name))]
+        return Draft(deleted=[key for key in keys if key in present.documents])
+
+    result = await submit(node, Change(derive, reason="the node is gone", revision_only=True), principal)
+    members.forget(name)
+    return result.revision
+
+
+async def _wait_until_stopped(members: Members, name: str) -> None:
+    """Returns at once if nothing listens at the node's URL, and otherwise when it has been silent for long enough.
+    Raises Conflict if it sends a message meanwhile."""
+    began = time.monotonic()
+    own_name = members.node.place
+    listed = members.node.config.nodes
+    own_url = listed[own_name].url if own_name in listed else members.url
+    url = listed[name].url
+    while any(member.reachable for member in members.present() if member.name == name):
+        if name == own_name or members.last_message(name) > began:
+            raise Conflict(f"the node {name} still runs, and would join again: stop it first, then remove it")
+        if can_connect(own_url, url) and await refuses_connections(url):
+            return
+        if members.has_stopped_fetching(name):
+            return
+        await asyncio.sleep(STOP_INTERVAL)
