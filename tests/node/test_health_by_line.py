@@ -25,7 +25,7 @@ from trunkline.node.loops.location_lines import LocationLines
 from trunkline.node.loops.loop import Now
 from trunkline.results.checks import TaskState
 from trunkline.scenarios.presets import read_scenario
-from trunkline.steering.ranking import LASTING
+from trunkline.steering.ranking import MIN_GAIN_DURATION
 
 pytestmark = pytest.mark.anyio
 
@@ -225,7 +225,7 @@ async def test_fastest_leaves_at_once_a_server_that_a_line_does_not_reach_also_i
         assert explanation.pools[0].because == "not reached from mobile"
         report(harness, "left", "m", TaskState.ALERT, lasts=0)
         report(harness, "right", "m", lasts=0)
-        for later in (0, 2 * LASTING):
+        for later in (0, 2 * MIN_GAIN_DURATION):
             await ranked(harness, time.monotonic() + later)
         assert harness.query(ONE, MOBILE) == RIGHT
 
@@ -268,7 +268,7 @@ async def test_a_line_without_reports_loses_its_own_order(tmp_path):
             report(harness, address, "m", lasts=0)
         await ranked(harness, time.monotonic())
         assert explain(harness.node, ONE, MOBILE).because.startswith("fastest from mobile: Left (10 ms from all")
-        await ranked(harness, time.monotonic() + LASTING)
+        await ranked(harness, time.monotonic() + MIN_GAIN_DURATION)
         assert explain(harness.node, ONE, MOBILE).because.startswith("fastest: Left (10 ms from all locations)")
 
 
@@ -284,7 +284,7 @@ async def test_fastest_does_not_leave_a_server_that_the_brake_holds(tmp_path):
         await wait_until(lambda: node.compiled_config.rankings)
         report(harness, "left", PLACES, TaskState.ALERT)
         await wait_until(lambda: node.publisher.held)
-        for now in (0, LASTING):
+        for now in (0, MIN_GAIN_DURATION):
             await node.loops.step(node.rankings, Now(time.time(), now))
         assert {order.active for ranking in node.config.rankings.values() for order in ranking.orders} == {"Left"}
 

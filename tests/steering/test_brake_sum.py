@@ -28,4 +28,4 @@ def test_changes_within_the_window_are_added_up(
 
 
 def test_changes_before_the_window_are_removed() -> None:
-    assert RecentChanges(((900.0, 3), (990.0, 4))).with_changes(5, 60, now=1000.0).made == ((990.0, 4), (1000.0, 5))
+    assert RecentChanges(((900.0, 3), (990.0, 4))).with_changes(5, 60, now=1000.0).counts == ((990.0, 4), (1000.0, 5))

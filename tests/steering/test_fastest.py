@@ -11,7 +11,7 @@ from trunkline.documents.settings import Settings
 from trunkline.documents.staged import delayed
 from trunkline.lines.catalogue import chain
 from trunkline.steering.choose import choose, configured_lines
-from trunkline.steering.ranking import LASTING, Ranker, ranked_lists
+from trunkline.steering.ranking import MIN_GAIN_DURATION, Ranker, ranked_lists
 
 KEY = "gtm.example.com/A"
 PLACES = {"m": "cn_mobile_beijing", "t": "telecom"}
@@ -70,7 +70,7 @@ def test_each_line_gets_its_fastest_and_others_that_of_all_locations(network):
 def test_only_a_clear_gain_changes_the_answer(network, present, other, changes):
     network.look(a=(present, 1), b=(200, 200), c=(300, 300))
     network.look(b=(other, 200))
-    network.look(LASTING - 1)
+    network.look(MIN_GAIN_DURATION - 1)
     assert network.gets() == "a"
     network.look()
     assert network.gets() == ("b" if changes else "a")
@@ -79,7 +79,7 @@ def test_only_a_clear_gain_changes_the_answer(network, present, other, changes):
 def test_a_gain_that_is_interrupted_begins_again(network):
     network.look(a=(50, 50), b=(90, 90), c=(99, 99))
     for milliseconds in (10, 60, 10, 10, 60):
-        network.look(LASTING * 0.9, b=(milliseconds, milliseconds))
+        network.look(MIN_GAIN_DURATION * 0.9, b=(milliseconds, milliseconds))
         assert network.gets() == "a"
     assert network.writes == 1
 
@@ -89,11 +89,11 @@ def test_a_failure_is_followed_at_once_and_the_way_back_takes_a_lasting_gain(net
     network.down = "a"
     assert network.gets() == "c"
     network.look()
-    network.look(2 * LASTING)
+    network.look(2 * MIN_GAIN_DURATION)
     network.down = ""
     network.look()
     assert network.gets() == "c"
-    network.look(LASTING)
+    network.look(MIN_GAIN_DURATION)
     assert network.gets() == "a"
 
 
@@ -108,7 +108,7 @@ def test_the_first_order_waits_for_the_first_time_of_each_server(network):
 
 def test_a_server_that_never_gets_a_time_does_not_prevent_the_first_order(network):
     network.look(b=(90, 90), c=(50, 50))
-    network.look(LASTING - 1)
+    network.look(MIN_GAIN_DURATION - 1)
     assert network.gets() == "a"
     network.look()
     assert network.gets() == "c"
@@ -155,7 +155,7 @@ def test_a_restarted_node_without_times_keeps_the_order(network):
     network.milliseconds = {}
     network.gains = {}
     network.look()
-    network.look(2 * LASTING)
+    network.look(2 * MIN_GAIN_DURATION)
     assert (network.writes, network.gets()) == (1, "b")
 
 

@@ -17,19 +17,21 @@ from trunkline.reasons.reason import Reason
 def all_policies() -> Mapping[str, Policy]:
     """All policies by name, in alphabetical order."""
     modules = (import_module(f"{__name__}.{module.name}") for module in iter_modules(__path__))
-    found: list[Policy] = [module.POLICY for module in modules if hasattr(module, "POLICY")]
-    return MappingProxyType({one.name: one for one in sorted(found, key=lambda one: one.name)})
+    policies: list[Policy] = [module.POLICY for module in modules if hasattr(module, "POLICY")]
+    policies.sort(key=lambda policy: policy.name)
+    return MappingProxyType({policy.name: policy for policy in policies})
 
 
 def find_policy(name: str) -> Policy:
     """The policy with that name. Raises ValueError, which lists all names."""
-    known = all_policies()
-    if name not in known:
-        close = next(iter(get_close_matches(name, known, n=1)), None)
-        raise ValueError(Reason("not_a_policy", given=repr(name), names=tuple(known), close=close))
-    return known[name]
+    policies = all_policies()
+    if name not in policies:
+        similar_names = get_close_matches(name, policies, n=1)
+        suggestion = similar_names[0] if similar_names else None
+        raise ValueError(Reason("not_a_policy", given=repr(name), names=tuple(policies), close=suggestion))
+    return policies[name]
 
 
 def policies_with(property_name: str) -> tuple[str, ...]:
     """The names of the policies that have this property, such as `by_weight`."""
-    return tuple(name for name, one in all_policies().items() if getattr(one, property_name))
+    return tuple(name for name, policy in all_policies().items() if getattr(policy, property_name))

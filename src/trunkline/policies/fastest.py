@@ -10,15 +10,16 @@ from trunkline.reasons.reason import Reason
 
 
 def _pick(members: Members, context: PolicyInput) -> Picked:
-    place = {name: number for number, name in enumerate(context.order)}
-    ordered = sorted(members, key=lambda member: place.get(member.name, len(place)))
+    ranks = {name: rank for rank, name in enumerate(context.order)}
+    ordered = sorted(members, key=lambda member: ranks.get(member.name, len(ranks)))
     first = available(ordered)[0]
     chosen = next((member for member in available(ordered) if member.name == context.active), first)
     if chosen is not first:
-        why = Reason("stays_active", name=chosen.name, other=first.name)
+        reason = Reason("stays_active", name=chosen.name, other=first.name)
     else:
-        why = Reason("fastest" if chosen.name in place else "not_measured", name=chosen.name, line=context.line)
-    return Picked(Draw.ALL, (chosen,), "fastest", (*unavailable(ordered[: ordered.index(first)]), why), context.line)
+        reason = Reason("fastest" if chosen.name in ranks else "not_measured", name=chosen.name, line=context.line)
+    skipped = ordered[: ordered.index(first)]
+    return Picked(Draw.ALL, (chosen,), "fastest", (*unavailable(skipped), reason), context.line)
 
 
 POLICY = Policy(

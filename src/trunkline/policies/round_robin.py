@@ -1,4 +1,4 @@
-"""All available members in one answer, the order turned from answer to answer."""
+"""Answers with all available members, and rotates their order from answer to answer."""
 
 from __future__ import annotations
 

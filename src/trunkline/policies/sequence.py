@@ -13,7 +13,8 @@ def _pick(members: Members, context: PolicyInput) -> Picked:
     first = available(members)[0]
     chosen = next((member for member in available(members) if member.name == context.active), first)
     if chosen is first:
-        steps = *unavailable(members[: members.index(chosen)]), selected(chosen)
+        skipped = members[: members.index(chosen)]
+        steps = *unavailable(skipped), selected(chosen)
     else:
         steps = (Reason("stays_active", name=chosen.name, other=first.name),)
     return Picked(Draw.ALL, (chosen,), "sequence", steps)

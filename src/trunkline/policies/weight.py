@@ -1,4 +1,4 @@
-"""One member a query, drawn by its share of the weights of those available."""
+"""Answers each query with one available member, drawn at random in proportion to its weight."""
 
 from __future__ import annotations
 

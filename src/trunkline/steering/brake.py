@@ -15,7 +15,7 @@ from trunkline.reasons.reason import Reason
 class Frozen:
     """Addresses that the brake holds: answers use their earlier status until an operator releases them.
 
-    `since` is in seconds since the epoch. `revision` is the revision of the documents at that time; a release counts if
+    `since` is in seconds since the epoch. `revision` is that of the configuration at that time; a release counts if
     it has a later one. `statuses` are the statuses that answers use for these addresses.
     """
 
@@ -32,17 +32,18 @@ class RecentChanges:
     An answer is counted for each line of each access domain.
     """
 
-    made: tuple[tuple[float, int], ...] = ()
+    counts: tuple[tuple[float, int], ...] = ()
 
     def with_changes(self, count: int, window: float, now: float) -> RecentChanges:
         """Adds changes made now, and drops those from before the window."""
-        return RecentChanges((*(change for change in self.made if change[0] > now - window), (now, count)))
+        recent = [(at, earlier_count) for at, earlier_count in self.counts if at > now - window]
+        return RecentChanges((*recent, (now, count)))
 
     def refusal(self, brake: Brake, changing: int, total: int, now: float) -> Reason | None:
         """Why `changing` more of the `total` answers may not change now, or None if they may."""
         if brake.per_cent is None or not changing:
             return None
-        changed = sum(count for at, count in self.made if at > now - brake.window)
+        changed = sum(count for at, count in self.counts if at > now - brake.window)
         if (changed + changing) * 100 <= brake.per_cent * total:
             return None
         return Reason(

@@ -53,8 +53,8 @@ class LineUse:
             pool = config.pools[ref.pool]
             if find_policy(pool.policy).by_line:
                 lists.append(tuple([member.lines for member in pool.addresses]))
-        deciding = locations if locations and depends_on_locations(domain, config) else ()
-        return cls(tuple(lists), domain.parent_lines, deciding)
+        deciding_locations = locations if locations and depends_on_locations(domain, config) else ()
+        return cls(tuple(lists), domain.parent_lines, deciding_locations)
 
     @cached_property
     def lines(self) -> frozenset[str]:
@@ -98,17 +98,19 @@ class LineUse:
         if best is None:
             return ()
         wider = ancestors(best) if self.parent_lines else (DEFAULT,)
-        return _each_once([members_on[line] for line in (best, *wider) if line in members_on])
+        return _without_earlier_elements([members_on[line] for line in (best, *wider) if line in members_on])
 
     def _deciding_locations(self, client_lines: Sequence[str]) -> Hashable:
         """The locations that decide for the client, then those that do if these have no report."""
-        return _each_once([self._locations_on[line] for line in client_lines if line in self._locations_on])
+        return _without_earlier_elements(
+            [self._locations_on[line] for line in client_lines if line in self._locations_on]
+        )
 
 
 def location_lines(config: Config) -> LocationLines:
     """The lines with locations, without those that have the same ones as the next wider line."""
     by_line = locations_by_line({*config.locations, *config.found_lines}, config)
-    return without_repeats(dict(by_line), lambda places: places)
+    return without_repeats(dict(by_line), lambda locations: locations)
 
 
 def depends_on_locations(domain: AccessDomain, config: Config) -> bool:
@@ -133,9 +135,9 @@ def _positions_by_line(members: MemberLines) -> dict[str, frozenset[int]]:
     return {line: frozenset(on_line) for line, on_line in positions.items()}
 
 
-def _each_once(sets: Sequence[frozenset[Hashable]]) -> tuple[frozenset[Hashable], ...]:
+def _without_earlier_elements(sets: Sequence[frozenset[Hashable]]) -> tuple[frozenset[Hashable], ...]:
     """Each set without the elements of earlier ones, which are tried first. Sets that become empty are left out."""
-    seen = frozenset[Hashable]()
+    seen: frozenset[Hashable] = frozenset()
     remaining = []
     for elements in sets:
         if new := elements - seen:

@@ -1,4 +1,4 @@
-"""Determines the state that all nodes share as documents: active members, and the last available addresses.
+"""Determines the state that all nodes share as objects: active members, and the last available addresses.
 
 An active member is the pool or address that a list with the policy `sequence` currently answers with. It is stored if
 it should stay active when an earlier member recovers.
@@ -24,33 +24,36 @@ def documents_to_store(
     """The active members and last good addresses to write for the access domains `keys`, and those to delete.
 
     With `tidy`, those of all access domains are deleted that are no longer used. This is only needed after a change of
-    documents.
+    the configuration.
     """
     availability = availability.anywhere  # a fault on one line must not move the clients on others
-    domains = [domain for key in keys if (domain := config.access_domains.get(key)) and domain.enabled]
+    existing = (config.access_domains[key] for key in keys if key in config.access_domains)
+    domains = [domain for domain in existing if domain.enabled]
     wanted: dict[Key, Document] = {}
     for owner, members in _lists(domains, config, availability):
-        if one := _next_active(owner, members, config):
-            wanted[one.kind, one.key] = one
+        if active := _next_active(owner, members, config):
+            wanted[active.kind, active.key] = active
     for domain in domains:
-        if domain.all_down == "last_good" and (good := _available_addresses(domain, config, availability)):
-            found = LastGood(name=domain.key, addresses=good)
-            wanted[found.kind, found.key] = found
-    put = [one for key, one in wanted.items() if one != config.documents.get(key)]
-    return put, [key for key in _obsolete(config) if key not in wanted] if tidy else []
+        if domain.all_down != "last_good":
+            continue
+        if addresses := _available_addresses(domain, config, availability):
+            last_good = LastGood(name=domain.key, addresses=addresses)
+            wanted[last_good.kind, last_good.key] = last_good
+    put = [document for key, document in wanted.items() if document != config.documents.get(key)]
+    deleted = [key for key in _obsolete(config) if key not in wanted] if tidy else []
+    return put, deleted
 
 
 def _lists(
     domains: Collection[AccessDomain], config: Config, availability: Availability
 ) -> Iterator[tuple[Owner, list[Member]]]:
     """The lists of these access domains and their pools that need a stored active member, each with its members."""
-    used = dict.fromkeys(
-        ref.pool for settings in dict.fromkeys(one.settings for one in domains) for ref in settings.pools
-    )
+    distinct_settings = dict.fromkeys(domain.settings for domain in domains)
+    used_pools = dict.fromkeys(ref.pool for settings in distinct_settings for ref in settings.pools)
     for domain in domains:
         if is_non_preemptive(domain):
             yield domain, pool_members(domain, config, availability.pools)
-    for pool in (config.pools[name] for name in used):
+    for pool in (config.pools[name] for name in used_pools):
         if pool.enabled and is_non_preemptive(pool):
             yield pool, address_members(pool, config, availability.addresses)
 
@@ -75,21 +78,26 @@ def _available_addresses(domain: AccessDomain, config: Config, availability: Ava
 
 
 def _obsolete(config: Config) -> Iterator[Key]:
-    """The stored documents whose access domain or pool is deleted, disabled or no longer needs them, and active members
+    """The stored objects whose access domain or pool is deleted, disabled or no longer needs them, and active members
     that were removed from their list."""
     owners: Mapping[str, Mapping[str, Owner]] = {AccessDomain.kind: config.access_domains, Pool.kind: config.pools}
     for name, active in config.active_members.items():
         kind, _, key = name.partition(" ")
         owner = owners.get(kind, {}).get(key)
-        if owner is None or not owner.enabled or not is_non_preemptive(owner) or active.member not in _names(owner):
+        if (
+            owner is None
+            or not owner.enabled
+            or not is_non_preemptive(owner)
+            or active.member not in _member_names(owner)
+        ):
             yield active.kind, active.key
-    for key, last in config.last_good.items():
+    for key, last_good in config.last_good.items():
         domain = config.access_domains.get(key)
         if domain is None or not domain.enabled or domain.all_down != "last_good":
-            yield last.kind, last.key
+            yield last_good.kind, last_good.key
 
 
-def _names(owner: Owner) -> list[str]:
+def _member_names(owner: Owner) -> list[str]:
     if isinstance(owner, Pool):
         return [ref.address for ref in owner.addresses]
     return [ref.pool for ref in owner.pools]

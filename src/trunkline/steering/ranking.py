@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from functools import cache
 from math import inf
 from statistics import median
+from typing import NamedTuple
 
 from trunkline.documents.config import Config, Key
 from trunkline.documents.node_documents import LineOrder, Ranking, list_name
@@ -23,10 +24,12 @@ from trunkline.policies import find_policy
 from trunkline.policies.policy import Member
 from trunkline.steering.choose import CandidateList, Owner, address_members, pool_members, ranking_of
 
-GAIN_SHARE, GAIN_SECONDS = 0.2, 0.010
-"""A gain is clear if it is at least this share of the time, and at least so many seconds."""
+GAIN_SHARE = 0.2
+"""A gain is clear if it is at least this share of the slower time, and at least GAIN_SECONDS."""
 
-LASTING = 300.0
+GAIN_SECONDS = 0.010
+
+MIN_GAIN_DURATION = 300.0
 """Seconds for which a gain must be clear."""
 
 Times = Callable[[str], Mapping[str, float]]
@@ -35,9 +38,16 @@ Times = Callable[[str], Mapping[str, float]]
 Reaches = Callable[[str, str], bool]
 """Whether an address is up by the locations on a line, also if health is not judged by line."""
 
-Gain = tuple[str, str, str, str]
-"""The kind of two members, a line, the faster member and the slower one. Without a faster one: any with a time.
-Without both: the locations of other lines have times, and those of this one have none."""
+
+class Gain(NamedTuple):
+    """A finding on a line that must last before it changes an order: usually that one member is faster than another."""
+
+    kind: str
+    line: str
+    faster: str = ""
+    """Empty: the slower member has no time at all, while others have."""
+    slower: str = ""
+    """Empty together with `faster`: the locations of this line have no times, while those of other lines have."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,14 +69,17 @@ class Measurement:
 def ranked_lists(config: Config) -> list[Owner]:
     """The enabled access domains and pools whose policy needs a ranking."""
     owners: Iterable[Owner] = (*config.pools.values(), *config.access_domains.values())
-    by_time = cache(lambda name: find_policy(name).by_time)
-    return [one for one in owners if by_time(one.policy) and one.enabled]
+    needs_ranking = cache(lambda policy: find_policy(policy).by_time)
+    return [owner for owner in owners if needs_ranking(owner.policy) and owner.enabled]
 
 
 @dataclass
 class Ranker:
-    """One look at the measured times. `before` has the start of each gain that was clear at the last look, and `gains`
-    receives the same for this one. `now` and these times are those of a monotonic clock."""
+    """Evaluates the measured times once.
+
+    `before` has the start of each gain that was clear at the last evaluation, and `gains` receives those of this one.
+    `now` and these starts are times of a monotonic clock.
+    """
 
     config: Config
     availability: Availability
@@ -77,7 +90,8 @@ class Ranker:
     gains: dict[Gain, float] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        self._places = dict(locations_by_line({*self.config.locations, *self.config.found_lines}, self.config))
+        locations = {*self.config.locations, *self.config.found_lines}
+        self._locations_on = dict(locations_by_line(locations, self.config))
         self._on_line = cache(lambda line: self.availability.seen_from(chain(line)))
         self._time = cache(self._time_of)
         self._addresses = cache(self._addresses_of)
@@ -86,28 +100,29 @@ class Ranker:
         """The rankings of these lists that change, and the keys of the rankings of all other lists."""
         put: list[Ranking] = []
         obsolete = set(self.config.rankings)
-        found: dict[object, tuple[LineOrder, ...]] = {}
+        new_orders: dict[object, tuple[LineOrder, ...]] = {}
         for owner in owners:
             name = list_name(owner.kind, owner.key)
             stored = ranking_of(owner, self.config)
             obsolete.discard(name)
-            alike = name if isinstance(owner, Pool) else owner.settings, stored
-            if alike not in found:
-                found[alike] = self._orders(owner, stored)
-            if found[alike] != stored:
-                put.append(Ranking(name=name, orders=found[alike]))
+            list_identity = name if isinstance(owner, Pool) else owner.settings  # access domains can share theirs
+            cache_key = list_identity, stored
+            if cache_key not in new_orders:
+                new_orders[cache_key] = self._orders(owner, stored)
+            if new_orders[cache_key] != stored:
+                put.append(Ranking(name=name, orders=new_orders[cache_key]))
         return put, [(Ranking.kind, name) for name in obsolete]
 
     def measurements(self, owner: Owner, active: str, client_lines: Sequence[str]) -> dict[str, Measurement]:
-        """Those of the available members, for a client on these lines that gets the member `active`."""
-        lines = (line for line in client_lines if line in self._places and not self._is_silent(owner, line))
+        """The times of the available members, for a client on these lines that gets the member `active`."""
+        lines = (line for line in client_lines if line in self._locations_on and not self._is_silent(owner, line))
         line = next(lines, DEFAULT)
         members = [member for member in self._members(owner, line) if member.available]
         times = {member.name: self._time(member.kind, member.name, line) for member in members}
         unreached = self._unreached(members, line)
         measured = {}
         for member in members:
-            gain = member.kind, line, member.name, active
+            gain = Gain(member.kind, line, member.name, active)
             is_faster = active in times and _is_clear_gain(times[member.name], times[active])
             measured[member.name] = Measurement(
                 line=self._measuring_line(member, line) if member.name not in unreached else line,
@@ -118,89 +133,117 @@ class Ranker:
         return measured
 
     def _orders(self, owner: Owner, stored: Sequence[LineOrder]) -> tuple[LineOrder, ...]:
-        by_line = {one.line: one for one in stored}
-        found: dict[str, LineOrder] = {}
-        for line in (*self._places, DEFAULT):
-            wider = chain(line) if category_of(line) >= Category.REGION else chain(line)[:-1]  # as they were left out
-            own = next((by_line[one] for one in wider if one in by_line), None)
-            if self._is_silent(owner, line) and (line not in by_line or self._note((owner.kind, line, "", ""))):
-                continue  # a short silence, such as a restart of the agent, changes no answer
+        stored_by_line = {order.line: order for order in stored}
+        orders: dict[str, LineOrder] = {}
+        for line in (*self._locations_on, DEFAULT):
+            if self._loses_order(owner, line, has_order=line in stored_by_line):
+                continue
+            previous = _order_in_effect(stored_by_line, line)
             members = self._members(owner, line)
             unreached = self._unreached(members, line)
-            if order := self._next_order([member for member in members if member.name not in unreached], line, own):
-                # They stay listed: a node that lacks the line's last reports would add them again at every look.
-                last = [name for name in (own.members if own else ()) if name in unreached - {*order.members}]
-                found[line] = order.model_copy(update={"members": (*order.members, *last)})
-        return tuple(order for _, order in without_repeats(found, lambda one: (one.members, one.active)))
+            reached = [member for member in members if member.name not in unreached]
+            order = self._next_order(reached, line, previous)
+            if order is None:
+                continue
+            # Unreached members stay listed: a node that lacks the line's last reports would add them again each time.
+            previous_names = previous.members if previous else ()
+            at_the_end = [name for name in previous_names if name in unreached and name not in order.members]
+            orders[line] = order.model_copy(update={"members": (*order.members, *at_the_end)})
+        distinct_orders = without_repeats(orders, lambda order: (order.members, order.active))
+        return tuple(order for _, order in distinct_orders)
+
+    def _loses_order(self, owner: Owner, line: str, *, has_order: bool) -> bool:
+        """Whether a line is silent, and so gets no order. A short silence, such as a restart of the agent, changes no
+        answer, so an existing order stays for as long as a gain must last."""
+        if not self._is_silent(owner, line):
+            return False
+        return not has_order or self._note(Gain(owner.kind, line))
 
     def _next_order(self, members: Sequence[Member], line: str, stored: LineOrder | None) -> LineOrder | None:
-        """The first order of a line follows from the times at once, as soon as all available members that are checked
-        have one, or have been without for as long as a gain must last."""
-        up = {one.name: self._time(one.kind, one.name, line) for one in members if one.available}
-        if not up:
-            return stored and stored.model_copy(update={"line": line})
+        """The order of a line after this evaluation; None if it has none yet."""
+        times = {member.name: self._time(member.kind, member.name, line) for member in members if member.available}
+        if not times:
+            return stored.model_copy(update={"line": line}) if stored else None
         if stored is None:
-            measured = {name: time for name, time in up.items() if time < inf}
-            awaited = [one for one in members if measured and one.available and self._is_awaited(one, line)]
-            is_overdue = [self._note((one.kind, line, "", one.name)) for one in awaited]
-            if not (measured and all(is_overdue)):
-                return None
-            first = sorted(measured, key=measured.__getitem__)
-            return LineOrder(line=line, members=tuple(first), active=first[0])
+            return self._first_order(members, line, times)
 
         def passes(name: str, other: str) -> bool:
-            return name in up and other in up and self._has_lasted((members[0].kind, line, name, other), up)
+            if name not in times or other not in times or not _is_clear_gain(times[name], times[other]):
+                return False
+            return self._note(Gain(members[0].kind, line, name, other))
 
-        names = [one.name for one in members]
+        names = [member.name for member in members]
+        stored_names = [name for name in stored.members if name in names]
+        new_names = [name for name in names if name not in stored.members]
         order: list[str] = []
-        for name in dict.fromkeys([*filter(names.__contains__, stored.members), *names]):
-            passed = [place for place, other in enumerate(order) if passes(name, other)]
-            order.insert(min(passed, default=len(order)), name)
-        active = stored.active if stored.active in up else next(filter(up.__contains__, order))
-        faster = [name for name in order if passes(name, active)]
-        known = tuple(name for name in order if name in stored.members or up.get(name, inf) < inf)
-        return LineOrder(line=line, members=known, active=next(iter(faster), active))
+        for name in stored_names + new_names:
+            passed_positions = [position for position, other in enumerate(order) if passes(name, other)]
+            order.insert(min(passed_positions, default=len(order)), name)
 
-    def _has_lasted(self, gain: Gain, times: Mapping[str, float]) -> bool:
-        """Whether the gain is clear, and has been for long enough."""
-        return _is_clear_gain(times[gain[2]], times[gain[3]]) and self._note(gain)
+        active = stored.active
+        if active not in times:
+            active = next(name for name in order if name in times)
+        faster = [name for name in order if passes(name, active)]
+        ranked = tuple(name for name in order if name in stored.members or times.get(name, inf) < inf)
+        return LineOrder(line=line, members=ranked, active=faster[0] if faster else active)
+
+    def _first_order(self, members: Sequence[Member], line: str, times: Mapping[str, float]) -> LineOrder | None:
+        """The first order of a line follows from the times at once, as soon as all available members that are checked
+        have a time, or have been without one for as long as a gain must last."""
+        measured = [name for name, time in times.items() if time < inf]
+        if not measured:
+            return None
+        awaited = [member for member in members if member.available and self._is_awaited(member, line)]
+        is_overdue = [self._note(Gain(member.kind, line, slower=member.name)) for member in awaited]
+        if not all(is_overdue):
+            return None
+        measured.sort(key=lambda name: times[name])
+        return LineOrder(line=line, members=tuple(measured), active=measured[0])
 
     def _unreached(self, members: Sequence[Member], line: str) -> set[str]:
-        """The available members of which the line reaches at most half of the addresses that it would get. None if that
-        is so for all: its locations may be what is cut off."""
+        """The available members of which the line reaches at most half of the addresses that it would get. Empty if
+        that is so for all members: then the locations of the line may be what is cut off."""
         available = [member for member in members if member.available]
         unreached = set()
         for member in available:
             addresses = self._addresses(member.kind, member.name, line)
-            if 2 * sum(self.reaches(address, line) for address in addresses) <= len(addresses):
+            reached = [address for address in addresses if self.reaches(address, line)]
+            if len(reached) <= len(addresses) / 2:
                 unreached.add(member.name)
         return unreached if len(unreached) < len(available) else set()
 
     def _is_silent(self, owner: Owner, line: str) -> bool:
-        """Whether only locations on other lines have anything to say about the members."""
-        places = self._places.get(line)
-        if places is None:
+        """Whether only locations on other lines have times of the members."""
+        locations = self._locations_on.get(line)
+        if locations is None:
             return False
         members = [member for member in self._members(owner, line) if member.available]
-        addresses = (address for member in members for address in self._addresses(member.kind, member.name, line))
-        reporting = {place for address in addresses for place in self.times(address)}
-        return bool(reporting) and places.isdisjoint(reporting) and not self._unreached(members, line)
+        reporting = {location for member in members for location in self._reporting_locations(member, line)}
+        return bool(reporting) and locations.isdisjoint(reporting) and not self._unreached(members, line)
 
     def _measuring_line(self, member: Member, line: str) -> str | None:
         """The line whose locations have the times of a member for clients on `line`; None if all locations count."""
-        reporting = {place for name in self._addresses(member.kind, member.name, line) for place in self.times(name)}
-        return next((wider for wider in chain(line) if not reporting.isdisjoint(self._places.get(wider, ()))), None)
+        reporting = self._reporting_locations(member, line)
+        for wider_line in chain(line):
+            if not reporting.isdisjoint(self._locations_on.get(wider_line, ())):
+                return wider_line
+        return None
+
+    def _reporting_locations(self, member: Member, line: str) -> set[str]:
+        addresses = self._addresses(member.kind, member.name, line)
+        return {location for address in addresses for location in self.times(address)}
 
     def _note(self, gain: Gain) -> bool:
-        """Records that a gain is there. Returns whether it has been for long enough."""
-        self.gains[gain] = since = self.before.get(gain, self.now)
-        return self.now - since >= LASTING
+        """Records that a gain is clear now. Returns whether it has been for long enough."""
+        since = self.before.get(gain, self.now)
+        self.gains[gain] = since
+        return self.now - since >= MIN_GAIN_DURATION
 
     def _members(self, owner: Owner, line: str) -> list[Member]:
-        seen = self._on_line(line)
+        availability = self._on_line(line)
         if isinstance(owner, Pool):
-            return address_members(owner, self.config, seen.addresses)
-        return pool_members(owner, self.config, seen.pools)
+            return address_members(owner, self.config, availability.addresses)
+        return pool_members(owner, self.config, availability.pools)
 
     def _addresses_of(self, kind: str, name: str, line: str) -> list[str]:
         """The addresses that clients on the line get from an available member."""
@@ -208,27 +251,47 @@ class Ranker:
             return [name]
         pool = self.config.pools[name]
         addresses = CandidateList(pool, self._members(pool, line), self.config)
-        return [one.name for one in addresses.pick(addresses.best(chain(line)), parent_lines=False).members]
+        return [member.name for member in addresses.pick(addresses.best(chain(line)), parent_lines=False).members]
 
     def _time_of(self, kind: str, name: str, line: str) -> float:
-        """The median of the times at the locations on the line, or else on a wider one, or else at all."""
-        found = []
-        for times in filter(None, map(self.times, self._addresses(kind, name, line))):
-            by_line = tuple((one, there) for one, places in self._places.items() if (there := places & times.keys()))
-            found.append(median(times[place] for place in for_client(by_line, chain(line), frozenset(times))))
-        return median(found) if found else inf
+        """The time of a member: the median over the addresses that clients on the line get from it."""
+        all_times = [self.times(address) for address in self._addresses(kind, name, line)]
+        address_times = [self._median_for_line(times, line) for times in all_times if times]
+        return median(address_times) if address_times else inf
+
+    def _median_for_line(self, times: Mapping[str, float], line: str) -> float:
+        """The median of the times at the locations on the line, or else on a wider one, or else at all locations."""
+        reporting = frozenset(times)
+        reporting_by_line = tuple(
+            (code, locations & reporting) for code, locations in self._locations_on.items() if locations & reporting
+        )
+        deciding = for_client(reporting_by_line, chain(line), reporting)
+        return median(times[location] for location in deciding)
 
     def _is_awaited(self, member: Member, line: str) -> bool:
-        """Whether a member lacks a time from the line itself, although locations there check it."""
-        here = self._places.get(line)
+        """Whether a member lacks a time from the line itself, although locations on that line check it."""
+        on_line = self._locations_on.get(line, frozenset())
         for name in self._addresses(member.kind, member.name, line):
-            times = self.times(name).keys()
-            for ref in self.config.addresses[name].monitors[:1]:
-                places = self.config.monitors[ref.monitor].places
-                expected = here.intersection(places or here) if here else None
-                if not times or (expected and expected.isdisjoint(times)):
-                    return True
+            monitor_refs = self.config.addresses[name].monitors
+            if not monitor_refs:
+                continue
+            checking = self.config.monitors[monitor_refs[0].monitor].places  # empty: all locations
+            expected = on_line.intersection(checking) if checking else on_line
+            reporting = self.times(name).keys()
+            if not reporting or (expected and expected.isdisjoint(reporting)):
+                return True
         return False
+
+
+def _order_in_effect(stored_by_line: Mapping[str, LineOrder], line: str) -> LineOrder | None:
+    """The stored order of the line, or that of a wider line which it was left out for being equal to.
+
+    Only regions are left out for the default line.
+    """
+    candidates = chain(line)
+    if category_of(line) < Category.REGION:
+        candidates = candidates[:-1]
+    return next((stored_by_line[code] for code in candidates if code in stored_by_line), None)
 
 
 def _is_clear_gain(time: float, other: float) -> bool:

@@ -15,7 +15,7 @@ from trunkline.policies import find_policy
 from trunkline.reasons.reason import Reason, several
 from trunkline.steering.choice import FALLBACK_RULES, Choice
 from trunkline.steering.choose import Owner
-from trunkline.steering.ranking import LASTING, Measurement
+from trunkline.steering.ranking import MIN_GAIN_DURATION, Measurement
 
 Measure = Callable[[Owner, str], Mapping[str, Measurement]]
 """The measurements of the members of a list, by name. The second argument is the member that the client gets."""
@@ -71,8 +71,8 @@ def _why_not_chosen(measurement: Measurement, chosen: str) -> Reason:
 
 
 def _gain(measurement: Measurement) -> Reason:
-    seconds = int(min(measurement.faster_for or 0.0, LASTING))
-    return Reason("faster_for", time=_time(measurement), seconds=seconds, needed=int(LASTING))
+    seconds = int(min(measurement.faster_for or 0.0, MIN_GAIN_DURATION))
+    return Reason("faster_for", time=_time(measurement), seconds=seconds, needed=int(MIN_GAIN_DURATION))
 
 
 def _time(measurement: Measurement) -> Reason:
