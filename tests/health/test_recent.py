@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from trunkline.health.observation import Report, Task
-from trunkline.health.recent import KEPT, Recent
+from trunkline.health.recent import MAX_RECENT_CHECKS, Recent
 from trunkline.reasons.reason import text
 from trunkline.results.checks import Check, TaskState
 
@@ -17,7 +17,7 @@ def checked(at: float, latency: float | None = 0.25, state: TaskState = TaskStat
     return Report(TASK, location, state, text(""), 0.0, at + 60, checked=at, latency=latency)
 
 
-@given(st.integers(0, 3 * KEPT), st.integers(1, KEPT))
+@given(st.integers(0, 3 * MAX_RECENT_CHECKS), st.integers(1, MAX_RECENT_CHECKS))
 def test_the_last_checks_are_kept_in_order_up_to_the_limit(count: int, last: int) -> None:
     recent = Recent()
     for second in range(1, count + 1):
@@ -30,7 +30,7 @@ def test_each_location_has_its_own_checks() -> None:
     recent = Recent()
     recent.note(checked(10.0, 0.5))
     recent.note(checked(10.0, None, TaskState.ALERT, "beijing"))
-    assert recent.of(TASK, KEPT) == {
+    assert recent.of(TASK, MAX_RECENT_CHECKS) == {
         "beijing": (Check(10.0, None, TaskState.ALERT),),
         "here": (Check(10.0, 0.5, TaskState.OK),),
     }
@@ -40,19 +40,26 @@ def test_repeated_reports_and_reports_without_a_check_are_ignored() -> None:
     recent = Recent()
     for at in (10.0, 10.001, 0.0):
         recent.note(checked(at))
-    assert [check.at for check in recent.of(TASK, KEPT)["here"]] == [10.0]
+    assert [check.at for check in recent.of(TASK, MAX_RECENT_CHECKS)["here"]] == [10.0]
 
 
 def test_counts_include_all_checks_of_an_address() -> None:
     recent = Recent()
-    for second in range(1, 2 * KEPT + 1):
+    for second in range(1, 2 * MAX_RECENT_CHECKS + 1):
         recent.note(checked(float(second)))
     recent.note(checked(10.0, None, TaskState.ALERT, "beijing"))
-    assert recent.counts() == {"server-1": (2 * KEPT + 1, 2 * KEPT, 2 * KEPT, 0.25 * 2 * KEPT)}
+    assert recent.counts() == {
+        "server-1": (
+            2 * MAX_RECENT_CHECKS + 1,
+            2 * MAX_RECENT_CHECKS,
+            2 * MAX_RECENT_CHECKS,
+            0.25 * 2 * MAX_RECENT_CHECKS,
+        )
+    }
 
 
 def test_checks_of_removed_tasks_are_removed() -> None:
     recent = Recent()
     recent.note(checked(10.0))
     recent.forget([TASK])
-    assert recent.of(TASK, KEPT) == {}
+    assert recent.of(TASK, MAX_RECENT_CHECKS) == {}

@@ -16,7 +16,7 @@ from trunkline.documents.line_names import lines_in
 from trunkline.health.availability import Availability, Health
 from trunkline.health.by_line import main_lines
 from trunkline.health.events import (
-    MAX_NAMED,
+    MAX_LISTED_NAMES,
     Impact,
     StatusChange,
     SubjectKey,
@@ -176,7 +176,7 @@ def _overloads(users: Users, situation: Situation) -> tuple[Reason, ...]:
     pools_of_address = situation.config.pools_of_address
     related = (load for load in situation.overloaded if not pools.isdisjoint(pools_of_address.get(load.name, ())))
     warnings = tuple(load.warning for load in related if load.warning)
-    return warnings[:MAX_NAMED]
+    return warnings[:MAX_LISTED_NAMES]
 
 
 def _unconfirmed_lines(change: StatusChange, situation: Situation) -> tuple[str, ...]:

@@ -17,7 +17,7 @@ from trunkline.control.object_status import changed_statuses
 from trunkline.control.roles import VIEWERS
 from trunkline.control.status import IncidentReader, node_status
 from trunkline.errors import NotReady
-from trunkline.health.recent import KEPT
+from trunkline.health.recent import MAX_RECENT_CHECKS
 from trunkline.node.node import Node
 from trunkline.results.answers import Incidents
 from trunkline.results.checks import CheckedTask
@@ -79,7 +79,9 @@ async def read_incidents(
 async def read_checks(
     node: ThisNode,
     address: Annotated[list[str], Query(description="the name of an address", min_length=1, max_length=MAX_ADDRESSES)],
-    last: Annotated[int, Query(ge=1, le=KEPT, description="how many results of each check at each location")] = KEPT,
+    last: Annotated[
+        int, Query(ge=1, le=MAX_RECENT_CHECKS, description="how many results of each check at each location")
+    ] = MAX_RECENT_CHECKS,
 ) -> tuple[CheckedTask, ...]:
     """By check and location, the oldest first; latency is in seconds, null if there was no answer. The node keeps them
     in memory only, so a restart clears them."""

@@ -1,0 +1,1 @@
+"""Combines the results of health checks into the status of addresses, pools and access domains."""

@@ -62,7 +62,7 @@ class Status:
     @property
     def anywhere(self) -> Status:
         """The status for a line on which it is available, if there is one."""
-        return next((one for _, one in self.lines if one.available), self)
+        return next((status for _, status in self.lines if status.available), self)
 
     @property
     def is_split(self) -> bool:
@@ -74,15 +74,16 @@ class Status:
     @property
     def down_lines(self) -> tuple[str, ...]:
         """The lines for which it is down, if it is up for others."""
-        return tuple(line for line, one in self.lines if one.health is Health.EXCEPTIONAL)
+        return tuple(line for line, status in self.lines if status.health is Health.EXCEPTIONAL)
 
     def steers_as(self, other: Status) -> bool:
         """Whether both are available for the same clients."""
         if not (self.is_split or other.is_split):
             return self.available == other.available
-        return [(line, one.available) for line, one in self.lines] == [
-            (line, one.available) for line, one in other.lines
-        ]
+        return self._availability_by_line() == other._availability_by_line()
+
+    def _availability_by_line(self) -> list[tuple[str, bool]]:
+        return [(line, status.available) for line, status in self.lines]
 
     @property
     def because(self) -> str:
@@ -115,20 +116,20 @@ class Availability:
     @classmethod
     def of(cls, config: Config, verdicts: Verdicts) -> Availability:
         """The status of all addresses and pools."""
-        addresses = {name: address_status(one, config, verdicts) for name, one in config.addresses.items()}
+        addresses = {name: address_status(address, config, verdicts) for name, address in config.addresses.items()}
         return cls(addresses, {name: pool_status(pool, config, addresses) for name, pool in config.pools.items()})
 
     def seen_from(self, lines: Sequence[str]) -> Availability:
         """The availability for a client on these lines, the most specific first."""
-        return self._seen(lambda status: status.on(lines))
+        return self._view(lambda status: status.on(lines))
 
     @cached_property
     def anywhere(self) -> Availability:
-        """Everything counts as available that is so for any line."""
-        return self._seen(lambda status: status.anywhere)
+        """The availability in which everything that is available for any line counts as available."""
+        return self._view(lambda status: status.anywhere)
 
-    def _seen(self, see: Callable[[Status], Status]) -> Availability:
-        return Availability(_Seen(self.addresses, see), _Seen(self.pools, see))
+    def _view(self, select: Callable[[Status], Status]) -> Availability:
+        return Availability(_StatusView(self.addresses, select), _StatusView(self.pools, select))
 
     def with_new_verdicts(self, config: Config, verdicts: Verdicts, names: Iterable[str]) -> Availability:
         """Updates these addresses, and the pools that contain them, after their verdicts changed."""
@@ -136,9 +137,9 @@ class Availability:
         return self.with_statuses(config, changed)
 
     def with_new_documents(self, config: Config, verdicts: Verdicts, keys: Collection[Key]) -> Availability:
-        """Updates or removes the addresses and pools among `keys` after a change of documents.
+        """Updates or removes the addresses and pools among `keys` after a change of the configuration.
 
-        `keys` must contain all documents that changed, and all that refer to them.
+        `keys` must contain all objects that changed, and all that refer to them.
         """
         names = names_by_kind(keys)
         address_names = names.get(Address.kind, set())
@@ -154,25 +155,25 @@ class Availability:
         }
         return Availability(addresses, with_changes(self.pools, pool_statuses, pool_names - pool_statuses.keys()))
 
-    def with_statuses(self, config: Config, given: Mapping[str, Status]) -> Availability:
+    def with_statuses(self, config: Config, statuses: Mapping[str, Status]) -> Availability:
         """Replaces the status of some addresses, such as those that the brake holds, and updates their pools."""
-        if not given:
+        if not statuses:
             return self
-        addresses = with_changes(self.addresses, given)
-        concerned = {pool for name in given for pool in config.pools_of_address.get(name, ())}
-        pools = {name: pool_status(config.pools[name], config, addresses) for name in concerned}
+        addresses = with_changes(self.addresses, statuses)
+        affected_pools = {pool for name in statuses for pool in config.pools_of_address.get(name, ())}
+        pools = {name: pool_status(config.pools[name], config, addresses) for name in affected_pools}
         return Availability(addresses, with_changes(self.pools, pools))
 
 
-class _Seen(Mapping[str, Status]):
-    """Statuses after a function, which is applied when someone asks."""
+class _StatusView(Mapping[str, Status]):
+    """The statuses for some clients. `select` finds each one when it is read."""
 
-    def __init__(self, statuses: Mapping[str, Status], see: Callable[[Status], Status]) -> None:
+    def __init__(self, statuses: Mapping[str, Status], select: Callable[[Status], Status]) -> None:
         self._statuses = statuses
-        self._see = see
+        self._select = select
 
     def __getitem__(self, name: str) -> Status:
-        return self._see(self._statuses[name])
+        return self._select(self._statuses[name])
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._statuses)
@@ -196,22 +197,24 @@ def address_status(address: Address, config: Config, verdicts: Verdicts) -> Stat
         if address.enabled and address.mode == "auto" and address.name not in config.overrides:
             return UNMONITORED_ADDRESS
         return _address_status(address, config, Health.OK_NO_MONITOR, NOT_MONITORED)
-    found = [(task, verdicts.get(task, UNKNOWN)) for task in tasks_of(address, config)]
-    status = _address_status(address, config, *_health(address, found))
-    differing = [verdict.lines for _, verdict in found if verdict.lines]
+    task_verdicts = [(task, verdicts.get(task, UNKNOWN)) for task in tasks_of(address, config)]
+    status = _address_status(address, config, *_health(address, task_verdicts))
+    differing = [verdict.lines for _, verdict in task_verdicts if verdict.lines]
     if not differing:
         return status
 
     def status_on(lines: Sequence[str]) -> Status:
-        health, reason = _health(address, [(task, verdict.on(lines)) for task, verdict in found])
+        health, reason = _health(address, [(task, verdict.on(lines)) for task, verdict in task_verdicts])
         return Status(health, health is not Health.EXCEPTIONAL, reason)
 
     split = _split(differing, status_on)
     if not split.lines:
         return status
-    by_line = tuple((line, _address_status(address, config, one.health, one.reason)) for line, one in split.lines)
+    by_line = []
+    for line, checked in split.lines:
+        by_line.append((line, _address_status(address, config, checked.health, checked.reason)))
     status = _address_status(address, config, split.health, split.reason, is_failing=True)
-    return replace(status, lines=by_line)
+    return replace(status, lines=tuple(by_line))
 
 
 def _split(parts: Sequence[ByLine[object]], status_on: Callable[[Sequence[str]], Status]) -> Status:
@@ -229,10 +232,11 @@ def _split(parts: Sequence[ByLine[object]], status_on: Callable[[Sequence[str]],
     for line, status in lines:
         if line in down or (line == DEFAULT and not status.available):
             down_by_cause.setdefault(status.reason, []).append(line)
-    causes = (Reason("down_for", lines=tuple(some), cause=cause) for cause, some in down_by_cause.items())
+    causes = (Reason("down_for", lines=tuple(codes), cause=cause) for cause, codes in down_by_cause.items())
     reason = several([Reason("up_for", lines=up), *causes])
     health = Health.OK_ALERT if default.available else Health.EXCEPTIONAL
-    return Status(health, default.available, reason, tuple((line, _for_line(line, status)) for line, status in lines))
+    by_line = tuple((line, _for_line(line, status)) for line, status in lines)
+    return Status(health, default.available, reason, by_line)
 
 
 def _for_line(line: str, status: Status) -> Status:
@@ -255,32 +259,39 @@ def _address_status(
 
 
 def _forced(override: Override, failing: Reason | None) -> Reason:
-    by = override.by or None
-    why = override.reason
+    author = override.by or None
     if override.state != "drain":
-        return Reason("forced", state=override.state, by=by, why=why, cause=failing)
-    return Reason("draining", at=override.since or None, by=by, why=why, cause=failing)
+        return Reason("forced", state=override.state, by=author, why=override.reason, cause=failing)
+    return Reason("draining", at=override.since or None, by=author, why=override.reason, cause=failing)
 
 
-def _health(address: Address, found: Sequence[tuple[Task, Verdict]]) -> tuple[Health, Reason]:
-    failing = [(task, verdict) for task, verdict in found if verdict.state is TaskState.ALERT]
-    if not failing:
-        return Health.OK, found[0][1].reason if len(found) == 1 else _reason_of_success(found)
-    if len(found) == 1:
-        cause = failing[0][1].reason
+def _health(address: Address, verdicts: Sequence[tuple[Task, Verdict]]) -> tuple[Health, Reason]:
+    """The health of an address by the verdicts on its tasks. With several tasks, reasons name their monitors."""
+    failing = [(task, verdict) for task, verdict in verdicts if verdict.state is TaskState.ALERT]
+    _, first_verdict = verdicts[0]
+    if len(verdicts) == 1:
+        cause = first_verdict.reason
+    elif failing:
+        cause = several([_monitor_result(task, verdict) for task, verdict in failing])
     else:
-        cause = several([Reason("monitor_result", monitor=task.monitor, cause=one.reason) for task, one in failing])
-    if address.judgement.met(len(found) - len(failing), len(found)):
+        cause = _notable_result(verdicts) or first_verdict.reason
+    if not failing:
+        return Health.OK, cause
+    if address.judgement.met(len(verdicts) - len(failing), len(verdicts)):
         return Health.OK_ALERT, Reason("judgement_met", cause=cause, judgement=str(address.judgement))
     return Health.EXCEPTIONAL, cause
 
 
-def _reason_of_success(verdicts: Sequence[tuple[Task, Verdict]]) -> Reason:
-    """The result of the first monitor, unless one of them has something that operators should know."""
+def _notable_result(verdicts: Sequence[tuple[Task, Verdict]]) -> Reason | None:
+    """The first result that operators should know about, although no task is down."""
     for task, verdict in verdicts:
         if verdict.reason.code in (*CANNOT_CHECK, "failing_at"):
-            return Reason("monitor_result", monitor=task.monitor, cause=verdict.reason)
-    return verdicts[0][1].reason
+            return _monitor_result(task, verdict)
+    return None
+
+
+def _monitor_result(task: Task, verdict: Verdict) -> Reason:
+    return Reason("monitor_result", monitor=task.monitor, cause=verdict.reason)
 
 
 def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> Status:
@@ -295,11 +306,9 @@ def pool_status(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> 
     split = _split(differing, lambda lines: _pool_status(pool, config, _on_lines(lines, statuses)))
     if split.lines:
         return split
-    return (
-        replace(status, health=Health.OK_ALERT, reason=_some_lines_down(statuses))
-        if status.health is Health.OK
-        else status
-    )
+    if status.health is Health.OK:
+        return replace(status, health=Health.OK_ALERT, reason=_some_lines_down(statuses))
+    return status
 
 
 def _is_healthy(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> bool:
@@ -313,15 +322,17 @@ def _is_healthy(pool: Pool, config: Config, addresses: Mapping[str, Status]) -> 
 
 def _on_lines(lines: Sequence[str], addresses: Mapping[str, Status]) -> Mapping[str, Status]:
     """The statuses for a client on these lines, with reasons that name no line."""
-    found = {name: one.on(lines) for name, one in addresses.items()}
-    return {
-        name: replace(one, reason=dict(one.reason.parameters)["cause"]) if one.reason.code == "for_line" else one
-        for name, one in found.items()
-    }
+    statuses = {}
+    for name, address in addresses.items():
+        status = address.on(lines)
+        if status.reason.code == "for_line":
+            status = replace(status, reason=dict(status.reason.parameters)["cause"])
+        statuses[name] = status
+    return statuses
 
 
 def _some_lines_down(addresses: Mapping[str, Status]) -> Reason:
-    split = ((name, one.down_lines) for name, one in addresses.items() if one.is_split)
+    split = ((name, status.down_lines) for name, status in addresses.items() if status.is_split)
     return several([Reason("address_down_for", address=name, lines=lines) for name, lines in split])
 
 
@@ -355,8 +366,12 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
     """The status of an access domain. If no pool is available, the fallback answers."""
     up = {ref.pool for ref in domain.pools if pools[ref.pool].anywhere.available}
     split = [ref.pool for ref in domain.pools if pools[ref.pool].lines]
-    is_whole = len(up) == len(domain.pools) and not split
-    health = Health.EXCEPTIONAL if not up else Health.OK if is_whole else Health.OK_ALERT
+    if not up:
+        health = Health.EXCEPTIONAL
+    elif split or len(up) < len(domain.pools):
+        health = Health.OK_ALERT
+    else:
+        health = Health.OK
     if not domain.enabled:
         return Status(health, False, DISABLED)
     if not domain.pools:
@@ -372,16 +387,18 @@ def domain_status(domain: SteeringSettings, config: Config, pools: Mapping[str, 
 
 
 class DomainStatuses(Mapping[str, Status]):
-    """The status of each access domain, by key. It is determined when someone asks, once for all that have the same
-    settings. Some have a `given` one."""
+    """The status of each access domain, by key. It is determined when it is read, once for all access domains that have
+    the same settings. `exceptions` replace the statuses of some."""
 
-    def __init__(self, config: Config, pools: Mapping[str, Status], given: Mapping[str, Status] | None = None) -> None:
+    def __init__(
+        self, config: Config, pools: Mapping[str, Status], exceptions: Mapping[str, Status] | None = None
+    ) -> None:
         self._domains = config.access_domains
-        self._given = given or {}
+        self._exceptions = exceptions or {}
         self._status_of = cache(lambda settings: domain_status(settings, config, pools))
 
     def __getitem__(self, key: str) -> Status:
-        return self._given.get(key) or self._status_of(self._domains[key].settings)
+        return self._exceptions.get(key) or self._status_of(self._domains[key].settings)
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._domains)
@@ -391,8 +408,8 @@ class DomainStatuses(Mapping[str, Status]):
 
     def counted(self) -> Iterator[tuple[Status, int]]:
         """The statuses with the numbers of access domains that have them; the same status can occur several times."""
-        yield from ((one, 1) for one in self._given.values())
-        others = (one.settings for key, one in self._domains.items() if key not in self._given)
+        yield from ((status, 1) for status in self._exceptions.values())
+        others = (domain.settings for key, domain in self._domains.items() if key not in self._exceptions)
         for settings, count in Counter(others).items():
             yield self._status_of(settings), count
 

@@ -34,7 +34,7 @@ class Unchecked:
 
 @dataclass
 class BlindSpots:
-    """What one look at all tasks found.
+    """Where failover has stopped working.
 
     unchecked  the tasks of addresses in use that no location runs, for all clients or for a line
     silent     the locations whose reports have all expired
@@ -51,50 +51,53 @@ def find_blind_spots(
 ) -> BlindSpots:
     """Looks at every task once. `now` is in seconds since the epoch."""
     spots = BlindSpots()
-    reporting = set[str]()
-    reaching = set[str]()
+    reporting: set[str] = set()
+    reaching: set[str] = set()
     unreached: dict[str, set[Task]] = {}
     for task, rules in expected.items():
-        by_place = reports.get(task, {})
-        last = [report for report in tuple(by_place.values()) if report.place in rules.places]
-        spots.silent.update(report.place for report in last)
-        reporting.update(report.place for report in last if report.expires > now)
-        checking = {report.place: report.state for report in last if report.expires > now and not report.unable}
+        by_location = reports.get(task, {})
+        last_reports = [report for report in tuple(by_location.values()) if report.place in rules.places]
+        spots.silent.update(report.place for report in last_reports)
+        reporting.update(report.place for report in last_reports if report.expires > now)
+        checking = {report.place: report.state for report in last_reports if report.expires > now and not report.unable}
         if TaskState.OK in checking.values():
             _note_results(task, checking, reaching, unreached)
         if len(checking) < len(rules.places):
-            for line, places in _lines_without_checks(rules, checking):
-                spots.unchecked += (Unchecked(task, line, place, by_place.get(place)) for place in sorted(places))
+            for line, locations in _lines_without_checks(rules, checking):
+                spots.unchecked += (
+                    Unchecked(task, line, location, by_location.get(location)) for location in sorted(locations)
+                )
     spots.unchecked = [spot for spot in spots.unchecked if _depends_on_checks(spot.task.address, config)]
     spots.silent -= reporting
-    for place, tasks in unreached.items():
-        if place not in reaching and len({task.address for task in tasks}) >= MIN_UNREACHED:
-            spots.cut_off[place] = tasks
+    for location, tasks in unreached.items():
+        if location not in reaching and len({task.address for task in tasks}) >= MIN_UNREACHED:
+            spots.cut_off[location] = tasks
     return spots
 
 
 def _note_results(
     task: Task, results: Mapping[str, TaskState], reaching: set[str], unreached: dict[str, set[Task]]
 ) -> None:
-    """For a task that succeeds somewhere."""
-    for place, state in results.items():
+    """Notes which locations reach a task that succeeds somewhere, and which do not."""
+    for location, state in results.items():
         if state is TaskState.OK:
-            reaching.add(place)
+            reaching.add(location)
         elif state is TaskState.ALERT:
-            unreached.setdefault(place, set()).add(task)
+            unreached.setdefault(location, set()).add(task)
 
 
 def _lines_without_checks(
     rules: ExpectedTask, checking: Mapping[str, TaskState]
 ) -> Iterator[tuple[str, frozenset[str]]]:
-    """With their locations. Provinces and regions do not count, because wider lines decide for them."""
+    """Each line that no location checks for, with its locations. Provinces and regions do not count, because wider
+    lines decide for them."""
     if not checking:
         yield DEFAULT, rules.places
         return
     lines: Sequence[tuple[str, frozenset[str]]] = rules.by_line.lines if rules.by_line else ()
-    for line, places in lines:
-        if places.isdisjoint(checking) and category_of(line) < Category.REGION and ancestors(line) == (DEFAULT,):
-            yield line, places
+    for line, locations in lines:
+        if locations.isdisjoint(checking) and category_of(line) < Category.REGION and ancestors(line) == (DEFAULT,):
+            yield line, locations
 
 
 def _depends_on_checks(name: str, config: Config) -> bool:

@@ -12,35 +12,38 @@ from trunkline.lines.catalogue import DEFAULT, Category, ancestors, chain, find_
 T = TypeVar("T")
 
 ByLine = tuple[tuple[str, T], ...]
-"""Lines, each with its value. A combination such as `telecom+cn_region_xinan` has that for the clients on both."""
+"""Lines, each with its value. The value of a combination, such as `telecom+cn_region_xinan`, is for clients on both."""
 
 
 def lines_of_location(name: str, config: Config) -> tuple[str, ...]:
-    """The lines that a location is on, without `default`: those in its document, or else those of its address."""
-    declared = config.location_documents.get(name)
-    found = config.found_lines.get(name)
-    return chain(*declared.lines)[:-1] if declared and declared.lines else found.lines if found else ()
+    """The lines that a location is on, without `default`: the configured ones, or else those of its address."""
+    location = config.location_documents.get(name)
+    if location and location.lines:
+        return _without_default(chain(*location.lines))
+    detected = config.found_lines.get(name)
+    return detected.lines if detected else ()
 
 
 def locations_by_line(names: Iterable[str], config: Config) -> ByLine[frozenset[str]]:
-    """The lines of these locations, without `default`, each with those that are on it."""
-    found: dict[str, set[str]] = {}
+    """The lines of these locations, without `default`, each with the locations that are on it."""
+    names_by_line: dict[str, set[str]] = {}
     for name in names:
         for line in lines_of_location(name, config):
-            found.setdefault(line, set()).add(name)
-    return tuple((line, frozenset(places)) for line, places in sorted(found.items()))
+            names_by_line.setdefault(line, set()).add(name)
+    return tuple((line, frozenset(names_on_line)) for line, names_on_line in sorted(names_by_line.items()))
 
 
 def category_of(line: str) -> Category:
     """Whether the line is a carrier, a region or something else. Of a combination, the first line counts."""
-    found = find_line(lines_in(line)[0])
-    return found.category if found else Category.CUSTOM
+    published = find_line(lines_in(line)[0])
+    return published.category if published else Category.CUSTOM
 
 
 def main_lines(lines: Sequence[str]) -> tuple[str, ...]:
     """The lines to name in a summary. Regions and `default` are left out if there are others, which take precedence."""
-    last = max(min(map(category_of, lines), default=Category.ISP), Category.ISP)
-    return tuple(line for line in lines if category_of(line) <= last)
+    first_category = min(map(category_of, lines), default=Category.ISP)
+    last_named_category = max(first_category, Category.ISP)
+    return tuple(line for line in lines if category_of(line) <= last_named_category)
 
 
 def for_client(values: ByLine[T], lines: Sequence[str], otherwise: T) -> T:
@@ -51,7 +54,8 @@ def for_client(values: ByLine[T], lines: Sequence[str], otherwise: T) -> T:
     if code is None:
         return otherwise
     for line in lines:
-        if (narrower := combine([code, line])) in by_code:
+        narrower = combine([code, line])
+        if narrower in by_code:
             code = narrower
     return by_code[code]
 
@@ -67,17 +71,30 @@ def for_all_clients(
     `value_on` returns it for a client on some lines. A part without a value for the client's carrier may have one for
     its region, so a line is followed by its combinations with those of later categories. `within` are the lines so far.
     """
-    everybody = ((DEFAULT, value_on(chain(*within))),)
-    tables: dict[str, ByLine[T]] = {DEFAULT: everybody}
-    for line in {line for part in parts for code, _ in part for line in lines_in(code)} - {DEFAULT}:
+    default_value = value_on(chain(*within))
+    only_default = ((DEFAULT, default_value),)
+    tables: dict[str, ByLine[T]] = {DEFAULT: only_default}
+    for line in _lines_named_in(parts):
         if not within or category_of(line) > category_of(within[-1]):
-            undecided = [part for part in parts if not _is_decided(part, chain(line)[:-1])]
+            undecided = [part for part in parts if not _is_decided(part, _without_default(chain(line)))]
             tables[line] = for_all_clients(undecided, value_on, key, (*within, line))
-    kept = without_repeats(tables, lambda table: [(code, key(value)) for code, value in table])
-    rows = tuple(
-        (line if code == DEFAULT else combine([line, code]), value) for line, table in kept for code, value in table
-    )
-    return rows if any(key(value) != key(everybody[0][1]) for _, value in rows) else everybody
+    rows = []
+    for line, table in without_repeats(tables, lambda table: [(code, key(value)) for code, value in table]):
+        for code, value in table:
+            combination = line if code == DEFAULT else combine([line, code])
+            rows.append((combination, value))
+    is_uniform = all(key(value) == key(default_value) for _, value in rows)
+    return only_default if is_uniform else tuple(rows)
+
+
+def _lines_named_in(parts: Sequence[ByLine[object]]) -> set[str]:
+    codes = {code for part in parts for code, _ in part}
+    return {line for code in codes for line in lines_in(code)} - {DEFAULT}
+
+
+def _without_default(lines: tuple[str, ...]) -> tuple[str, ...]:
+    """A chain of lines without its last one."""
+    return lines[:-1]
 
 
 def _is_decided(part: ByLine[object], lines: Collection[str]) -> bool:
@@ -94,9 +111,11 @@ def without_repeats(values: Mapping[str, T], key: Callable[[T], object]) -> ByLi
     """
 
     def is_repeat(line: str) -> bool:
-        wider = next((one for one in ancestors(line) if one in values), DEFAULT)
-        is_next = wider != DEFAULT or category_of(line) is Category.REGION
-        return is_next and wider in values and key(values[wider]) == key(values[line])
+        wider = next((ancestor for ancestor in ancestors(line) if ancestor in values), DEFAULT)
+        if wider == DEFAULT and category_of(line) is not Category.REGION:
+            return False
+        return wider in values and key(values[wider]) == key(values[line])
 
-    kept = sorted((line for line in values if not is_repeat(line)), key=lambda line: (category_of(line), line))
-    return tuple((line, values[line]) for line in kept)
+    distinct = [line for line in values if not is_repeat(line)]
+    distinct.sort(key=lambda line: (category_of(line), line))
+    return tuple((line, values[line]) for line in distinct)

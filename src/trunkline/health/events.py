@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from enum import IntEnum
 from itertools import islice
 from typing import Literal
 
@@ -23,8 +24,17 @@ Subject = Literal["address", "pool"]
 SubjectKey = tuple[Subject, str]
 """Kind and name of an address or a pool."""
 
-MAX_NAMED = 10
+MAX_LISTED_NAMES = 10
 """Maximum number of names in a list. The message says how many more there are."""
+
+
+class _Rank(IntEnum):
+    """How bad a status is."""
+
+    WELL = 0
+    DEGRADED = 1
+    DOWN_ON_SOME_LINES = 2
+    DOWN = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +56,7 @@ class StatusRecord:
 
     @property
     def status(self) -> Status:
-        """Without what only the log has."""
+        """The record as a status, without the fields that only the log has."""
         return Status(self.health, self.available, self.reason, self.lines)
 
     @property
@@ -77,7 +87,9 @@ class StatusChange:
     @property
     def is_planned(self) -> bool:
         """Whether it belongs to maintenance, as does a recovery at its end."""
-        return self.status.planned or (self.event not in BAD and self.before is not None and self.before.planned)
+        if self.status.planned:
+            return True
+        return self.event not in BAD and self.before is not None and self.before.planned
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,27 +139,43 @@ def alert_event(kind: Subject, before: StatusRecord | None, after: StatusRecord 
     """
     if before is None or after is None or not (before.enabled and after.enabled):
         return None
-    was = _rank(kind, before)
-    now = _rank(kind, after)
-    if now and before.planned and not after.planned:
-        was = 0
-    if was == now == _SOME_LINES:
-        was = _newly_down(after, before)
-        now = _newly_down(before, after)
-        was = was and not now
-        if _only_wider_lines_differ(before, after) and (not now or _is_stale(before) != _is_stale(after)):
+    old_rank = _rank(kind, before)
+    new_rank = _rank(kind, after)
+    if before.planned and not after.planned and new_rank is not _Rank.WELL:
+        old_rank = _Rank.WELL
+    is_worse = new_rank > old_rank
+    is_better = new_rank < old_rank
+    if old_rank == new_rank == _Rank.DOWN_ON_SOME_LINES:
+        is_worse = _is_newly_down(before, after)
+        is_better = _is_newly_down(after, before)
+        has_other_staleness = _is_stale(before) != _is_stale(after)
+        if _only_wider_lines_differ(before, after) and (not is_worse or has_other_staleness):
             return None
-    if was == now:
-        return None
-    if kind == "address":
-        return Event.ADDR_RESUME if now < was else Event.ADDR_ALERT
-    return Event.ADDR_POOL_AVAILABLE if now < was else Event.ADDR_POOL_UNAVAILABLE
+    if is_worse:
+        return Event.ADDR_ALERT if kind == "address" else Event.ADDR_POOL_UNAVAILABLE
+    if is_better:
+        return Event.ADDR_RESUME if kind == "address" else Event.ADDR_POOL_AVAILABLE
+    return None
 
 
-def _newly_down(before: StatusRecord, after: StatusRecord) -> bool:
-    """Whether it is down for a line for which it was up."""
-    lines = (chain(*lines_in(line)) for line, _ in (*before.lines, *after.lines))
-    return any(after.status.on(one).health is Health.EXCEPTIONAL is not before.status.on(one).health for one in lines)
+def _rank(kind: Subject, status: StatusRecord) -> _Rank:
+    if status.lines:
+        return _Rank.DOWN_ON_SOME_LINES
+    is_down = status.health is Health.EXCEPTIONAL if kind == "address" else not status.available
+    if is_down:
+        return _Rank.DOWN
+    return _Rank.DEGRADED if is_degraded(kind, status) else _Rank.WELL
+
+
+def _is_newly_down(before: StatusRecord, after: StatusRecord) -> bool:
+    """Whether the subject is down for a line for which it was up."""
+    for code, _ in (*before.lines, *after.lines):
+        client_lines = chain(*lines_in(code))
+        was_down = before.status.on(client_lines).health is Health.EXCEPTIONAL
+        is_down = after.status.on(client_lines).health is Health.EXCEPTIONAL
+        if is_down and not was_down:
+            return True
+    return False
 
 
 def _only_wider_lines_differ(before: StatusRecord, after: StatusRecord) -> bool:
@@ -175,8 +203,8 @@ def in_maintenance(kind: Subject, key: str, config: Config, availability: Availa
     pool = config.pools[key]
     counted = [ref.address for ref in pool.addresses if config.addresses[ref.address].enabled]
     drained = {name for name in counted if in_maintenance("address", name, config, availability)}
-    up = sum(name in drained or availability.addresses[name].available for name in counted)
-    return bool(drained) and pool.judgement.met(up, len(counted))
+    up = [name for name in counted if name in drained or availability.addresses[name].available]
+    return bool(drained) and pool.judgement.met(len(up), len(counted))
 
 
 def recipients(event: Event, users: Users, config: Config) -> tuple[str, ...]:
@@ -185,10 +213,13 @@ def recipients(event: Event, users: Users, config: Config) -> tuple[str, ...]:
     An access domain can have its own groups. The groups in the settings receive the alerts for all others, and for
     addresses and pools that no access domain uses.
     """
-    deciding: list[SharedSettings | Settings] = [one for one in users.settings if one.alert_mode == "instance_config"]
+    deciding: list[SharedSettings | Settings] = [
+        settings for settings in users.settings if settings.alert_mode == "instance_config"
+    ]
     if len(deciding) < len(users.settings) or not deciding:
         deciding.insert(0, config.settings)
-    return tuple(dict.fromkeys(group for one in deciding if event in one.alert_events for group in one.alert_groups))
+    subscribed = [settings for settings in deciding if event in settings.alert_events]
+    return tuple(dict.fromkeys(group for settings in subscribed for group in settings.alert_groups))
 
 
 def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
@@ -202,31 +233,36 @@ def node_recipients(event: Event, config: Config) -> tuple[str, ...]:
 def alert_message(
     change: StatusChange, config: Config, users: Users, impact: Impact, flapping: int | None = None
 ) -> AlertReasons:
-    """The most important first, because short messages lose the end. `flapping` is the number of seconds for which no
-    alert follows."""
-    (kind, key) = change.subject
-    is_problem = change.event in BAD
-    count = impact.without_server
+    """The text of an alert. The most important sentences come first, because short messages lose their end.
+
+    `flapping` is the number of seconds for which no further alert is sent.
+    """
+    kind, key = change.subject
     title = _flapping_title(change) if flapping else _title(change, impact)
-    lines = (
-        impact.effect,
-        *impact.overloads,
-        Reason("unconfirmed_recovery", lines=impact.unconfirmed_lines) if impact.unconfirmed_lines else None,
-        Reason("with_server_again", count=count) if count and not is_problem else None,
-        Reason("flapping_pause", seconds=flapping) if flapping else None,
-        Reason("stable_again") if change.is_stable else None,
-        *_state(change),
-        *_related(kind, key, config, users),
-    )
-    title = Reason("without_server", title=title, count=count) if count and is_problem else title
-    return AlertReasons(title, Reason("message", sentences=tuple(filter(None, lines))))
+    sentences = [impact.effect] if impact.effect else []
+    sentences += impact.overloads
+    if impact.unconfirmed_lines:
+        sentences.append(Reason("unconfirmed_recovery", lines=impact.unconfirmed_lines))
+    if impact.without_server and change.event in BAD:
+        title = Reason("without_server", title=title, count=impact.without_server)
+    elif impact.without_server:
+        sentences.append(Reason("with_server_again", count=impact.without_server))
+    if flapping:
+        sentences.append(Reason("flapping_pause", seconds=flapping))
+    if change.is_stable:
+        sentences.append(Reason("stable_again"))
+    sentences += _state(change)
+    sentences += _related(kind, key, config, users)
+    return AlertReasons(title, Reason("message", sentences=tuple(sentences)))
 
 
 def _flapping_title(change: StatusChange) -> Reason:
-    """With the lines that it has just lost, unless it is down for all."""
+    """The title names the lines that the subject has just lost, unless it is down for all."""
+    _, name = change.subject
     down = change.status.down_lines
-    lost = [line for line in down if change.before and line not in change.before.down_lines] or down
-    return Reason("flapping", name=change.subject[1], lines=main_lines(lost) if lost else None)
+    newly_down = [line for line in down if change.before and line not in change.before.down_lines]
+    named_lines = newly_down or down
+    return Reason("flapping", name=name, lines=main_lines(named_lines) if named_lines else None)
 
 
 def _title(change: StatusChange, impact: Impact) -> Reason:
@@ -241,10 +277,11 @@ def _title(change: StatusChange, impact: Impact) -> Reason:
 
 
 def _state(change: StatusChange) -> Iterator[Reason]:
+    kind, _ = change.subject
     status = change.status
     if status.lines:
         yield Reason("it_is", cause=status.reason)
-    elif is_degraded(change.subject[0], status) and status.available:
+    elif is_degraded(kind, status) and status.available:
         yield from (Reason("degraded_answered"), status.reason)
     elif status.available:
         yield Reason("still_available" if change.event in BAD else "is_available", cause=status.reason)
@@ -258,7 +295,7 @@ def _related(kind: Subject, key: str, config: Config, users: Users) -> Iterator[
         yield _listed("pools_holding", "in_no_pool", config.pools_of_address.get(key, ()))
     elif kind == "pool" and key in config.pools:
         yield _listed("addresses_held", "holds_no_address", [ref.address for ref in config.pools[key].addresses])
-    enabled = sum(count for one, count in users.settings.items() if one.enabled)
+    enabled = sum(count for settings, count in users.settings.items() if settings.enabled)
     yield _listed("access_domains_using", "unused", users.first, enabled)
 
 
@@ -277,20 +314,10 @@ _TITLES = {
 }
 
 
-_SOME_LINES = 2
-_DOWN = 3
-
-
-def _rank(kind: Subject, status: StatusRecord) -> int:
-    """0 if all is well; the higher, the worse."""
-    is_down = status.health is Health.EXCEPTIONAL if kind == "address" else not status.available
-    return _SOME_LINES if status.lines else _DOWN if is_down else int(is_degraded(kind, status))
-
-
 def pools_of(subject: SubjectKey, config: Config) -> tuple[str, ...]:
     """The pools that hold an address, or the pool itself."""
     kind, key = subject
-    return (*config.pools_of_address.get(key, ()),) if kind == "address" else (key,)
+    return tuple(config.pools_of_address.get(key, ())) if kind == "address" else (key,)
 
 
 def users_of(pools: Iterable[str], config: Config) -> Users:
@@ -298,11 +325,12 @@ def users_of(pools: Iterable[str], config: Config) -> Users:
     domains = config.access_domains
     keys = sorted({key for pool in pools for key in config.domains_of_pool.get(pool, ())})
     enabled = (key for key in keys if domains[key].enabled)
-    return Users(Counter(domains[key].settings for key in keys), [*islice(enabled, MAX_NAMED)])
+    return Users(Counter(domains[key].settings for key in keys), [*islice(enabled, MAX_LISTED_NAMES)])
 
 
-def _listed(code: str, without: str, names: Sequence[str], count: int = 0) -> Reason:
-    """The first MAX_NAMED names, and how many more there are, or of `count`. `without` is the code for no name."""
+def _listed(code: str, code_if_empty: str, names: Sequence[str], total: int = 0) -> Reason:
+    """The first names, and how many more there are. `total` is their number if `names` is not complete."""
     if not names:
-        return Reason(without)
-    return Reason(code, names=tuple(names[:MAX_NAMED]), more=max(0, (count or len(names)) - MAX_NAMED) or None)
+        return Reason(code_if_empty)
+    unlisted = (total or len(names)) - MAX_LISTED_NAMES
+    return Reason(code, names=tuple(names[:MAX_LISTED_NAMES]), more=unlisted if unlisted > 0 else None)

@@ -30,7 +30,7 @@ class ExpectedTask:
 
     failure_rate  the percentage of locations that must find the address down
     places        the locations that run the task
-    here          whether this location is one of them
+    runs_here     whether this location is one of them
     request       the request and its endpoint; tasks with equal ones have the same results
     keeps_tie     whether the verdict stays as it was if the rate is 50 and exactly half of the locations find it down
     by_line       how the locations on each line judge it; None if all locations decide for all clients
@@ -38,7 +38,7 @@ class ExpectedTask:
 
     failure_rate: int
     places: frozenset[str]
-    here: bool = True
+    runs_here: bool = True
     request: object = None
     keeps_tie: bool = False
     by_line: LineRules | None = None
@@ -81,31 +81,36 @@ class HealthState:
         Returns the removed tasks, and the addresses whose verdict changed because a task has other locations or another
         failure rate.
         """
-        new = {task: one.request for task, one in expected.items() if task not in self._expected}
-        replaced = tuple(self._expected) if in_place_of is None else in_place_of
+        replaced = self._expected.keys() if in_place_of is None else in_place_of
         former = {task: self._expected[task] for task in replaced}
-        gone = former.keys() - expected.keys()
-        taken_over = predecessors(new, ((task, one.request) for task, one in self._expected.items()), gone)
-        for task in gone:
+        removed = former.keys() - expected.keys()
+        taken_over = _predecessors(self._expected, expected, removed)
+        for task in removed:
             del self._expected[task]
         self._expected.update(expected)
-        here = {task for task, one in expected.items() if one.here}
-        self.pending -= former.keys() - here
-        self.pending |= here - former.keys()
-        for task, was in taken_over.items():
-            if was in self.reports:
-                self.verdicts[task] = self.verdicts[was]
-                self.reports[task] = {place: replace(one, task=task) for place, one in self.reports[was].items()}
-        self.recent.forget(gone)
-        for task in gone:
+
+        local_tasks = {task for task, rules in expected.items() if rules.runs_here}
+        self.pending -= former.keys() - local_tasks
+        self.pending |= local_tasks - former.keys()
+
+        for task, predecessor in taken_over.items():
+            self._take_over(task, predecessor)
+        self.recent.forget(removed)
+        for task in removed:
             self.verdicts.pop(task, None)
             self.reports.pop(task, None)
-        changed = [task for task, one in expected.items() if task in self.reports and former.get(task) != one]
-        return gone, {task.address for task in changed if self._judge(task, now)}
+        changed = [task for task, rules in expected.items() if task in self.reports and former.get(task) != rules]
+        return removed, {task.address for task in changed if self._judge(task, now)}
+
+    def _take_over(self, task: Task, predecessor: Task) -> None:
+        if predecessor in self.reports:
+            self.verdicts[task] = self.verdicts[predecessor]
+            reports = self.reports[predecessor]
+            self.reports[task] = {location: replace(report, task=task) for location, report in reports.items()}
 
     def expect_first_results(self) -> None:
         """Makes every task that this location runs pending. Its current verdict counts until it has a new result."""
-        self.pending = {task for task, one in self._expected.items() if one.here}
+        self.pending = {task for task, rules in self._expected.items() if rules.runs_here}
 
     def add_reports(self, reports: Iterable[Report], now: float) -> set[str]:
         """Adds reports at `now`, in seconds since the epoch. Returns the addresses whose status may have changed:
@@ -117,44 +122,43 @@ class HealthState:
         return {report.task.address for report in reports if self._add(report, now)}
 
     def follow_clock(self, step: float) -> None:
-        """The clock was set by so many seconds. Reports end at the same moment as before, or one of a location that is
-        silent could count for days, and later ones would seem to be earlier."""
-        for places in self.reports.values():
-            for place, one in places.items():
-                places[place] = replace(one, expires=one.expires + step, checked=one.checked and one.checked + step)
+        """Shifts the times in all reports after the clock was set by `step` seconds. Otherwise the report of a silent
+        location could count for days, and later reports would seem to be earlier."""
+        for by_location in self.reports.values():
+            for location, report in by_location.items():
+                checked = report.checked + step if report.checked else 0.0
+                by_location[location] = replace(report, expires=report.expires + step, checked=checked)
 
     def predict(self, expected: Mapping[Task, ExpectedTask], now: float) -> Mapping[Task, Verdict]:
         """The verdicts on these tasks if they replaced the current ones; may be called from another thread."""
-        known = dict(self.verdicts)
-        for task, one in expected.items():
-            if task in known and one != self._expected.get(task):
-                known[task] = one.verdict(tuple(self.reports.get(task, {}).values()), known[task], now)
-        return known | {task: known[was] for task, was in self._predecessors(expected).items() if was in known}
+        verdicts = dict(self.verdicts)
+        for task, rules in expected.items():
+            if task in verdicts and rules != self._expected.get(task):
+                reports = tuple(self.reports.get(task, {}).values())
+                verdicts[task] = rules.verdict(reports, verdicts[task], now)
+        taken_over = _predecessors(dict(self._expected), expected)
+        return verdicts | {task: verdicts[earlier] for task, earlier in taken_over.items() if earlier in verdicts}
 
     def unconfirmed(self, expected: Mapping[Task, ExpectedTask]) -> frozenset[Task]:
-        """Those of these tasks that would be down only because the present ones are, which send another request or have
-        another endpoint; may be called from another thread."""
-        known = dict(self.verdicts)
-        before = dict(self._expected)
-        origin = {**{task: task for task in expected if task in before}, **self._predecessors(expected)}
-        return frozenset(
-            task
-            for task, was in origin.items()
-            if known.get(was, UNKNOWN).state is TaskState.ALERT and before[was].request != expected[task].request
-        )
+        """The tasks among `expected` that would be down only because present tasks are, which send another request or
+        have another endpoint; may be called from another thread."""
+        verdicts = dict(self.verdicts)
+        present = dict(self._expected)
+        origins = {task: task for task in expected if task in present} | _predecessors(present, expected)
+        unconfirmed = set()
+        for task, origin in origins.items():
+            is_down = verdicts.get(origin, UNKNOWN).state is TaskState.ALERT
+            if is_down and present[origin].request != expected[task].request:
+                unconfirmed.add(task)
+        return frozenset(unconfirmed)
 
-    def _predecessors(self, expected: Mapping[Task, ExpectedTask]) -> Mapping[Task, Task]:
-        before = dict(self._expected)
-        new = {task: one.request for task, one in expected.items() if task not in before}
-        requests = ((task, one.request) for task, one in before.items())
-        return predecessors(new, requests, before.keys() - expected.keys())
-
-    def reports_of_others(self, here: str, tasks: Iterable[Task] | None = None) -> tuple[Report, ...]:
+    def reports_of_others(self, own_location: str, tasks: Iterable[Task] | None = None) -> tuple[Report, ...]:
         """The latest reports of all locations but this one, on these tasks or on all; may be called from another
         thread."""
-        found = self.reports.values() if tasks is None else (self.reports.get(task, {}) for task in tasks)
-        copied = [tuple(places.values()) for places in tuple(found)]
-        return tuple(report for reports in copied for report in reports if report.place != here)
+        reports: list[Report] = []
+        for task in tuple(self.reports) if tasks is None else tasks:
+            reports += tuple(self.reports.get(task, {}).values())
+        return tuple(report for report in reports if report.place != own_location)
 
     def verdict_at(self, task: Task, now: float) -> Verdict:
         """The verdict at a time. It can differ from that in `verdicts` because reports have expired since."""
@@ -175,33 +179,40 @@ class HealthState:
     def times(self, task: Task, now: float) -> Mapping[str, float]:
         """The seconds that checks take at each location whose report counts: infinite if they fail or get no response.
         May be called from another thread."""
-        reports = (one for one, counted in self.reports_on(task, now) if counted)
-        return {one.place: self.recent.time(task, one.place) if one.state is TaskState.OK else inf for one in reports}
+        times = {}
+        for report, is_counted in self.reports_on(task, now):
+            if is_counted:
+                times[report.place] = self.recent.time(task, report.place) if report.state is TaskState.OK else inf
+        return times
 
     def reports_on(self, task: Task, now: float) -> tuple[tuple[Report, bool], ...]:
         """The latest report of each location on that task, ordered by location, and whether it still counts."""
         expected = self._expected.get(task)
-        reports = self.reports.get(task, {})
-        places = expected.places if expected else frozenset[str]()
-        return tuple((one, counts(one, now, places)) for _, one in sorted(reports.copy().items()))
+        by_location = self.reports.get(task, {}).copy()
+        locations = expected.places if expected else ()
+        return tuple((report, counts(report, now, locations)) for _, report in sorted(by_location.items()))
 
     def reporting_locations(self, now: float) -> set[str]:
         """The locations that have reported recently on a task that they run, even if only that they cannot check."""
-        found = ((self._expected[task].places, one) for task, by in self.reports.items() for one in by.values())
-        return {one.place for places, one in found if one.place in places and one.expires > now}
+        reporting = set()
+        for task, by_location in self.reports.items():
+            for location, report in by_location.items():
+                if location in self._expected[task].places and report.expires > now:
+                    reporting.add(location)
+        return reporting
 
     def _add(self, report: Report, now: float) -> bool:
+        """Returns whether the status of the address may have changed."""
         task = report.task
-        if sent := now if report.expires > now else report.checked:  # an expired one is from the disk or another node
-            self.last_contact[report.place] = max(sent, min(self.last_contact.get(report.place, sent), now))
+        self._note_contact(report, now)
         if task not in self._expected or report.place not in self._expected[task].places:
             return False
-        places = self.reports.setdefault(task, {})
-        if _is_outdated(report, places.get(report.place), now):
+        by_location = self.reports.setdefault(task, {})
+        former = by_location.get(report.place)
+        if _is_outdated(report, former, now):
             return False
-        if report.unable or report.state is not TaskState.NO_DATA:
+        if not _is_undecided(report):
             self.pending.discard(task)
-        former = places.get(report.place)
         if not report.unable:
             self.recent.note(report)
         elif former and former.state is not TaskState.NO_DATA:
@@ -209,22 +220,42 @@ class HealthState:
             report = replace(report, checked=former.checked or min(former.expires, now))
         if former and _is_undecided(report) and former.state is not TaskState.NO_DATA:
             return False
-        places[report.place] = report
+        by_location[report.place] = report
         newly_unable = report.unable and not (former and former.unable and former.detail == report.detail)
         able_again = former is not None and former.unable and not report.unable
         return self._judge(task, now) or newly_unable or able_again
 
+    def _note_contact(self, report: Report, now: float) -> None:
+        """An expired report comes from the disk or from another node, so only the time of its check is a contact."""
+        contact = now if report.expires > now else report.checked
+        if contact:
+            known_contact = min(self.last_contact.get(report.place, contact), now)
+            self.last_contact[report.place] = max(contact, known_contact)
+
     def _judge(self, task: Task, now: float) -> bool:
+        """Updates the verdict on a task. Returns whether the change must be published."""
         before = self.verdicts.get(task, UNKNOWN)
-        self.verdicts[task] = after = self.verdict_at(task, now)
+        after = self.verdict_at(task, now)
+        self.verdicts[task] = after
         return _outline(after) != _outline(before)
+
+
+def _predecessors(
+    present: Mapping[Task, ExpectedTask], expected: Mapping[Task, ExpectedTask], removed: Iterable[Task] | None = None
+) -> dict[Task, Task]:
+    """For new tasks, the present ones whose results they take over. By default, unexpected tasks are removed."""
+    if removed is None:
+        removed = present.keys() - expected.keys()
+    new_requests = {task: rules.request for task, rules in expected.items() if task not in present}
+    present_requests = ((task, rules.request) for task, rules in present.items())
+    return predecessors(new_requests, present_requests, removed)
 
 
 def _outline(verdict: Verdict) -> tuple[object, ...]:
     """What must be published if it changes: the state, the kind of a failure, whether a minority of the locations
     sees one, and the same for each line."""
     kind = _kind_of(verdict.reason) if verdict.state is TaskState.ALERT else verdict.reason.code == "failing_at"
-    return verdict.state, kind, *((line, _outline(one)) for line, one in verdict.lines)
+    return verdict.state, kind, *((line, _outline(on_line)) for line, on_line in verdict.lines)
 
 
 def _kind_of(reason: Reason) -> tuple[object, ...]:
@@ -232,7 +263,8 @@ def _kind_of(reason: Reason) -> tuple[object, ...]:
     differ in every check."""
     parameters = dict(reason.parameters)
     cause = parameters.get("cause")
-    return (reason.code, parameters.get("status"), *(_kind_of(cause) if isinstance(cause, Reason) else ()))
+    cause_kind = _kind_of(cause) if isinstance(cause, Reason) else ()
+    return reason.code, parameters.get("status"), *cause_kind
 
 
 def _is_undecided(report: Report) -> bool:
@@ -242,7 +274,8 @@ def _is_undecided(report: Report) -> bool:
 
 
 def _is_outdated(report: Report, known: Report | None, now: float) -> bool:
-    """Whether the known report of the location is on a later check, unless only the new one counts."""
+    """Whether the known report of the location is on a later check. A report that counts always replaces one that has
+    expired."""
     if known is None or known.expires <= now < report.expires:
         return False
     return 0 < report.checked < known.checked - CHECK_TIME_TOLERANCE

@@ -33,7 +33,7 @@ class LineRules:
     stale_seconds: float
 
     def with_lines(self, overall: Verdict, reports: Sequence[Report], tied: Verdict, now: float) -> Verdict:
-        """Adds the verdicts of the lines to that of all locations, unless they all have its state.
+        """Adds the verdicts of the lines to the `overall` verdict, unless they all have the same state as it.
 
         `tied` has the state of a line on which exactly half of the locations find the task down.
         """
@@ -41,9 +41,9 @@ class LineRules:
         if len({report.state for report in results}) < 2:
             return overall
         verdicts: list[tuple[str, Verdict]] = []
-        for line, places in self.lines:
-            on_line = [report for report in results if report.place in places]
-            current = [report for report in on_line if counts(report, now, places)]
+        for line, locations in self.lines:
+            on_line = [report for report in results if report.place in locations]
+            current = [report for report in on_line if counts(report, now, locations)]
             tie = tied.on(chain(line)).state
             last = self._last_verdict(on_line, tie, now) if len(current) < len(on_line) else None
             if last and (last.state is TaskState.ALERT or overall.stale):

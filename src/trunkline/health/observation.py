@@ -31,11 +31,15 @@ def predecessors(
     """
     if not new:
         return {}
-    wanted = {what for what in new.values() if what is not None}
-    asked = {what: task for task, what in before if what in wanted}
+    new_requests = {request for request in new.values() if request is not None}
+    by_request = {request: task for task, request in before if request in new_requests}
     by_names = {(task.address, task.monitor): task for task in gone}
-    found = {task: by_names.get((task.address, task.monitor)) or asked.get(what) for task, what in new.items()}
-    return {task: was for task, was in found.items() if was}
+    taken_over = {}
+    for task, request in new.items():
+        predecessor = by_names.get((task.address, task.monitor)) or by_request.get(request)
+        if predecessor:
+            taken_over[task] = predecessor
+    return taken_over
 
 
 @dataclass(frozen=True, slots=True)

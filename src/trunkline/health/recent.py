@@ -12,13 +12,13 @@ from typing import NamedTuple
 from trunkline.health.observation import Report, Task
 from trunkline.results.checks import Check, TaskState
 
-KEPT = 120
+MAX_RECENT_CHECKS = 120
 """Number of checks that are kept per task and location. Ten thousand tasks take about 30 MB per location."""
 
-SAME = 0.05
-"""Two reports on one task whose times differ by no more than these seconds are about the same check, sent twice."""
+SAME_CHECK_TOLERANCE = 0.05
+"""Seconds. Two reports on one task whose times differ by no more than this are about the same check, sent twice."""
 
-MEDIAN_OF = 9
+CHECKS_IN_MEDIAN = 9
 """Number of the last checks whose times make the time of a task."""
 
 _STATES = tuple(TaskState)
@@ -35,9 +35,13 @@ class CheckCounts(NamedTuple):
     latency: float = 0.0
     """The latencies of all responses, in seconds."""
 
+    def plus(self, other: CheckCounts) -> CheckCounts:
+        """The sums of both."""
+        return CheckCounts(*map(add, self, other))
+
 
 class Recent:
-    """The last KEPT checks of each task at each location."""
+    """The last checks of each task at each location."""
 
     def __init__(self) -> None:
         self._checks: dict[Task, dict[str, _Checks]] = {}
@@ -45,10 +49,11 @@ class Recent:
     def note(self, report: Report) -> None:
         """Adds the check of a report, unless it is already there or the report has none."""
         checks = self._checks.get(report.task, {}).get(report.place)
-        if not report.checked or (checks and abs(report.checked - checks.at[-1]) <= SAME):
+        if not report.checked or (checks and abs(report.checked - checks.at[-1]) <= SAME_CHECK_TOLERANCE):
             return
         if checks is None:
-            checks = self._checks.setdefault(report.task, {})[report.place] = _Checks()
+            checks = _Checks()
+            self._checks.setdefault(report.task, {})[report.place] = checks
         checks.add(report.checked, report.latency, report.state)
 
     def forget(self, tasks: Iterable[Task]) -> None:
@@ -58,22 +63,22 @@ class Recent:
 
     def of(self, task: Task, last: int) -> dict[str, tuple[Check, ...]]:
         """The last checks of a task at each location, oldest first; at most `last` of each."""
-        return {place: tuple(checks)[-last:] for place, checks in sorted(self._checks.get(task, {}).items())}
+        return {location: tuple(checks)[-last:] for location, checks in sorted(self._checks.get(task, {}).items())}
 
-    def time(self, task: Task, place: str) -> float:
+    def time(self, task: Task, location: str) -> float:
         """The median seconds of the last checks with a response; infinite without any. May be called in any thread."""
-        checks = self._checks.get(task, {}).get(place)
-        found = [one for one in checks.latencies[-MEDIAN_OF:] if not isnan(one)] if checks else []
-        return median(found) if found else inf
+        checks = self._checks.get(task, {}).get(location)
+        last_latencies = checks.latencies[-CHECKS_IN_MEDIAN:] if checks else ()
+        measured = [latency for latency in last_latencies if not isnan(latency)]
+        return median(measured) if measured else inf
 
     def counts(self) -> dict[str, CheckCounts]:
         """The sums over all checks of each address. May be called in any thread."""
-        found = dict[str, CheckCounts]()
-        for task, places in tuple(self._checks.items()):
-            for checks in tuple(places.values()):
-                before = found.get(task.address, CheckCounts())
-                found[task.address] = CheckCounts(*map(add, before, checks.counts))
-        return found
+        sums: dict[str, CheckCounts] = {}
+        for task, by_location in tuple(self._checks.items()):
+            for checks in tuple(by_location.values()):
+                sums[task.address] = sums.get(task.address, CheckCounts()).plus(checks.counts)
+        return sums
 
 
 class _Checks:
@@ -88,11 +93,10 @@ class _Checks:
         self.counts = CheckCounts()
 
     def add(self, at: float, latency: float | None, state: TaskState) -> None:
-        checks, up, answered, total = self.counts
-        is_up = state is not TaskState.ALERT
-        is_answered = latency is not None
-        self.counts = CheckCounts(checks + 1, up + is_up, answered + is_answered, total + (latency or 0.0))
-        if len(self.at) == KEPT:
+        up = 0 if state is TaskState.ALERT else 1
+        answered = 0 if latency is None else 1
+        self.counts = self.counts.plus(CheckCounts(1, up, answered, latency or 0.0))
+        if len(self.at) == MAX_RECENT_CHECKS:
             del self.at[0], self.latencies[0], self.states[0]
         self.at.append(at)
         self.latencies.append(nan if latency is None else latency)

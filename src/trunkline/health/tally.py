@@ -63,25 +63,26 @@ class Tally:
         """
         if not observation.ok:
             return self._after_failure(observation.reason, rules, at)
-        successes, good_since = self._good_run(rules, at)
-        awaited = _awaited(successes, at - good_since, rules) if self.state is TaskState.ALERT else None
-        state = TaskState.ALERT if awaited else TaskState.OK
+        successes, good_since = self._success_streak(rules, at)
+        delay = _recovery_delay(successes, at - good_since, rules) if self.state is TaskState.ALERT else None
+        state = TaskState.ALERT if delay else TaskState.OK
         since = self.since if state is self.state else at
-        return Tally(state, 0, since, awaited or observation.reason, successes, good_since, at)
+        return Tally(state, 0, since, delay or observation.reason, successes, good_since, at)
 
     def _after_failure(self, reason: Reason, rules: Rules, at: float) -> Tally:
         failures = self.failures + 1
         state = TaskState.ALERT if failures >= rules.evaluation_count else self.state
-        return Tally(state, failures, self.since if state is self.state else at, reason, checked=at)
+        since = self.since if state is self.state else at
+        return Tally(state, failures, since, reason, checked=at)
 
-    def _good_run(self, rules: Rules, at: float) -> tuple[int, float]:
+    def _success_streak(self, rules: Rules, at: float) -> tuple[int, float]:
         """The successes in a row including this one, and when they began. If the clock was adjusted, they begin now."""
         if self.successes and 0 <= at - self.checked <= rules.max_gap:
             return self.successes + 1, self.good_since
         return 1, at
 
 
-def _awaited(successes: int, good_for: float, rules: Rules) -> Reason | None:
+def _recovery_delay(successes: int, good_for: float, rules: Rules) -> Reason | None:
     """Why a task that was down is not up again yet, or None if it is."""
     if successes < rules.recovery_count:
         return Reason("recovering", good=successes, count=rules.recovery_count)
@@ -119,10 +120,10 @@ def judge(
     reports: Sequence[Report],
     failure_rate: int,
     now: float,
-    places: Container[str],
+    locations: Container[str],
     tied: TaskState = TaskState.ALERT,
 ) -> Verdict:
-    """The verdict on one task. `places` are the locations that run it.
+    """The verdict on one task, which the `locations` run.
 
     The task is down if at least one location, and at least `failure_rate` per cent of them, report that. `tied` is the
     verdict if the rate is 50 and exactly half of them do.
@@ -130,13 +131,14 @@ def judge(
     Only locations that can check and whose report has not expired count. If there are none, the verdict is stale: it
     follows from the last reports of these locations or, if they have none, of locations that ran the task before.
     """
-    judged = [report for report in reports if report.state is not TaskState.NO_DATA]
-    chosen = [report for report in judged if report.place in places]
-    fresh = [report for report in chosen if counts(report, now, places)]
-    counted = fresh or chosen or judged
+    with_result = [report for report in reports if report.state is not TaskState.NO_DATA]
+    from_locations = [report for report in with_result if report.place in locations]
+    fresh = [report for report in from_locations if counts(report, now, locations)]
+    counted = fresh or from_locations or with_result
     stale = not fresh
     if not counted:
-        return next((Verdict(TaskState.NO_DATA, report.reason) for report in reports if report.unable), UNKNOWN)
+        unable = [report for report in reports if report.unable]
+        return Verdict(TaskState.NO_DATA, unable[0].reason) if unable else UNKNOWN
     failed = [report for report in counted if report.state is TaskState.ALERT]
     alert = is_down(len(failed), len(counted), failure_rate, tied)
     return Verdict(TaskState.ALERT if alert else TaskState.OK, reason_of_verdict(counted, failed, alert), stale)
@@ -149,10 +151,11 @@ def is_down(failed: int, counted: int, failure_rate: int, tied: TaskState) -> bo
     return failed > 0 and failed * 100 >= failure_rate * counted
 
 
-def counts(report: Report, now: float, places: Container[str]) -> bool:
-    """Whether a report counts: it has a result, has not expired, and is from one of `places` that can still check."""
-    judged = report.state is not TaskState.NO_DATA and not report.unable
-    return judged and report.place in places and report.expires > now
+def counts(report: Report, now: float, locations: Container[str]) -> bool:
+    """Whether a report counts: it has a result, has not expired, and is from one of the `locations`, which can still
+    check."""
+    has_result = report.state is not TaskState.NO_DATA and not report.unable
+    return has_result and report.place in locations and report.expires > now
 
 
 def reason_of_verdict(counted: Sequence[Report], failed: Sequence[Report], alert: bool) -> Reason:

@@ -116,10 +116,10 @@ def selected(member: Member) -> Reason:
 def down_reason(kind: str, down: Iterable[tuple[str, Reason]]) -> Reason:
     """The members that are down with their causes. Members with the same cause are listed together. `kind` is pool or
     address."""
-    names: dict[Reason, list[str]] = {}
+    names_by_cause: dict[Reason, list[str]] = {}
     for name, cause in down:
-        names.setdefault(cause, []).append(name)
-    return several([_down(kind, tuple(found), cause) for cause, found in names.items()])
+        names_by_cause.setdefault(cause, []).append(name)
+    return several([_down(kind, tuple(names), cause) for cause, names in names_by_cause.items()])
 
 
 def _down(kind: str, names: tuple[str, ...], cause: Reason) -> Reason:

@@ -38,7 +38,8 @@ def _pick(members: Members, context: PolicyInput) -> Picked:
 def _fallback(down: tuple[Reason, ...], matched: str, members: Members, wider: Sequence[str]) -> Picked:
     """Tries wider lines if they are permitted, then the default line (F1), then the smallest serial (Q2)."""
     for line in wider:
-        if line != DEFAULT and (up := available(_on(line, members))):
+        up = available(_on(line, members))
+        if up and line != DEFAULT:
             steps = *down, _line(line), selected(up[0])
             return Picked(Draw.ALL, up[:1], "parent_line", steps, matched, line)
     if up := available(_on(DEFAULT, members)):

@@ -75,7 +75,7 @@ def expected_of(config: Config, here: str, names: Iterable[str] | None = None) -
             common = of_monitor[task.monitor]
             request = address.endpoint, task.port, common.request
             expected[task] = ExpectedTask(
-                common.failure_rate, common.places, common.here, request, common.keeps_tie, common.by_line
+                common.failure_rate, common.places, common.runs_here, request, common.keeps_tie, common.by_line
             )
     return expected
 

@@ -26,12 +26,13 @@ from trunkline.documents.line_names import lines_in
 from trunkline.documents.node_documents import LineOrder, list_name
 from trunkline.documents.pool import Pool
 from trunkline.documents.reference import Share
-from trunkline.health.availability import Availability, Health, Status, can_serve, pool_status
+from trunkline.health.availability import Availability, Status, can_serve, pool_status
 from trunkline.lines.catalogue import DEFAULT, ancestors, canonical
 from trunkline.policies import find_policy
-from trunkline.policies.policy import Member, Members, Picked, PolicyInput, selected
+from trunkline.policies.policy import Member, Members, Picked, PolicyInput
 from trunkline.reasons.reason import Reason
-from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool, Down, Draw
+from trunkline.steering.choice import FALLBACK_TO_OTHER_LINES, Choice, ChosenAddress, ChosenPool, Down
+from trunkline.steering.fallback import NOTHING_AVAILABLE, as_last_available, fallback_choice
 
 Lines = Sequence[str]
 """The lines of a client, the most specific first."""
@@ -41,16 +42,13 @@ Choices = dict[tuple[str, ...], Choice]
 
 
 Owner = AccessDomain | Pool
-"""The document that contains a list: an access domain lists pools, a pool lists addresses."""
+"""The object that contains a list: an access domain lists pools, a pool lists addresses."""
 
-WAS_UP = Status(Health.OK, True, Reason("available_last"))
-WAS_DOWN = Status(Health.EXCEPTIONAL, False, Reason("down_last"))
-NOTHING_AVAILABLE = Reason("nothing_available")
 CUT_OFF = Reason("nothing_for_line")
 
 
 def configured_lines(domain: AccessDomain, config: Config) -> frozenset[str]:
-    """The lines that the documents of this access domain have: those of its pools and, in turn, of their addresses, and
+    """The lines that this access domain is configured with: those of its pools and, in turn, of their addresses, and
     those with a ranking."""
     pools = [config.pools[ref.pool] for ref in domain.pools]
     shares: list[Share] = []
@@ -100,9 +98,9 @@ def choose_for_each(
     availability: Availability,
     earlier: Mapping[tuple[str, ...], Choice] | None = None,
 ) -> Choices:
-    """The same for several classes of clients: `views` has the lines of each. Empty if there is nothing to answer with.
+    """The choices for several classes of clients; `views` has the lines of each. Empty if nothing can answer.
 
-    `earlier` are choices for the same documents. With health by line, they are kept where health has not changed.
+    `earlier` are choices for the same configuration. With health by line, they are kept where health has not changed.
     """
     members = pool_members(domain, config, availability.pools)
     if not members:
@@ -213,7 +211,7 @@ def why_not(
 
 def _statuses(domain: AccessDomain, config: Config, availability: Availability) -> dict[str, Status]:
     """The status of each address in the pools of an access domain."""
-    names = (one.address for ref in domain.pools for one in config.pools[ref.pool].addresses)
+    names = (member.address for ref in domain.pools for member in config.pools[ref.pool].addresses)
     return {name: availability.addresses[name] for name in names}
 
 
@@ -234,7 +232,7 @@ def _seen_on_own_lines(
     """None if no pool is available for these lines."""
     addresses = _statuses(domain, config, availability.seen_from(lines))
     pools = {ref.pool: pool_status(config.pools[ref.pool], config, addresses) for ref in domain.pools}
-    return Availability(addresses, pools) if any(one.available for one in pools.values()) else None
+    return Availability(addresses, pools) if any(pool.available for pool in pools.values()) else None
 
 
 def _choose_by_line(
@@ -246,26 +244,40 @@ def _choose_by_line(
 ) -> Choices:
     """Chooses once for all clients for which the same addresses are down, unless `earlier` has the choice."""
     configured = configured_lines(domain, config)
-    known = {(tuple(filter(configured.__contains__, view)), one.down): one for view, one in earlier.items()}
-    troubled = [
-        (name, one) for name, one in _statuses(domain, config, availability).items() if one.lines or not one.available
-    ]
-    found = Choices()
-    missing: dict[Down, list[tuple[str, ...]]] = {}
+    statuses = _statuses(domain, config, availability)
+    unhealthy = {name: status for name, status in statuses.items() if status.lines or not status.available}
+
+    def configured_part(view: Lines) -> tuple[str, ...]:
+        return tuple([line for line in view if line in configured])
+
+    reusable = {(configured_part(view), choice.down): choice for view, choice in earlier.items()}
+    choices = Choices()
+    undecided_views: dict[Down, list[tuple[str, ...]]] = {}
     for view in views:
-        down = tuple([(name, there.reason) for name, one in troubled if not (there := one.on(view)).available])
-        if choice := known.get((tuple(filter(configured.__contains__, view)), down)):
-            found[view] = choice
+        down = _down_for(view, unhealthy)
+        if choice := reusable.get((configured_part(view), down)):
+            choices[view] = choice
         else:
-            missing.setdefault(down, []).append(view)
-    for down, some in missing.items():
-        own = _seen_on_own_lines(some[0], domain, config, availability)
-        seen = own or availability.anywhere
-        members = pool_members(domain, config, seen.pools)
-        found |= _choose_available(
-            domain, members, some, config, seen, down if own else None, () if own else (CUT_OFF,)
-        )
-    return {view: found[view] for view in views}
+            undecided_views.setdefault(down, []).append(view)
+    for down, similar_views in undecided_views.items():
+        if seen := _seen_on_own_lines(similar_views[0], domain, config, availability):
+            members = pool_members(domain, config, seen.pools)
+            choices |= _choose_available(domain, members, similar_views, config, seen, down)
+        else:
+            anywhere = availability.anywhere
+            members = pool_members(domain, config, anywhere.pools)
+            choices |= _choose_available(domain, members, similar_views, config, anywhere, first_steps=(CUT_OFF,))
+    return {view: choices[view] for view in views}
+
+
+def _down_for(lines: Lines, statuses: Mapping[str, Status]) -> Down:
+    """The addresses that are not available for a client on these lines, with the reasons."""
+    down = []
+    for name, status in statuses.items():
+        on_lines = status.on(lines)
+        if not on_lines.available:
+            down.append((name, on_lines.reason))
+    return tuple(down)
 
 
 def _choose_available(
@@ -275,47 +287,40 @@ def _choose_available(
     config: Config,
     availability: Availability,
     down: Down | None = None,
-    why: tuple[Reason, ...] = (),
+    first_steps: tuple[Reason, ...] = (),
 ) -> Choices:
     """Chooses among the available pools and addresses.
 
     The answer depends only on the best line in each list. Classes of clients with the same best lines share one choice.
-    `down` is recorded in each choice, and `why` comes before its steps.
+    `down` is recorded in each choice, and its explanation begins with `first_steps`.
     """
     pool_list = CandidateList(domain, members, config)
     address_lists = {}
     for member in members:
         if member.available:
             pool = config.pools[member.name]
-            address_lists[pool.name] = CandidateList(
-                pool, address_members(pool, config, availability.addresses), config
-            )
+            addresses = address_members(pool, config, availability.addresses)
+            address_lists[pool.name] = CandidateList(pool, addresses, config)
     lists = [pool_list, *address_lists.values()]
     choices = Choices()
     by_best_lines: dict[tuple[str | None, ...], Choice] = {}
     for lines in views:
         best_lines = tuple([candidates.best(lines) for candidates in lists])
         if best_lines not in by_best_lines:
-            by_best_lines[best_lines] = _choose(domain, pool_list, address_lists, lines, config, down, why)
+            by_best_lines[best_lines] = _choose(domain, pool_list, address_lists, lines, config, down, first_steps)
         choices[tuple(lines)] = by_best_lines[best_lines]
     return choices
 
 
 def _choose_fallback(domain: AccessDomain, members: Members, views: Iterable[Lines], config: Config) -> Choices:
-    """The choice when nothing is available: see AccessDomain.all_down. The default is all addresses of one pool, by
-    the rules F2 and F3 of docs/steering.md."""
-    match domain.all_down:
-        case "servfail":  # resolvers then try another name server, or answer with stale data (RFC 8767)
-            choice = Choice(Draw.FAIL, (), None, "servfail", (NOTHING_AVAILABLE, Reason("servfail")))
-        case "records":
-            choice = _given_records(domain)
-        case "last_good" if earlier := _as_last_available(domain, config):
-            choices = _choose_available(domain, pool_members(domain, config, earlier.pools), views, config, earlier)
-            why = NOTHING_AVAILABLE, Reason("last_available")
-            return {lines: replace(one, rule="last_good", steps=(*why, *one.steps)) for lines, one in choices.items()}
-        case _:
-            choice = _all_addresses(domain, members, config)
-    return dict.fromkeys(map(tuple, views), choice)
+    """The choices when no pool is available."""
+    last_available = as_last_available(domain, config) if domain.all_down == "last_good" else None
+    if last_available is None:
+        return dict.fromkeys(map(tuple, views), fallback_choice(domain, members, config))
+    members = pool_members(domain, config, last_available.pools)
+    first_steps = NOTHING_AVAILABLE, Reason("last_available")
+    choices = _choose_available(domain, members, views, config, last_available, first_steps=first_steps)
+    return {lines: replace(choice, rule="last_good") for lines, choice in choices.items()}
 
 
 def _choose(
@@ -325,7 +330,7 @@ def _choose(
     lines: Lines,
     config: Config,
     down: Down | None,
-    why: tuple[Reason, ...],
+    first_steps: tuple[Reason, ...],
 ) -> Choice:
     """Chooses pools for clients on `lines`, and addresses in each of them. `address_lists` are by pool."""
     parent_lines = domain.parent_lines
@@ -338,14 +343,14 @@ def _choose(
         deciding_line = deciding_line or line
         pools.append(_chosen_pool(pool, addresses.pick(line, parent_lines=parent_lines), config))
     rule = _deciding_rule(picked.rule, pools)
-    return Choice(picked.draw, tuple(pools), deciding_line, rule, why + picked.steps, picked.served, down)
+    return Choice(picked.draw, tuple(pools), deciding_line, rule, first_steps + picked.steps, picked.served, down)
 
 
 def _deciding_rule(rule: str, pools: Sequence[ChosenPool]) -> str:
-    """The rule that selected the pools. If that was no fallback, but the one in the only selected pool was: the
-    latter."""
-    inner = pools[0].rule if len(pools) == 1 else ""
-    return inner if inner in FALLBACK_TO_OTHER_LINES and rule not in FALLBACK_TO_OTHER_LINES else rule
+    """The rule that selected the pools, unless only the choice inside the one selected pool used a fallback rule."""
+    if len(pools) == 1 and rule not in FALLBACK_TO_OTHER_LINES and pools[0].rule in FALLBACK_TO_OTHER_LINES:
+        return pools[0].rule
+    return rule
 
 
 def _chosen_pool(pool: Member, picked: Picked, config: Config) -> ChosenPool:
@@ -369,58 +374,3 @@ def _members(kind: Literal["pool", "address"], refs: Iterable[Share], statuses: 
 @lru_cache(4096)
 def _canonical_lines(lines: tuple[str, ...]) -> frozenset[str]:
     return frozenset(map(canonical, lines))
-
-
-def _all_addresses(domain: AccessDomain, members: Members, config: Config) -> Choice:
-    """All addresses of one pool in rotation, regardless of their health, because some may still work.
-
-    `members` are the pools with an enabled address, ordered by serial. If the policy uses lines, the first pool on the
-    default line answers (F2). Otherwise, or if there is none, the first pool answers (F3).
-    """
-    default = [member for member in members if "default" in member.lines]
-    nearest = find_policy(domain.policy).by_line
-    member, rule = (default[0], "F2") if nearest and default else (members[0], "F3")
-    which = (Reason("default_line"), selected(member)) if rule == "F2" else (Reason("first_pool", name=member.name),)
-    addresses = _all_of(member.name, config)
-    enabled = sum(config.addresses[ref.address].enabled for ref in config.pools[member.name].addresses)
-    all_of_them = Reason("all_addresses" if len(addresses) == enabled else "all_addresses_but_forced")
-    pool = ChosenPool(member.name, member.weight, Draw.ROTATE, addresses, (all_of_them,))
-    return Choice(Draw.ALL, (pool,), None, rule, (NOTHING_AVAILABLE, *which))
-
-
-def _as_last_available(domain: AccessDomain, config: Config) -> Availability | None:
-    """The availability when an address was last available; None if it is not stored, or none of these addresses may
-    serve now."""
-    stored = config.last_good.get(domain.key)
-    if stored is None:
-        return None
-    good = {name for name in stored.addresses if name in config.addresses and _may_serve(name, config)}
-    pools = [config.pools[ref.pool] for ref in domain.pools]
-    names = {ref.address for pool in pools for ref in pool.addresses}
-    addresses = {name: WAS_UP if name in good else WAS_DOWN for name in names}
-    earlier = Availability(addresses, {pool.name: pool_status(pool, config, addresses) for pool in pools})
-    return earlier if any(status.available for status in earlier.pools.values()) else None
-
-
-def _given_records(domain: AccessDomain) -> Choice:
-    """The records in `all_down_records`."""
-    addresses = tuple(ChosenAddress("", record, 1) for record in domain.all_down_records)
-    steps = NOTHING_AVAILABLE, Reason("given_records")
-    return Choice(Draw.ALL, (ChosenPool("", 1, Draw.ROTATE, addresses, ()),), None, "given_records", steps)
-
-
-def _all_of(name: str, config: Config) -> tuple[ChosenAddress, ...]:
-    """The enabled addresses of a pool, without those that an operator forced down, unless there are no others."""
-    refs = sorted(config.pools[name].addresses, key=lambda ref: (ref.serial, ref.address))
-    enabled = [ref for ref in refs if config.addresses[ref.address].enabled]
-    wanted = [ref for ref in enabled if _may_serve(ref.address, config)] or enabled
-    return tuple(ChosenAddress(ref.address, config.addresses[ref.address].endpoint, ref.weight) for ref in wanted)
-
-
-def _may_serve(name: str, config: Config) -> bool:
-    """Whether an address is enabled and not forced down by an operator."""
-    address = config.addresses[name]
-    override = config.overrides.get(name)
-    if not address.enabled or override:
-        return address.enabled and override is not None and override.state == "up"
-    return address.mode == "auto" or address.manual_status == "available"

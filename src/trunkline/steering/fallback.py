@@ -1,0 +1,84 @@
+"""What an access domain answers with when none of its pools is available: see `AccessDomain.all_down`."""
+
+from __future__ import annotations
+
+from trunkline.documents.access_domain import AccessDomain
+from trunkline.documents.config import Config
+from trunkline.health.availability import Availability, Health, Status, pool_status
+from trunkline.lines.catalogue import DEFAULT
+from trunkline.policies import find_policy
+from trunkline.policies.policy import Member, Members, selected
+from trunkline.reasons.reason import Reason
+from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
+
+WAS_UP = Status(Health.OK, True, Reason("available_last"))
+WAS_DOWN = Status(Health.EXCEPTIONAL, False, Reason("down_last"))
+NOTHING_AVAILABLE = Reason("nothing_available")
+
+
+def fallback_choice(domain: AccessDomain, pools: Members, config: Config) -> Choice:
+    """The choice for all clients. `pools` are those with an enabled address, ordered by serial."""
+    match domain.all_down:
+        case "servfail":  # resolvers then try another name server, or answer with stale data (RFC 8767)
+            return Choice(Draw.FAIL, (), None, "servfail", (NOTHING_AVAILABLE, Reason("servfail")))
+        case "records":
+            return _configured_records(domain)
+        case _:
+            return _whole_pool(domain, pools, config)
+
+
+def as_last_available(domain: AccessDomain, config: Config) -> Availability | None:
+    """The availability when an address was last available; None if it is not stored, or none of these addresses may
+    serve now."""
+    stored = config.last_good.get(domain.key)
+    if stored is None:
+        return None
+    good = {name for name in stored.addresses if name in config.addresses and _may_serve(name, config)}
+    pools = [config.pools[ref.pool] for ref in domain.pools]
+    names = {ref.address for pool in pools for ref in pool.addresses}
+    addresses = {name: WAS_UP if name in good else WAS_DOWN for name in names}
+    earlier = Availability(addresses, {pool.name: pool_status(pool, config, addresses) for pool in pools})
+    return earlier if any(status.available for status in earlier.pools.values()) else None
+
+
+def _configured_records(domain: AccessDomain) -> Choice:
+    """The records in `all_down_records`."""
+    addresses = tuple(ChosenAddress("", record, 1) for record in domain.all_down_records)
+    pool = ChosenPool("", 1, Draw.ROTATE, addresses, ())
+    return Choice(Draw.ALL, (pool,), None, "given_records", (NOTHING_AVAILABLE, Reason("given_records")))
+
+
+def _whole_pool(domain: AccessDomain, pools: Members, config: Config) -> Choice:
+    """All addresses of one pool in rotation, regardless of their health, because some may still work.
+
+    If the policy uses lines, the first pool on the default line answers (F2 in docs/steering.md). Otherwise, or if
+    there is none, the first pool answers (F3).
+    """
+    default_pools = [pool for pool in pools if DEFAULT in pool.lines]
+    if default_pools and find_policy(domain.policy).by_line:
+        pool = default_pools[0]
+        steps = NOTHING_AVAILABLE, Reason("default_line"), selected(pool)
+        return Choice(Draw.ALL, (_all_addresses(pool, config),), None, "F2", steps)
+    pool = pools[0]
+    step = Reason("first_pool", name=pool.name)
+    return Choice(Draw.ALL, (_all_addresses(pool, config),), None, "F3", (NOTHING_AVAILABLE, step))
+
+
+def _all_addresses(pool: Member, config: Config) -> ChosenPool:
+    """The enabled addresses of a pool, without those that an operator forced down, unless there are no others."""
+    refs = sorted(config.pools[pool.name].addresses, key=lambda ref: (ref.serial, ref.address))
+    enabled = [ref for ref in refs if config.addresses[ref.address].enabled]
+    serving = [ref for ref in enabled if _may_serve(ref.address, config)] or enabled
+    addresses = tuple(ChosenAddress(ref.address, config.addresses[ref.address].endpoint, ref.weight) for ref in serving)
+    step = Reason("all_addresses" if len(serving) == len(enabled) else "all_addresses_but_forced")
+    return ChosenPool(pool.name, pool.weight, Draw.ROTATE, addresses, (step,))
+
+
+def _may_serve(name: str, config: Config) -> bool:
+    """Whether an address is enabled and not forced down by an operator."""
+    address = config.addresses[name]
+    if not address.enabled:
+        return False
+    if override := config.overrides.get(name):
+        return override.state == "up"
+    return address.mode == "auto" or address.manual_status == "available"
