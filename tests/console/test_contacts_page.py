@@ -16,7 +16,7 @@ from playwright.sync_api import expect
 from tests.console.conftest import Open
 from tests.console.console_server import TutorialConsole
 from trunkline.client import Client
-from trunkline.console.contacts import SERVICES, USUAL, channel_of
+from trunkline.console.contacts import SERVICES, URL_EXAMPLES, channel_of
 from trunkline.console.i18n import CHINESE
 from trunkline.documents.contact_group import Channel
 
@@ -37,7 +37,7 @@ def test_an_empty_url_field_keeps_the_stored_url(way: str, typed: str, channel: 
 
 
 def test_all_services_are_described_in_both_languages() -> None:
-    texts = [*USUAL, *(text for one in SERVICES.values() for text in (one.name, one.hint))]
+    texts = [*URL_EXAMPLES, *(text for one in SERVICES.values() for text in (one.name, one.hint))]
     assert [text for text in texts if text not in CHINESE] == []
 
 

@@ -44,7 +44,7 @@ EXPLAINED = Explanation(
 def test_the_explanation_connects_only_selected_pools_and_addresses() -> None:
     lines, (domain,), pools, addresses, (answer,) = explain_graph(Translator(), EXPLAINED).columns
     assert [(one.title, one.state) for one in lines] == [("mobile", SELECTED), ("default", NOT_SELECTED)]
-    assert domain.because == "Mobile is out"
+    assert domain.reason == "Mobile is out"
     assert [(one.title, one.state) for one in pools] == [
         ("Mobile", UNAVAILABLE),
         ("Global", SELECTED),

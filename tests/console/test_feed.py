@@ -150,7 +150,7 @@ async def test_documents_are_read_again_only_after_a_write(node: Node) -> None:
 async def test_pages_are_updated_once_more_some_time_after_a_change(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(feed, "SECOND_READ", 0.0)
+    monkeypatch.setattr(feed, "SECOND_READ_DELAY", 0.0)
     page = Page(Feeds("http://127.0.0.1:1", QUICK_PACING).of("mine"))
     page.feed.subscribe(page.update)
     await page.until(lambda world: world.status)

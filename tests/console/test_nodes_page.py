@@ -12,7 +12,7 @@ from playwright.sync_api import Browser, expect
 from tests.console.console_server import Console, running_console
 from tests.support.processes import running_node
 from tests.support.waiting import eventually
-from trunkline.console.pages.nodes import BEHIND, DIFFERS, HELD, UNREACHABLE, node_states
+from trunkline.console.pages.nodes import BEHIND, DIFFERS, HELD_BACK, UNREACHABLE, node_states
 from trunkline.console.parts.state import UP, State
 from trunkline.results.nodes import Member, NodeRole, RolloutState
 
@@ -28,7 +28,7 @@ def node(name: str, **fields: Any) -> Member:
         ({"digest": ""}, UP),
         ({"reachable": False, "published": 3}, UNREACHABLE),
         ({"published": 3, "digest": "b"}, BEHIND),
-        ({"published": 3, "rollout": RolloutState.HELD}, HELD),
+        ({"published": 3, "rollout": RolloutState.HELD}, HELD_BACK),
         ({"digest": "b"}, DIFFERS),
     ],
 )

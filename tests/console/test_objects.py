@@ -12,7 +12,7 @@ from trunkline.console.object_sections import main_settings, reason_text
 from trunkline.console.pages import all_pages
 from trunkline.console.pages.objects import summary
 from trunkline.console.parts.state import state_of
-from trunkline.console.search_dialog import find
+from trunkline.console.search_dialog import Match, find
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.reading.read import read_document
 from trunkline.reasons.reason import text
@@ -125,10 +125,10 @@ def test_the_main_settings_and_changed_ones_are_shown_in_words(
 )
 def test_the_best_of_pages_documents_and_lines_is_first(typed: str, first: str) -> None:
     t = Translator(lines={"unicom": CatalogueLine("unicom", "China Unicom", "中国联通", "default", "isp")})
-    documents = [document for document in DOCUMENTS if typed.lower() in document[1].name.lower()]
+    documents = [Match(kind, row) for kind, row in DOCUMENTS if typed.lower() in row.name.lower()]
     assert find(t, ConsoleState(), all_pages(), typed, documents)[0].path == first
 
 
 def test_only_the_best_of_many_results_are_returned() -> None:
-    zones = [("zone", ZoneStatus(f"{number}.example.com", "", 2, 0)) for number in range(1000)]
+    zones = [Match("zone", ZoneStatus(f"{number}.example.com", "", 2, 0)) for number in range(1000)]
     assert len(find(T, ConsoleState(), all_pages(), "example", zones)) == 20

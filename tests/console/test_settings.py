@@ -12,7 +12,7 @@ from tests.console.console_server import TutorialConsole
 from trunkline.client import Client
 from trunkline.console.i18n import CHINESE, Translator
 from trunkline.console.labels.setting_labels import EVENTS, GROUPS, LABELS, OPTIONS
-from trunkline.console.pages.settings import ROLES, commands, expiry_text
+from trunkline.console.pages.settings import ROLE_DESCRIPTIONS, commands, expiry_text
 from trunkline.console.parts.fields import Schema
 from trunkline.console.server_options import body_of, parse_value, setting_fields, value_at
 from trunkline.documents.contact_group import Event
@@ -27,8 +27,8 @@ def api(console: TutorialConsole, token: str | None = None) -> Client:
 
 
 def test_every_role_has_a_description_in_both_languages() -> None:
-    assert set(ROLES) == set(Role)
-    assert [text for text in ROLES.values() if text not in CHINESE] == []
+    assert set(ROLE_DESCRIPTIONS) == set(Role)
+    assert [text for text in ROLE_DESCRIPTIONS.values() if text not in CHINESE] == []
 
 
 def test_every_field_of_the_settings_has_a_label_and_a_hint_in_both_languages() -> None:

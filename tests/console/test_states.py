@@ -8,6 +8,7 @@ import pytest
 
 from tests.support import given
 from trunkline.console.canvas.graph import Card, Edge, Graph
+from trunkline.console.console_state import DocumentId
 from trunkline.console.i18n import Translator
 from trunkline.console.pages.access_domain import line_path
 from trunkline.console.pages.settings import agent_state
@@ -50,8 +51,8 @@ def test_a_line_is_normal_only_with_its_usual_answer(level: str, policy: str, do
 def test_the_path_of_a_line_has_only_the_fastest_of_the_pools_with_its_address() -> None:
     pools = [given.pool(name, ["a"]) for name in ("near", "far")]
     config = given.config(given.addresses("a"), pools, given.domain(pools=["near", "far"], policy="fastest"))
-    server = Card(("address", "a"), "a", UP, ("192.0.2.1",))
-    members = tuple(Edge(("pool", one.name), server.id, UP) for one in pools)
+    server = Card(DocumentId("address", "a"), "a", UP, ("192.0.2.1",))
+    members = tuple(Edge(DocumentId("pool", one.name), server.id, UP) for one in pools)
     graph = Graph(((), (), (), (server,), ()), ((), (), members, ()))
     assert line_path(line_of(config), graph) == {("pool", "near"), server.id}
 

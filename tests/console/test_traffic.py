@@ -7,7 +7,7 @@ from unittest.mock import Mock
 import pytest
 
 from trunkline.console import readers
-from trunkline.console.readers import OUTDATED, Meter, Rates, rates
+from trunkline.console.readers import MAX_COUNTER_AGE, Meter, Rates, rates
 from trunkline.results.answers import DomainQueries, Traffic
 
 
@@ -17,7 +17,7 @@ def counts(at: float, queries: int, **domains: int) -> Traffic:
 
 
 def test_rates_are_unknown_at_first_and_after_a_long_pause(monkeypatch: pytest.MonkeyPatch) -> None:
-    moments = 1000, 1010, 1010 + OUTDATED
+    moments = 1000, 1010, 1010 + MAX_COUNTER_AGE
     meter = Meter(Mock(traffic=Mock(side_effect=[counts(at, int(5 * at)) for at in moments])))
     found = []
     for at in moments:

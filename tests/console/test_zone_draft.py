@@ -123,7 +123,7 @@ def test_an_imported_zone_file_replaces_all_rows() -> None:
     text = "$TTL 600\n@ NS ns1\nns1 60 A 192.0.2.9\nmail MX 10 mx\n"
     found = draft().with_imported(read_zone_file(text, "example.com", "it").zone, is_whole=True)
     assert marks(found) == {"ns1 A": "changed", "www A": "deleted", "mail MX": "new"}
-    assert found.row(0).now == found.row(0).was
+    assert found.row(0).after == found.row(0).before
 
 
 def test_an_added_zone_file_keeps_the_other_rows_and_the_changes_of_the_draft() -> None:

@@ -76,7 +76,7 @@ def create_console(url: str, cookie_secret: str, pacing: Pacing) -> ASGIApp:
 
 
 def is_internal(record: logging.LogRecord) -> bool:
-    """What the node refuses is shown to the user, and is no error of the console."""
+    """Whether a log record is about an error of the console. Refusals of the node are only shown to the user."""
     return not isinstance(record.msg, TrunklineError)
 
 
@@ -85,7 +85,7 @@ async def _style() -> Response:
 
 
 async def _redirect_health(address: str = "") -> Response:
-    """The page Health of earlier versions: now the list of addresses, and the page of each."""
+    """Redirects from /health to the page of the address, or to the list of addresses."""
     return RedirectResponse(object_path("address", address) if address else OBJECT_PATHS["address"])
 
 
@@ -117,7 +117,7 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
         feed.client.act_for(client_host(request))
         login_error: TrunklineError | None = None
         try:
-            me = await _read_user(feed)
+            user = await _read_user(feed)
             await feed.current_state()
         except Unauthorized as error:
             browser_storage().pop(LOGIN, None)
@@ -125,11 +125,11 @@ def _add_page(page: Page, pages: tuple[Page, ...], feeds: Feeds) -> None:
             _redirect_to_login(request)
             return
         except TrunklineError as error:
-            me = Holder("?", Role.VIEWER, permissions=Permissions())
+            user = Holder("?", Role.VIEWER, permissions=Permissions())
             login_error = error
         t = replace(translator_for(request), lines=feed.lines)
         parameters = dict(request.path_params), dict(request.query_params)
-        ctx = PageContext(t, feed, me, *parameters)
+        ctx = PageContext(t, feed, user, *parameters)
         ui.on_exception(ctx.show_error)
         register_tab()
         with draw_frame(ctx, page, pages):
@@ -155,7 +155,7 @@ def _add_search(pages: tuple[Page, ...], feeds: Feeds) -> None:
             return Response(status_code=401)
         t = replace(translator_for(request), lines=feed.lines)
         text = text[: search.MAX_LENGTH]
-        documents = list[Match]()
+        documents: list[Match] = []
         with suppress(TrunklineError):  # the frame reports that the node does not respond
             documents = await asyncio.to_thread(matching_documents, feed.reader, state, text)
         results = await asyncio.to_thread(find, t, state, pages, text, documents)
@@ -174,10 +174,10 @@ def _reload_when_ready(ctx: PageContext, error: TrunklineError) -> None:
     """Reloads the page once the node is ready, if that was the reason of the error."""
     if not isinstance(error, Unreachable | NotReady):
         return
-    at = time.time()
+    failed_at = time.time()
 
     def reload(state: ConsoleState) -> None:
-        if state.read_at > at and state.status and state.status.ready and not state.error:
+        if state.read_at > failed_at and state.status and state.status.ready and not state.error:
             ui.navigate.reload()
 
     ctx.on_update(reload)

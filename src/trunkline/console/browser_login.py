@@ -22,18 +22,21 @@ from trunkline.reasons.reason import Reason
 MAX_AGE = 30 * 86_400
 """Seconds after which a login ends, and its cookie."""
 
-KEY, LOGIN = "key", "login"
-"""The key in the cookie, and the encrypted token in the file."""
+KEY = "key"
+"""In the cookie: the key that encrypts the token."""
+
+LOGIN = "login"
+"""In the storage: the encrypted token."""
 
 REFUSED = "refused"
 """In the storage: why the last login was refused or has ended, until the login page has shown it."""
 
-FORMER = ("token", "key")
+LEGACY_KEYS = ("token", "key")
 """What earlier versions stored: the token as text."""
 
 Session = MutableMapping[str, Any]
 
-_open: defaultdict[str, set[Client]] = defaultdict(set)
+_open_pages: defaultdict[str, set[Client]] = defaultdict(set)
 """Browser ID → open pages."""
 
 
@@ -61,29 +64,29 @@ def remove_former_logins(folder: Path) -> None:
     for path in folder.glob("storage-user-*.json"):
         with suppress(OSError, ValueError):
             stored = json.loads(path.read_text(encoding="utf-8"))
-            if FORMER[0] in stored:
-                draft = path.with_suffix(".new")
-                kept = {name: value for name, value in stored.items() if name not in FORMER}
-                draft.write_text(json.dumps(kept), encoding="utf-8")
-                draft.replace(path)
+            if "token" in stored:
+                temporary = path.with_suffix(".new")
+                cleaned = {name: value for name, value in stored.items() if name not in LEGACY_KEYS}
+                temporary.write_text(json.dumps(cleaned), encoding="utf-8")
+                temporary.replace(path)
 
 
 def register_tab() -> None:
     """Adds the current page to those of its browser, until it is closed."""
     browser = app.storage.browser["id"]
     client = context.client
-    _open[browser].add(client)
+    _open_pages[browser].add(client)
 
     def forget() -> None:
-        _open[browser].discard(client)
-        if not _open[browser]:
-            del _open[browser]
+        _open_pages[browser].discard(client)
+        if not _open_pages[browser]:
+            del _open_pages[browser]
 
     client.on_delete(forget)
 
 
 def log_out_all_tabs() -> None:
     """Sends all pages of this browser to the login page."""
-    for client in tuple(_open[app.storage.browser["id"]]):
+    for client in tuple(_open_pages[app.storage.browser["id"]]):
         client.run_javascript(FORGET)
         client.open("/login")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import TypeVar, cast
+from typing import NamedTuple, TypeVar, cast
 
 from trunkline.client import Json
 from trunkline.documents.document import Document
@@ -19,8 +19,21 @@ CACHED_STATES = 8
 """Size of caches whose keys are states: one for each of the tokens in use."""
 
 
-DocumentId = tuple[str, str]
-"""Kind and key of a document."""
+class DocumentId(NamedTuple):
+    """The kind and key of a document."""
+
+    kind: str
+    key: str
+
+    @classmethod
+    def of(cls, document: Document) -> DocumentId:
+        """The ID of a document."""
+        return cls(document.kind, document.key)
+
+    def as_filter(self) -> dict[str, Json]:
+        """The filter of the API for the objects that use this document."""
+        return {self.kind: self.key}
+
 
 ObjectStatus = AddressStatus | DomainStatus | MonitorStatus | PoolStatus
 """A status row of the API."""
@@ -69,7 +82,7 @@ class ConsoleState:
 
     def of_kind(self, model: type[D]) -> dict[str, D]:
         """The documents of that class, by key."""
-        return {one.key: one for one in self.documents.values() if isinstance(one, model)}
+        return {document.key: document for document in self.documents.values() if isinstance(document, model)}
 
 
 def row_key(row: ObjectStatus | ZoneStatus) -> str:
@@ -83,6 +96,6 @@ def stored_document(model: type[D], body: Json) -> D:
 
 
 def stored_documents(sections: Mapping[str, Iterable[Json]]) -> dict[DocumentId, Document]:
-    """The same for documents by section."""
-    found = (stored_document(SECTIONS[section], body) for section, bodies in sections.items() for body in bodies)
-    return {(one.kind, one.key): one for one in found}
+    """The documents of a response of the API, which has them by section."""
+    documents = (stored_document(SECTIONS[section], body) for section, bodies in sections.items() for body in bodies)
+    return {DocumentId.of(document): document for document in documents}

@@ -38,12 +38,12 @@ NEW_CHANNEL = Channel.model_construct()
 SENT = State("ok", "check_circle", "Sent")
 FAILED = State("down", "cancel", "Failed")
 
-ATTEMPTS = 3
+MAX_WRITE_ATTEMPTS = 3
 """How often a write is tried while other documents change."""
 
 
 class Contacts:
-    """Only for admins, because channels contain secrets."""
+    """The list of contact groups. It is only for admins, because channels contain secrets."""
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
@@ -60,11 +60,13 @@ class Contacts:
         ctx.on_update(lambda state: self._rows.show(state.of_kind(ContactGroup)))
 
     def _cells(self, group: ContactGroup) -> tuple[str | Cell, ...]:
-        channels = "\n".join(channel_text(self._t, channel) + _wanted(self._t, channel) for channel in group.channels)
+        channels = "\n".join(
+            channel_text(self._t, channel) + _filter_text(self._t, channel) for channel in group.channels
+        )
         return with_note(span(group.name, "name"), group.remark), Cell(channels, "channels")
 
     def _is_alerted(self, name: str) -> bool:
-        return any(name in one.alert_groups for one in self._ctx.state.of_kind(Settings).values())
+        return any(name in settings.alert_groups for settings in self._ctx.state.of_kind(Settings).values())
 
     def _draw_inputs(self, name: str) -> Callable[[ContactGroup], object]:
         t = self._t
@@ -79,7 +81,7 @@ class Contacts:
         return lambda group: switch.set_value(self._is_alerted(name))
 
     async def _switch(self, name: str, alerted: bool) -> None:
-        """Also called when the list shows a new state, which needs no write."""
+        """Writes the new position of a switch. It also moves when the list shows a new state, which needs no write."""
         if alerted != self._is_alerted(name):
             await self._ctx.try_call(set_alerted, self._ctx.client, name, alerted)
 
@@ -98,11 +100,11 @@ async def edit_group(ctx: PageContext, name: str = "") -> None:
     t = ctx.t
 
     def draw(fields: Fields, group: ContactGroup) -> Callable[[], Json]:
-        typed = fields.text("name", t("Name"), value=name).set_enabled(not name)
+        name_input = fields.text("name", t("Name"), value=name).set_enabled(not name)
         remark = fields.text("remark", t("Remark"), value=group.remark)
         channels = _Channels(t, fields, group.channels if name else [NEW_CHANNEL])
-        _draw_usual(t)
-        return lambda: {"name": typed.value or "", "remark": remark.value or "", "channels": channels.values()}
+        _draw_url_examples(t)
+        return lambda: {"name": name_input.value or "", "remark": remark.value or "", "channels": channels.values()}
 
     saved = await edit_document(ctx, ContactGroup, name, t("New contact group"), draw)
     if saved and not name:
@@ -114,8 +116,8 @@ class _Channel:
     saved: Channel
     box: ui.element
     title: ui.input
-    way: ui.select
-    where: ui.input
+    source: ui.select
+    target: ui.input
     severity: ui.select
     events: ui.select
 
@@ -133,30 +135,34 @@ class _Channels:
         ui.button(t("Add channel"), icon="add", on_click=lambda: self._add(NEW_CHANNEL)).props("flat")
 
     def values(self) -> list[Json]:
-        for index, one in enumerate(self._channels):
-            self._fields.add(f"channels.{index}", one.where)
-        return [
-            channel_of(one.saved, one.title.value or "", one.way.value, one.where.value or "")
-            | {"severity": one.severity.value, "events": one.events.value or []}
-            for one in self._channels
-        ]
+        """The channels as JSON. From now on, the errors of each channel are shown at its input."""
+        values = []
+        for index, channel in enumerate(self._channels):
+            self._fields.add(f"channels.{index}", channel.target)
+            body = channel_of(
+                channel.saved, channel.title.value or "", channel.source.value, channel.target.value or ""
+            )
+            values.append(body | {"severity": channel.severity.value, "events": channel.events.value or []})
+        return values
 
     def _add(self, saved: Channel) -> None:
         t = self._t
         with self._list, ui.element("fieldset").classes("channel") as box:
             Text("legend", t("Channel"))
             title = ui.input(t("Display name"), value=saved.title).classes("wide")
-            ways = {"url": t("URL"), "url_env": t("Environment variable of the node")}
-            way = ui.select(ways, label=t("URL from"), value="url_env" if saved.url_env else "url").classes("wide")
-            where = ui.input(t("URL or variable"), value=saved.url_env).props("autocomplete=off").classes("wide")
+            sources = {"url": t("URL"), "url_env": t("Environment variable of the node")}
+            source = ui.select(sources, label=t("URL from"), value="url_env" if saved.url_env else "url").classes(
+                "wide"
+            )
+            target = ui.input(t("URL or variable"), value=saved.url_env).props("autocomplete=off").classes("wide")
             if saved.url:
-                where.props["hint"] = t("The saved URL is not shown. Enter a new one to replace it.")
-                where.props["placeholder"] = f"{saved.url.partition('://')[0]}://…"
-                where.props("stack-label")
+                target.props["hint"] = t("The saved URL is not shown. Enter a new one to replace it.")
+                target.props["placeholder"] = f"{saved.url.partition('://')[0]}://…"
+                target.props("stack-label")
             severity = severity_select(t, saved.severity)
             names = {event: t(name) for event, name in EVENTS.items()}
             events = ui.select(names, label=t("Only these events"), value=[*map(str, saved.events)], multiple=True)
-            channel = _Channel(saved, box, title, way, where, severity, events.classes("wide"))
+            channel = _Channel(saved, box, title, source, target, severity, events.classes("wide"))
             self._channels.append(channel)
             ui.button(t("Remove channel"), on_click=lambda: self._remove(channel)).props("flat dense")
 
@@ -168,27 +174,30 @@ class _Channels:
 def severity_select(t: Translator, value: Severity) -> ui.select:
     """Draws the input for the least severity of a channel."""
     choices = {"warning": t("Warnings and critical alerts"), "critical": t("Only critical alerts")}
-    drawn = ui.select(choices, label=t("Severity"), value=str(value)).classes("wide")
-    drawn.props["hint"] = t("Critical: access domains have no working server, or a node has an urgent problem.")
-    return drawn
+    select = ui.select(choices, label=t("Severity"), value=str(value)).classes("wide")
+    select.props["hint"] = t("Critical: access domains have no working server, or a node has an urgent problem.")
+    return select
 
 
-def channel_of(saved: Channel, title: str, way: str, typed: str) -> Json:
-    """The channel for the inputs. An empty URL means that the saved one is kept. The node refuses what is no URL."""
-    where = typed.strip() or (saved.url if way == "url" else "")
-    if way == "url":
+def channel_of(saved: Channel, title: str, source: str, typed: str) -> Json:
+    """The channel for the inputs. An empty URL keeps the saved one. The node refuses a text that is not a URL."""
+    target = typed.strip() or (saved.url if source == "url" else "")
+    if source == "url":
         with suppress(ValueError):
-            where = channel_url(where)
-    return {name: value for name, value in (("title", title.strip()), (way, where)) if value}
+            target = channel_url(target)
+    body = {"title": title.strip(), source: target}
+    return {name: value for name, value in body.items() if value}
 
 
-def _draw_usual(t: Translator) -> None:
+def _draw_url_examples(t: Translator) -> None:
     with ui.element("details"):
         Text("summary", t("URL examples"))
-        MarkupElement("dl", facts({t(service): form for service, form in USUAL.items()}, "mono"), classes="facts")
+        MarkupElement(
+            "dl", facts({t(service): form for service, form in URL_EXAMPLES.items()}, "mono"), classes="facts"
+        )
 
 
-USUAL = {
+URL_EXAMPLES = {
     "E-mail": "mailtos://USER:PASSWORD@HOST?from=ME&to=YOU (@ → %40)",
     "DingTalk robot": "dingtalk://TOKEN",
     "WeCom robot": "wecombot://KEY",
@@ -208,10 +217,10 @@ class Service:
     example: str = ""
 
 
-KEYWORD = "In the robot's settings, choose the keyword trunkline if one is required, and copy its webhook URL."
+DINGTALK_HINT = "In the robot's settings, choose the keyword trunkline if one is required, and copy its webhook URL."
 
 SERVICES: Mapping[str, Service] = {
-    "dingtalk": Service("DingTalk", KEYWORD, CHATS["dingtalk"].begins),
+    "dingtalk": Service("DingTalk", DINGTALK_HINT, CHATS["dingtalk"].begins),
     "wecombot": Service("WeCom", "Copy the webhook URL of the group robot.", CHATS["wecombot"].begins),
     "feishu": Service(
         "Feishu (Lark)",
@@ -228,7 +237,9 @@ SERVICES: Mapping[str, Service] = {
 
 def choice_for(service: str) -> str:
     """The entry of SERVICES for what `service_of` returns; empty if it is another service."""
-    return "feishu" if service == "lark" else service if service in SERVICES else ""
+    if service == "lark":
+        return "feishu"
+    return service if service in SERVICES else ""
 
 
 def channel_text(t: Translator, channel: Channel) -> str:
@@ -236,18 +247,23 @@ def channel_text(t: Translator, channel: Channel) -> str:
     if channel.url_env:
         return t("Environment variable {name}", name=channel.url_env)
     service, shown = describe(channel.url)
-    name = CHATS["lark"].name if service == "lark" else t(SERVICES[service].name) if service in SERVICES else ""
-    return f"{name}: {shown}" if name else shown
+    if service == "lark":
+        return f"{CHATS['lark'].name}: {shown}"
+    if service in SERVICES:
+        return f"{t(SERVICES[service].name)}: {shown}"
+    return shown
 
 
-def _wanted(t: Translator, channel: Channel) -> str:
-    """Which alerts it receives; empty if all."""
-    severity = [t("Only critical alerts")] if channel.severity is Severity.CRITICAL else []
-    return "".join(f" · {text}" for text in (*severity, *(t(EVENTS[event]) for event in channel.events)))
+def _filter_text(t: Translator, channel: Channel) -> str:
+    """Which alerts a channel receives; empty if it receives all."""
+    texts = [t(EVENTS[event]) for event in channel.events]
+    if channel.severity is Severity.CRITICAL:
+        texts.insert(0, t("Only critical alerts"))
+    return "".join(f" · {text}" for text in texts)
 
 
 class SendResults(MarkupElement):
-    """Empty at first. Screen readers read each change."""
+    """The results of a test message, empty at first. Screen readers read each change."""
 
     def __init__(self, t: Translator) -> None:
         super().__init__("div")
@@ -271,19 +287,29 @@ class SendResults(MarkupElement):
 
 
 def set_alerted(client: Client, name: str, alerted: bool, new: Json = None) -> ApplyResult:
-    """Whether a contact group receives all alerts, or only those of access domains that name it. A `new` group is saved
-    at the same time. Tries again if other documents change meanwhile."""
-    why = f"{name} {'receives all' if alerted else 'no longer receives all'} alerts"
+    """Sets whether a contact group receives all alerts, or only those of access domains that name it. A `new` group is
+    saved at the same time. Tries again if other documents change meanwhile."""
+    if new:
+        reason = "new contact for alerts"
+    elif alerted:
+        reason = f"{name} receives all alerts"
+    else:
+        reason = f"{name} no longer receives all alerts"
 
     def write() -> ApplyResult:
-        found = client.list("settings")
-        settings = stored_document(Settings, found.body[0]) if found.body else Settings()
-        others = [one for one in settings.alert_groups if one != name]
-        changed = values_of(settings) | {"alert_groups": [*others, name] if alerted else others}
-        documents = [one.document for one in read_data({"contact_groups": [new] if new else [], "settings": [changed]})]
-        return client.apply(documents, why="new contact for alerts" if new else why, expected=found.revision)
+        fetched = client.list("settings")
+        settings = stored_document(Settings, fetched.body[0]) if fetched.body else Settings()
+        groups = [group for group in settings.alert_groups if group != name]
+        if alerted:
+            groups.append(name)
+        sections = {
+            "contact_groups": [new] if new else [],
+            "settings": [values_of(settings) | {"alert_groups": groups}],
+        }
+        documents = [entry.document for entry in read_data(sections)]
+        return client.apply(documents, why=reason, expected=fetched.revision)
 
-    for _ in range(ATTEMPTS - 1):
+    for _ in range(MAX_WRITE_ATTEMPTS - 1):
         with suppress(Conflict):
             return write()
     return write()
@@ -291,7 +317,7 @@ def set_alerted(client: Client, name: str, alerted: bool, new: Json = None) -> A
 
 def remove_contact(client: Client, name: str) -> ApplyResult:
     """Deletes a contact group. Raises StillReferenced if access domains name it, and then changes nothing."""
-    referrers = {one.kind for one in client.references("contact_group", name).referrers}
+    referrers = {referrer.kind for referrer in client.references("contact_group", name).referrers}
     if referrers == {"settings"}:
         set_alerted(client, name, alerted=False)
     return client.delete("contact_group", name)

@@ -14,6 +14,7 @@ from jinja2 import FunctionLoader
 from nicegui import context
 from nicegui.client import templates
 from starlette.responses import PlainTextResponse
+from starlette.status import WS_1008_POLICY_VIOLATION
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from starlette.websockets import WebSocketClose
 
@@ -28,7 +29,7 @@ POLICY = (
 
 
 def policy_for(scope: Scope) -> bytes:
-    """The header for the response to this request, which gets a nonce."""
+    """The policy header for the response to this request. Its new nonce is stored in the scope."""
     nonce = scope[NONCE] = token_urlsafe(16)
     return POLICY.format(nonce=nonce).encode()
 
@@ -73,8 +74,10 @@ class SecurityMiddleware:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """The ASGI interface."""
         if scope["type"] in ("http", "websocket") and not _same_origin(scope):
-            refusal = PlainTextResponse("this was sent by a page of another site\n", 403)
-            await (refusal if scope["type"] == "http" else WebSocketClose(1008))(scope, receive, send)
+            if scope["type"] == "http":
+                await PlainTextResponse("this was sent by a page of another site\n", 403)(scope, receive, send)
+            else:
+                await WebSocketClose(WS_1008_POLICY_VIOLATION)(scope, receive, send)
             return
 
         policy = policy_for(scope) if scope["type"] == "http" else b""
@@ -83,7 +86,9 @@ class SecurityMiddleware:
             if message["type"] == "http.response.start":
                 headers = [(name, value) for name, value in message["headers"] if name.lower() not in HEADERS]
                 if _is_https(scope):
-                    headers = [(name, value + b"; secure" * (name == b"set-cookie")) for name, value in headers]
+                    headers = [
+                        (name, value + b"; secure" if name == b"set-cookie" else value) for name, value in headers
+                    ]
                 message = {**message, "headers": [*headers, *HEADERS.items(), (POLICY_HEADER, policy)]}
             await send(message)
 

@@ -40,13 +40,19 @@ OVERRIDES = {"drain": DRAINING, "down": FORCED_DOWN, "up": FORCED_UP}
 
 def alert(row: LoggedAlert, deliveries: Sequence[LoggedDelivery], t: Translator) -> Markup:
     """An alert, with the result of each channel."""
-    state = RESOLVED if row.event not in BAD else CRITICAL if row.severity == "critical" else WARNING
-    state = PLANNED if row.not_sent and row.not_sent.code == "unsent_in_maintenance" else state
     first, *more = t.reason(row.reason).split("\n")
     link = object_path(row.kind, row.key) if row.kind != "node" else "/"
     title = html_tag("a", {"class": "name", "href": link}, t.reason(row.title_reason))
     details = _expandable(t("Details"), *map(_line, more)) if more else ""
-    return _entry(t, row.at, state, title, _line(first), details, *delivery_lines(t, row, deliveries))
+    return _entry(t, row.at, _alert_state(row), title, _line(first), details, *delivery_lines(t, row, deliveries))
+
+
+def _alert_state(row: LoggedAlert) -> State:
+    if row.not_sent and row.not_sent.code == "unsent_in_maintenance":
+        return PLANNED
+    if row.event not in BAD:
+        return RESOLVED
+    return CRITICAL if row.severity == "critical" else WARNING
 
 
 def delivery_lines(t: Translator, row: LoggedAlert, deliveries: Sequence[LoggedDelivery]) -> Iterator[Markup]:
@@ -54,13 +60,19 @@ def delivery_lines(t: Translator, row: LoggedAlert, deliveries: Sequence[LoggedD
     if not row.groups:
         cause = t.reason(row.not_sent) if row.not_sent else t("no contact receives it")
         yield _line(t("Not sent: {cause}", cause=cause), "quiet")
-    if reached := [f"{one.group} ({one.channel})" for one in deliveries if one.ok]:
+    if reached := [_contact(delivery) for delivery in deliveries if delivery.ok]:
         yield _line(t("Delivered to {contacts}", contacts=", ".join(reached)), "quiet")
-    for one in (one for one in deliveries if not one.ok):
-        contact = f"{one.group} ({one.channel})"
-        yield _line(t("Not delivered to {contact}: {cause}", contact=contact, cause=one.detail), "undelivered")
-    if waiting := [group for group in row.groups if all(one.group != group for one in deliveries)]:
+    for delivery in deliveries:
+        if not delivery.ok:
+            text = t("Not delivered to {contact}: {cause}", contact=_contact(delivery), cause=delivery.detail)
+            yield _line(text, "undelivered")
+    attempted = {delivery.group for delivery in deliveries}
+    if waiting := [group for group in row.groups if group not in attempted]:
         yield _line(t("Not delivered yet to {contacts}", contacts=", ".join(waiting)), "quiet")
+
+
+def _contact(delivery: LoggedDelivery) -> str:
+    return f"{delivery.group} ({delivery.channel})"
 
 
 def answers(row: LoggedMoment, t: Translator) -> Markup:
@@ -72,55 +84,62 @@ def answers(row: LoggedMoment, t: Translator) -> Markup:
     else:
         title = t("Answers changed for {count} access domains", count=row.count)
     lines = [
-        html_tag("div", {}, changed_answers(t, one, row), _line(t.reason(one.reason), "quiet")) for one in row.changes
+        html_tag("div", {}, changed_answers(t, change, row), _line(t.reason(change.reason), "quiet"))
+        for change in row.changes
     ]
     return _entry(t, row.at, ANSWERS, span(title, "name"), *_first(t, lines, row.left_out))
 
 
-def changed_answers(t: Translator, one: ChangedAnswers, moment: LoggedMoment) -> Markup:
-    """The access domains, the line, and the answers before and after. Home shows the same."""
-    before = shorten_list(one.before) or "–"
-    after = shorten_list(one.after) or "–"
+def changed_answers(t: Translator, change: ChangedAnswers, moment: LoggedMoment) -> Markup:
+    """The access domains, the line, and the answers before and after. The page Home shows them too."""
+    before = shorten_list(change.before) or "–"
+    after = shorten_list(change.after) or "–"
     more = "" if moment.is_complete else t(" or more")
-    return domain_list(t, one.access_domains, f"{more} · {t.line(one.line)}: {before} → {after}", one.count)
+    return domain_list(t, change.access_domains, f"{more} · {t.line(change.line)}: {before} → {after}", change.count)
 
 
 def health(row: LoggedStatus, t: Translator) -> Markup:
     """A new status of an address or a pool."""
     state = state_of(row)
-    texts = [] if state is DOWN_FOR_SOME else [t("available") if row.available else t("not available")]
-    texts += [t("held by the brake")] if row.held else []
-    title = html_tag(
-        "a", {"class": "name", "href": object_path(row.kind, row.key)}, document_title(t, row.kind, row.key)
-    )
-    return _entry(t, row.at, state, title, *(f" · {one}" for one in texts), _line(t.reason(row.reason), "quiet"))
+    notes = []
+    if state is not DOWN_FOR_SOME:
+        notes.append(t("available") if row.available else t("not available"))
+    if row.held:
+        notes.append(t("held by the brake"))
+    title = document_title(t, row.kind, row.key)
+    link = html_tag("a", {"class": "name", "href": object_path(row.kind, row.key)}, title)
+    return _entry(t, row.at, state, link, *(f" · {note}" for note in notes), _line(t.reason(row.reason), "quiet"))
 
 
 def write(row: HistoryEntry, t: Translator) -> Markup:
     """A revision: why, by whom, and the fields that it changed."""
-    why = span(t.change_reason(row.why), "name") if row.why else span(t("no reason given"), "quiet")
+    reason = span(t.change_reason(row.why), "name") if row.why else span(t("no reason given"), "quiet")
     author = span(f" · {row.by} · {t('Revision {n}', n=row.revision)}", "quiet")
-    return _entry(t, row.at, WRITE, why, author, *_first(t, [_change(t, one) for one in row.changes], row.left_out))
+    changes = [_change(t, change) for change in row.changes]
+    return _entry(t, row.at, WRITE, reason, author, *_first(t, changes, row.left_out))
 
 
 def _change(t: Translator, change: RecordedChange) -> Markup:
     kind = change_kind(change)
     body = change.after or change.before or {}
     state = OVERRIDES.get(body.get("state", "")) if change.kind == "override" else None
-    title = " · ".join((document_title(t, change.kind, change.key), *([t(state.label)] if state else []), t(kind)))
+    state_label = f" · {t(state.label)}" if state else ""
+    title = f"{document_title(t, change.kind, change.key)}{state_label} · {t(kind)}"
     sign = html_tag("span", {"class": f"sign {kind}", "aria-hidden": "true"}, SIGNS[kind])
     fields = []
     for field, before, after in differences(change, t):
         shown = f"{before or '–'} → {after or '–'}" if kind == "changed" else before or after
         fields.append(_line(join_markup(span(f"{field}: ", "quiet"), span(shown, "answer"))))
-    hidden = _line(t("The history does not show its content."), "quiet")
-    return _expandable(join_markup(sign, title), *fields or [hidden])
+    if not fields:
+        fields.append(_line(t("The history does not show its content."), "quiet"))
+    return _expandable(join_markup(sign, title), *fields)
 
 
 def _local(t: Translator, value: str) -> str:
-    """The value of a field with Unix time or ISO 8601 in the user's time zone; any other as it is."""
+    """A Unix time or an ISO 8601 time as text in the user's time zone. Any other value stays as it is."""
     with suppress(ValueError, OverflowError):
-        return format_time(t, datetime.fromisoformat(value).timestamp() if ":" in value else float(value))
+        at = datetime.fromisoformat(value).timestamp() if ":" in value else float(value)
+        return format_time(t, at)
     return value
 
 
@@ -133,12 +152,14 @@ def change_kind(change: RecordedChange) -> str:
 
 def differences(change: RecordedChange, t: Translator) -> Iterator[tuple[str, str, str]]:
     """The changed fields, as in previews: the name, and the values before and after, empty if there is none."""
-    for one in body_changes(change.kind, change.before, change.after):
-        shown = translated_change(t, change.kind, one)
-        sides = (one.before, shown.before), (one.after, shown.after)
-        texts = ("" if value is None else _text(one, translated) for value, translated in sides)
-        before, after = (_local(t, text) if (change.kind, one.field) in TIMES else text for text in texts)
-        yield shown.field, before, after
+    for field_change in body_changes(change.kind, change.before, change.after):
+        translated = translated_change(t, change.kind, field_change)
+        before = "" if field_change.before is None else _text(field_change, translated.before)
+        after = "" if field_change.after is None else _text(field_change, translated.after)
+        if (change.kind, field_change.field) in TIMES:
+            before = _local(t, before)
+            after = _local(t, after)
+        yield translated.field, before, after
 
 
 def _text(change: FieldChange, value: object) -> str:

@@ -36,8 +36,11 @@ log: Any = structlog.get_logger("trunkline.console")
 POLL_TIMEOUT = 4.0
 """Seconds that the node may hold a long poll. Short, because a hanging node is noticed only by a missing response."""
 
-POLL_MARGIN, READ_TIMEOUT = 4.0, 8.0
-"""Seconds that a response may take: of a long poll, beyond the time that the node may hold it; of any other request."""
+POLL_MARGIN = 4.0
+"""Seconds that the response to a long poll may take, beyond the time that the node may hold it."""
+
+READ_TIMEOUT = 8.0
+"""Seconds that the response to any other request may take."""
 
 TIMEOUT_CHECK_INTERVAL = 1.0
 """Seconds between two checks for an overdue response."""
@@ -51,11 +54,11 @@ RETRY_DELAY = 1.0
 IDLE_TIMEOUT = 5.0
 """Seconds after which the thread ends without listeners: long enough to go from one page to the next."""
 
-SECOND_READ = 10.0
+SECOND_READ_DELAY = 10.0
 """Seconds after a change until everything is read once more: the text of a check's last result and the time of a
 location's last report change without being reported as changes."""
 
-FEW = ("line", "place", "contact_group", "settings", "maintenance")
+SMALL_KINDS = ("line", "place", "contact_group", "settings", "maintenance")
 """Kinds with few documents. All of them are always in the state."""
 
 Listener = Callable[[ConsoleState], None]
@@ -130,7 +133,7 @@ class Feed:
         with self._lock:
             if self._thread is None:
                 self._last_unsubscribed = time.monotonic()
-                self._has_state.clear()  # the state from before may be a day old
+                self._has_state.clear()  # the last state may be a day old
                 self._thread = threading.Thread(target=self._run, name="feed", daemon=True)
                 self._thread.start()
                 self._check_timeout()
@@ -161,7 +164,7 @@ class Feed:
                 else:
                     if version:
                         started = time.monotonic()
-                    self._second_read_at = started + SECOND_READ
+                    self._second_read_at = started + SECOND_READ_DELAY
                     changes, version = polled
                     state = self._read(state, changes)
             except Exception as error:
@@ -191,10 +194,11 @@ class Feed:
         if self._timeout_check is not None:
             self._timeout_check.cancel()
         state = self.state or ConsoleState()
-        if self._timer and not state.error:
+        if self._timer.is_overdue and not state.error:
             self._publish(self._with_error(state, Reason("node_silent", url=self.client.url)))
-        is_running = self._thread is not None
-        self._timeout_check = self._loop.call_later(TIMEOUT_CHECK_INTERVAL, self._check_timeout) if is_running else None
+        self._timeout_check = None
+        if self._thread is not None:
+            self._timeout_check = self._loop.call_later(TIMEOUT_CHECK_INTERVAL, self._check_timeout)
 
     def _with_error(self, state: ConsoleState, error: Reason, *, is_unauthorized: bool = False) -> ConsoleState:
         return replace(state, error=error, last_response=self._timer.last_response, is_unauthorized=is_unauthorized)
@@ -215,17 +219,19 @@ class Feed:
             return replace(before, status=status, read_at=time.time(), error=None, is_unauthorized=False)
         if revision != before.revision or not revision:
             documents = stored_documents(dict(self._few_documents()))
-            if not self.lines or ConsoleState(documents=documents).of_kind(CustomLine) != before.of_kind(CustomLine):
-                self.lines.update((one.code, one) for one in self.client.catalogue())
-        locations = self._locations.of(map(self._timer.received, self.client.status_pages(LocationStatus)))
+            custom_lines = ConsoleState(documents=documents).of_kind(CustomLine)
+            if not self.lines or custom_lines != before.of_kind(CustomLine):
+                self.lines.update((line.code, line) for line in self.client.catalogue())
+        location_pages = map(self._timer.received, self.client.status_pages(LocationStatus))
+        locations = self._locations.of(location_pages)
         return ConsoleState(
             status, locations=tuple(locations), documents=documents, revision=revision, read_at=time.time()
         )
 
     def _few_documents(self) -> Iterator[tuple[str, Json]]:
         """The sections with few documents, as far as the user may read them."""
-        for kind in FEW:
-            with suppress(Forbidden, NotFound):  # earlier versions have no maintenance
+        for kind in SMALL_KINDS:
+            with suppress(Forbidden, NotFound):  # older nodes have no maintenance
                 yield SECTION_OF[kind], self._timer.received(self.client.list(kind)).body
 
     def _publish(self, state: ConsoleState) -> None:
@@ -239,8 +245,9 @@ class Feed:
 
 
 class ResponseTimer:
-    """Used by the thread that sends requests, read by others. It is true while a response is overdue: a node that hangs
-    keeps its connections open, so no error is raised.
+    """Notices a node that hangs: such a node keeps its connections open, so no error is raised.
+
+    The thread that sends the requests sets the deadlines; other threads read them.
 
     `last_response` is the time of the last response (Unix time).
     """
@@ -249,7 +256,9 @@ class ResponseTimer:
         self.last_response = time.time()
         self._deadline = math.inf
 
-    def __bool__(self) -> bool:
+    @property
+    def is_overdue(self) -> bool:
+        """Whether the expected response is late."""
         return time.monotonic() > self._deadline
 
     def start_poll(self, seconds: float) -> None:

@@ -11,7 +11,7 @@ from functools import partial
 from hashlib import sha256
 from itertools import groupby
 from pathlib import Path
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from nicegui import context, ui
 from nicegui.elements.mixins.text_element import TextElement
@@ -31,14 +31,22 @@ from trunkline.console.unsaved_input import FORGET
 from trunkline.reasons.reason import Reason, several
 from trunkline.results.status import NodeStatus
 
-THEMES = {
-    "auto": (None, "brightness_auto", "Theme: system"),
-    "light": (False, "light_mode", "Theme: light"),
-    "dark": (True, "dark_mode", "Theme: dark"),
-}
-"""Name → whether it is dark (None: as the system), icon and label."""
 
-DARK = (
+class Theme(NamedTuple):
+    """A theme with the icon and label of its button. `is_dark` is None if the system decides."""
+
+    is_dark: bool | None
+    icon: str
+    label: str
+
+
+THEMES = {
+    "auto": Theme(None, "brightness_auto", "Theme: system"),
+    "light": Theme(False, "light_mode", "Theme: light"),
+    "dark": Theme(True, "dark_mode", "Theme: dark"),
+}
+
+DARK_SCRIPT = (
     '<script>document.body.classList.toggle("body--dark",'
     ' %s ?? matchMedia("(prefers-color-scheme: dark)").matches)</script>'
 )
@@ -55,7 +63,7 @@ SHEET = "\n".join(sheet.read_text() for sheet in sorted(ASSETS.glob("*.css")))
 STYLE = f'<link rel="stylesheet" href="/style.css?{sha256(SHEET.encode()).hexdigest()[:16]}">'
 """The URL contains a hash of the content, so browsers can cache it for good."""
 
-CLOCK = f"""<script>
+TIME_ZONE_SCRIPT = f"""<script>
   (() => {{
     const minutes = -new Date().getTimezoneOffset(), before = document.cookie;
     const store = () => {{
@@ -72,19 +80,19 @@ CLOCK = f"""<script>
 Otherwise the script waits until the page is visible, and longer if there is a cookie already, because finding out the
 name takes up to 0.1 s."""
 
-UNTIL_DRAWN = """<script type="module">
+REMOVE_PRERENDERED = """<script type="module">
   new MutationObserver((_, app) => { app.disconnect(); document.getElementById("first-sight").remove(); })
     .observe(document.getElementById("app"), {childList: true});
 </script>"""
-"""Removes the copy as soon as the framework has drawn the page."""
+"""Removes the prerendered copy of the page as soon as the framework has drawn the page."""
 
 DB_IP = "https://db-ip.com"
-"""The built-in line table has its data, whose terms require this link on pages that show results of it."""
+"""The built-in line table has data of DB-IP, whose terms require this link on pages that show results from it."""
 
-CLOSED = ("q-menu", "q-dialog")
+HIDDEN_TAGS = ("q-menu", "q-dialog")
 """Elements that are invisible until they are opened."""
 
-SEEN = ("d", "data-title", "preserveAspectRatio", "viewBox")
+VISUAL_ATTRIBUTES = ("d", "data-title", "preserveAspectRatio", "viewBox")
 """Attributes that change how an element looks."""
 
 TO_LOG_IN = FORGET + "location.assign('/login?then=' + encodeURIComponent(location.pathname + location.search))"
@@ -92,17 +100,18 @@ TO_LOG_IN = FORGET + "location.assign('/login?then=' + encodeURIComponent(locati
 
 
 def start_page(t: Translator, title: str) -> ui.dark_mode:
-    """Title, style sheet and theme; also for pages without a login."""
+    """Sets the title, style sheet and theme of a page, also of one without a login."""
     ui.page_title(f"{title} · trunkline")
-    theme, _, _ = THEMES[_theme()]
-    clock = CLOCK % ((datetime.now(UTC).astimezone(t.zone).utcoffset() or timedelta()) // timedelta(minutes=1))
-    typing = unsaved_input.SCRIPT + unsaved_input.LOST_INPUT + ENTER_TAKES_SUGGESTION
-    ui.add_head_html(STYLE + allowed(clock + keep_current(t) + typing))
-    ui.add_body_html(allowed(DARK % json.dumps(theme)))
+    is_dark = THEMES[_theme()].is_dark
+    utc_offset = datetime.now(UTC).astimezone(t.zone).utcoffset() or timedelta()
+    time_zone_script = TIME_ZONE_SCRIPT % (utc_offset // timedelta(minutes=1))
+    input_scripts = unsaved_input.SCRIPT + unsaved_input.LOST_INPUT + ENTER_TAKES_SUGGESTION
+    ui.add_head_html(STYLE + allowed(time_zone_script + keep_current(t) + input_scripts))
+    ui.add_body_html(allowed(DARK_SCRIPT % json.dumps(is_dark)))
     client = context.client
     client.page = copy(client.page)  # all clients share it, and it has the language of the framework's own texts
     client.page.language = TAGS[t.language]
-    return ui.dark_mode(theme)
+    return ui.dark_mode(is_dark)
 
 
 def _theme() -> str:
@@ -110,7 +119,7 @@ def _theme() -> str:
 
 
 def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.element:
-    """Returns the element for the page's content."""
+    """Draws the frame, and returns the element for the page's content."""
     t = ctx.t
     subject = " ".join(ctx.path.values())  # a page about one document has that document's name as its title
     dark = start_page(t, subject or t(page.title))
@@ -124,7 +133,8 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.elemen
         ui.space()
         draw_search_button(t)
         _draw_choices(ctx, dark)
-    offered = [one for one in pages if one.position is not None and (one is page or one.is_useful(ctx.state))]
+    in_menu = [entry for entry in pages if entry.position is not None]
+    offered = [entry for entry in in_menu if entry is page or entry.is_useful(ctx.state)]
     with drawer:
         named(MarkupElement("nav", *_menu(t, offered, page)), t("Pages"))
         ui.link("IP Geolocation by DB-IP", DB_IP, new_tab=True).classes("credit").props("lang=en rel=noopener")
@@ -141,23 +151,27 @@ def draw_frame(ctx: PageContext, page: Page, pages: Sequence[Page]) -> ui.elemen
 
 def _draw_kind(t: Translator, page: Page, pages: Sequence[Page]) -> None:
     """The kind of the page's object, as a link to the list of all of them if there is one."""
-    for one in pages:
-        if one is not page and one.contains(page):
-            ui.link(t(one.title), one.path)
+    for list_page in pages:
+        if list_page is not page and list_page.contains(page):
+            ui.link(t(list_page.title), list_page.path)
             return
     Text("span", t(page.title))
 
 
 def _menu(t: Translator, offered: Sequence[Page], page: Page) -> Iterator[Markup]:
     """The links of each group, below its title."""
-    for group, members in groupby(offered, key=lambda one: one.group):
-        links = [_link(t, one, page) for one in members]
-        title = (span(t(group), "menu-title"),) if group else ()
-        yield html_tag("div", {"class": "menu-group"}, *title, *links)
+    for group, members in groupby(offered, key=lambda entry: entry.group):
+        links = [_link(t, entry, page) for entry in members]
+        title = span(t(group), "menu-title") if group else ""
+        yield html_tag("div", {"class": "menu-group"}, title, *links)
 
 
 def _link(t: Translator, page: Page, shown: Page) -> Markup:
-    current = "page" if page is shown else "true" if page.contains(shown) else ""
+    current = ""
+    if page is shown:
+        current = "page"
+    elif page.contains(shown):
+        current = "true"
     label = span(join_markup(icon(page.icon), span(t(page.title))), "menu-words")
     return html_tag("a", {"href": page.path, "class": "menu-link", "aria-current": current}, label)
 
@@ -167,13 +181,14 @@ def _draw_choices(ctx: PageContext, dark: ui.dark_mode) -> None:
     other = next(code for code in LANGUAGES if code != t.language)
 
     def show_theme(name: str) -> None:
-        _, icon, label = THEMES[name]
-        button.props(f'icon={icon} aria-label="{t(label)}"')
+        theme = THEMES[name]
+        button.props(f'icon={theme.icon} aria-label="{t(theme.label)}"')
 
     def switch_theme() -> None:
-        names = [*THEMES]
-        name = browser_storage()["theme"] = names[names.index(_theme()) - len(names) + 1]
-        dark.set_value(THEMES[name][0])
+        names = list(THEMES)
+        name = names[(names.index(_theme()) + 1) % len(names)]
+        browser_storage()["theme"] = name
+        dark.set_value(THEMES[name].is_dark)
         show_theme(name)
 
     def leave() -> None:
@@ -208,15 +223,15 @@ class Live:
             self._label = Text("span", classes="label")
             Text("span", t("Disconnected"), "disconnected")  # shown by the style sheet
 
-    def show(self, state: ConsoleState, place: MarkupElement) -> None:
-        """Updates the sign, and the notices in `place`, if they changed."""
+    def show(self, state: ConsoleState, notice_area: MarkupElement) -> None:
+        """Updates the sign and the notices, if they changed."""
         if state.is_unauthorized:
             if state.error:
                 self._storage[REFUSED] = end_of_login(state.error).as_json()
             ui.run_javascript(TO_LOG_IN)
-        self._chip.classes(add="on" if not state.error else "off", remove="off" if not state.error else "on")
+        self._chip.classes(replace="live off" if state.error else "live on")
         self._label.set_text(self._t("Not updating") if state.error else self._t("Live"))
-        place.show(*(self._notice(one, is_over=bool(state.error)) for one in notices(self._t, state)))
+        notice_area.show(*(self._notice(notice, is_over=bool(state.error)) for notice in notices(self._t, state)))
 
     def _notice(self, notice: Notice, *, is_over: bool) -> Markup:
         if notice.since is None:
@@ -232,24 +247,25 @@ def notices(t: Translator, state: ConsoleState) -> tuple[Notice, ...]:
         if not state.last_response:
             return (Notice(t("The node does not respond: {why}", why=t.reason(state.error))),)
         when = format_time(t, state.last_response)
-        why = t.reason(state.error)
         message = t(
             "The node has not responded since {when}, and this page shows its state of that time: {why}",
             when=when,
-            why=why,
+            why=t.reason(state.error),
         )
         return (Notice(message, state.last_response),)
-    if not (status := state.status):
+    status = state.status
+    if not status:
         return ()
-    found = [Notice(_sentence(t.reason(one.reason)), one.since) for one in status.problems]
-    own = _without_problems(status)
+    result = [Notice(_sentence(t.reason(problem.reason)), problem.since) for problem in status.problems]
+    reason = _without_problems(status)
+    has_details = any(name != "revision" for name, _ in reason.parameters)
     if not status.ready:
-        found.append(Notice(t("The node does not answer DNS queries yet: {why}", why=t.reason(own))))
-    elif status.stale and dict(own.parameters).keys() - {"revision"}:
-        found.append(Notice(_sentence(t.reason(own))))
+        result.append(Notice(t("The node does not answer DNS queries yet: {why}", why=t.reason(reason))))
+    elif status.stale and has_details:
+        result.append(Notice(_sentence(t.reason(reason))))
     if status.held_reason:
-        found.append(Notice(t("The brake holds back changes of answers: {why}", why=t.reason(status.held_reason))))
-    return tuple(found)
+        result.append(Notice(t("The brake holds back changes of answers: {why}", why=t.reason(status.held_reason))))
+    return tuple(result)
 
 
 def _sentence(text: str) -> str:
@@ -258,29 +274,33 @@ def _sentence(text: str) -> str:
 
 def _without_problems(status: NodeStatus) -> Reason:
     """How the node answers: the rest of its reason is shown with its problems."""
-    problems = [one.reason for one in status.problems]
+    problems = [problem.reason for problem in status.problems]
     parts = dict(status.reason.parameters).get("reasons", (status.reason,))
-    return several([one for one in parts if one not in problems] or [status.reason])
+    return several([part for part in parts if part not in problems] or [status.reason])
 
 
 def add_prerendered_page() -> None:
     """Adds a copy of the finished page as plain HTML, which is shown until the framework's scripts have drawn the
     page. It is inert: buttons work once the scripts run."""
-    sight = html_tag("div", {"id": "first-sight", "inert": "inert"}, _drawn(context.client.layout))
-    ui.add_body_html(sight + allowed(UNTIL_DRAWN))
+    prerendered = html_tag("div", {"id": "first-sight", "inert": "inert"}, _drawn(context.client.layout))
+    ui.add_body_html(prerendered + allowed(REMOVE_PRERENDERED))
 
 
 def _drawn(element: ui.element) -> Markup:
     """The HTML of an element. A component of the framework becomes a `div` whose classes begin with the component's
     name, because the style sheets of both use it."""
-    if not element.visible or element.tag in CLOSED:
+    if not element.visible or element.tag in HIDDEN_TAGS:
         return Markup()
-    component = "-" in element.tag
-    seen = {name: str(element.props[name]) for name in SEEN if name in element.props}
-    added = [element.tag, *[f"{element.tag}--dense"] * ("dense" in element.props)] if component else []
-    seen["class"] = " ".join([*added, *element.classes])
-    seen["style"] = ";".join(f"{name}:{value}" for name, value in element.style.items())
+    is_component = "-" in element.tag
+    classes = list(element.classes)
+    if is_component:
+        if "dense" in element.props:
+            classes.insert(0, f"{element.tag}--dense")
+        classes.insert(0, element.tag)
+    attributes = {name: str(element.props[name]) for name in VISUAL_ATTRIBUTES if name in element.props}
+    attributes["class"] = " ".join(classes)
+    attributes["style"] = ";".join(f"{name}:{value}" for name, value in element.style.items())
     if isinstance(element, MarkupElement):
-        return html_tag(element.tag, seen, element.markup)
+        return html_tag(element.tag, attributes, element.markup)
     text = element.text if isinstance(element, TextElement) else ""
-    return html_tag("div" if component else element.tag, seen, text, *map(_drawn, element.default_slot))
+    return html_tag("div" if is_component else element.tag, attributes, text, *map(_drawn, element.default_slot))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from nicegui import ui
 
@@ -24,38 +25,42 @@ from trunkline.results.checks import CheckedTask, LocationStatus
 from trunkline.results.logs import LoggedStatus
 from trunkline.results.status import AddressStatus, LineHealth, LocationReport, PoolStatus
 
-CHECKS = 15
-"""Checks per page."""
+CHECKS_PER_PAGE = 15
 
-Result = tuple[str, LocationReport]
-"""The name of the check or of the address, and its result at one location."""
+
+class Result(NamedTuple):
+    """The result of a check at one location. `subject` is the name of the monitor or of the address."""
+
+    subject: str
+    report: LocationReport
+
 
 MAX_PERIODS = 20
 """Listed periods, the newest first."""
 
 
 def draw_checks(t: Translator, id: DocumentId, section: ui.element) -> Callable[[ConsoleState], None]:
-    """The checks that a state has, the failed ones first, and the health for each line if it differs. Returns the
-    function that updates them. Without any, `section`, which they are drawn into, is hidden."""
+    """Draws the checks of an object into `section`, the failed ones first, and its health by line if that differs.
+    Returns the function that updates them. The section is hidden while it has nothing to show."""
 
     def show(state: ConsoleState) -> None:
         pager.show(results_of(state.addresses, id))
         row = state.rows.get(id)
         lines = row.lines if isinstance(row, AddressStatus | PoolStatus) else ()
-        line_rows.show({one.line: one for one in lines})
+        line_rows.show({health.line: health for health in lines})
         by_line.set_visibility(bool(lines))
         checks.set_visibility(bool(pager.all))
         section.set_visibility(bool(pager.all or lines))
 
-    def line_cells(one: LineHealth) -> tuple[str | Cell, ...]:
-        reason = dict(one.reason.parameters)["cause"] if one.reason.code == "for_line" else one.reason
-        return Cell(span(t.line(one.line)), tag="th"), chip(t, line_health_state(one)), t.reason(reason)
+    def line_cells(health: LineHealth) -> tuple[str | Cell, ...]:
+        reason = dict(health.reason.parameters)["cause"] if health.reason.code == "for_line" else health.reason
+        return Cell(span(t.line(health.line)), tag="th"), chip(t, line_health_state(health)), t.reason(reason)
 
     with section.set_visibility(False), ui.element("div").classes("by-line") as by_line:
         Text("h3", t("Health by line"))
         line_rows = TableRows[str, LineHealth](draw_table((t("Line"), t("State"), t("Reason"))), line_cells)
     with section, ui.element("div") as checks:
-        pager = ListPager(t, _draw_table(t), CHECKS)
+        pager = ListPager(t, _draw_table(t), CHECKS_PER_PAGE)
     return show
 
 
@@ -65,35 +70,36 @@ def draw_monitor_checks(ctx: PageContext, name: str, section: ui.element) -> Sta
 
     def show(page: StatusPage[AddressStatus]) -> None:
         section.set_visibility(bool(page.count))
-        show_results(results_of(page.rows, ("monitor", name)))
+        show_results(results_of(page.rows, DocumentId("monitor", name)))
 
     with section.set_visibility(False):
         show_results = _draw_table(ctx.t)
-        return StatusPager(ctx, AddressStatus, show, lambda: {"monitor": name}, CHECKS)
+        return StatusPager(ctx, AddressStatus, show, lambda: {"monitor": name}, CHECKS_PER_PAGE)
 
 
 def _draw_table(t: Translator) -> Callable[[Sequence[Result]], None]:
     def cells(result: Result) -> tuple[str | Cell, ...]:
-        what, report = result
-        title = join_markup(span(what), html_tag("div", {"class": "quiet"}, report.place))
+        report = result.report
+        title = join_markup(span(result.subject), html_tag("div", {"class": "quiet"}, report.place))
         since = "" if report.since is None else duration(t, report.since)
         return Cell(title, tag="th"), chip(t, task_state(report)), with_note(t.reason(report.reason), since)
 
     Text("h3", t("Checks"))
     rows = TableRows[object, Result](draw_table((t("Check and location"), t("State"), t("Last result"))), cells)
-    return lambda results: rows.show({(what, report.place): (what, report) for what, report in results})
+    return lambda results: rows.show({(result.subject, result.report.place): result for result in results})
 
 
 def results_of(addresses: Iterable[AddressStatus], id: DocumentId) -> list[Result]:
     """The results of an address or a monitor in these status rows of addresses, the failed ones first."""
-    found: list[Result] = []
+    results: list[Result] = []
     for address in addresses:
         for task in address.tasks:
             if id == ("address", address.name):
-                found += [(f"{task.monitor}:{task.port}" if task.port else task.monitor, one) for one in task.places]
+                monitor = f"{task.monitor}:{task.port}" if task.port else task.monitor
+                results += [Result(monitor, report) for report in task.places]
             elif id == ("monitor", task.monitor):
-                found += [(address.name, one) for one in task.places]
-    return sorted(found, key=lambda result: task_state(result[1]) is not DOWN)
+                results += [Result(address.name, report) for report in task.places]
+    return sorted(results, key=lambda result: task_state(result.report) is not DOWN)
 
 
 _WORST_FIRST = (DOWN, UNKNOWN, UP)
@@ -110,12 +116,13 @@ class WorstResult:
 def location_names(locations: Iterable[LocationStatus], addresses: Iterable[AddressStatus]) -> tuple[str, ...]:
     """Names of the locations that have checks or have reported results for one of these addresses, sorted."""
     assigned = {location.name for location in locations if location.tasks}
-    reporting = {result.place for row in addresses for task in row.tasks for result in task.places}
+    tasks = [task for row in addresses for task in row.tasks]
+    reporting = {report.place for task in tasks for report in task.places}
     return tuple(sorted(assigned | reporting))
 
 
 def find_cell(row: AddressStatus, location: str) -> WorstResult | None:
-    """That of a location; None if it has no results for this address."""
+    """The worst result of an address at a location; None if the location has no results for the address."""
     results = [result for task in row.tasks for result in task.places if result.place == location]
     if not results:
         return None
@@ -127,13 +134,13 @@ def find_cell(row: AddressStatus, location: str) -> WorstResult | None:
 def latencies(tasks: Iterable[CheckedTask]) -> Mapping[tuple[str, str], float]:
     """(address, location) → latency of the slowest of the last checks, in seconds. Checks without a response do not
     count."""
-    found: dict[tuple[str, str], float] = {}
+    slowest: dict[tuple[str, str], float] = {}
     for task in tasks:
         latency = task.checks[-1].latency if task.checks else None
         key = (task.address, task.place)
         if latency is not None:
-            found[key] = max(latency, found.get(key, 0.0))
-    return found
+            slowest[key] = max(latency, slowest.get(key, 0.0))
+    return slowest
 
 
 def milliseconds(latency: float | None) -> str:
@@ -152,13 +159,16 @@ def draw_health_history(session: DraftSession, id: DocumentId) -> Update:
     listed = MarkupElement("ol", classes="periods")
 
     async def read() -> None:
-        log = await ctx.call(ctx.client.log, LoggedStatus, kind=id[0], key=id[1], limit=MAX_PERIODS)
+        log = await ctx.call(ctx.client.log, LoggedStatus, kind=id.kind, key=id.key, limit=MAX_PERIODS)
         history = periods(t, log, time.time())
-        strip.show(*(strip_part(one.state.code, max(one.end - one.start, 0.001)) for one in reversed(history)))
-        listed.show(*[_period(t, one) for one in history] or [item(t("No events yet."), classes="quiet")])
+        parts = [strip_part(period.state.code, max(period.end - period.start, 0.001)) for period in reversed(history)]
+        strip.show(*parts)
+        items = [_period(t, period) for period in history] or [item(t("No events yet."), classes="quiet")]
+        listed.show(*items)
 
     def show(state: ConsoleState) -> None:
-        if isinstance(row := state.rows.get(id), AddressStatus | PoolStatus):
+        row = state.rows.get(id)
+        if isinstance(row, AddressStatus | PoolStatus):
             refresh.request_for((row.health, row.enabled, row.because))
 
     refresh = RefreshTask(read)
@@ -172,7 +182,7 @@ class Period:
     state: State
     start: float
     end: float
-    because: str
+    reason: str
 
 
 def periods(t: Translator, log: Sequence[LoggedStatus], now: float) -> tuple[Period, ...]:
@@ -183,6 +193,6 @@ def periods(t: Translator, log: Sequence[LoggedStatus], now: float) -> tuple[Per
     )
 
 
-def _period(t: Translator, one: Period) -> Markup:
-    start = html_tag("time", {"class": "quiet number"}, format_time(t, one.start))
-    return item(start, chip(t, one.state), span(one.because))
+def _period(t: Translator, period: Period) -> Markup:
+    start = html_tag("time", {"class": "quiet number"}, format_time(t, period.start))
+    return item(start, chip(t, period.state), span(period.reason))

@@ -22,7 +22,7 @@ from trunkline.reasons.reason import ENGLISH, Language, Reason, reason_of
 from trunkline.results.line_table import CatalogueLine
 
 LANGUAGES: Mapping[str, str] = {"en": "English", "zh": "中文"}
-"""Code → name of the language in itself."""
+"""Code → name of the language, in that language."""
 
 
 KINDS: Mapping[str, str] = {
@@ -39,7 +39,7 @@ KINDS: Mapping[str, str] = {
     "settings": "Settings",
     "token": "Token",
 }
-"""Kinds of documents that people edit."""
+"""The names of the kinds of documents that users edit."""
 
 JUDGEMENT: Mapping[str, str] = {
     "any_ok": "at least one",
@@ -51,12 +51,14 @@ JUDGEMENT: Mapping[str, str] = {
 
 TIME_FORMAT = "%Y-%m-%d %H:%M:%S"
 
-ANY = "any"
+ANY_LINE = "any"
 """The line of answers that are the same for all clients."""
 
-_LOCALE = [import_module(one.name) for one in iter_modules(locale_zh.__path__, f"{locale_zh.__name__}.")]
+_LOCALE_MODULES = [import_module(module.name) for module in iter_modules(locale_zh.__path__, f"{locale_zh.__name__}.")]
 
-CHINESE: Mapping[str, str] = dict(pair for one in _LOCALE for pair in getattr(one, "WORDS", {}).items())
+CHINESE: Mapping[str, str] = {
+    english: chinese for module in _LOCALE_MODULES for english, chinese in getattr(module, "WORDS", {}).items()
+}
 """English text → Chinese text, of all pages."""
 
 ENGLISH_REASONS = {
@@ -88,20 +90,21 @@ class Translator:
 
     def line(self, code: str) -> str:
         """The name of a line, such as `China Mobile`; its code if it has no name."""
-        if len(combined := lines_in(code)) > 1:
+        combined = lines_in(code)
+        if len(combined) > 1:
             return " + ".join(map(self.line, combined))
-        found = self.lines.get(code)
-        if found is None:
-            return self("Everyone") if code == ANY else code
-        return found.zh if self.language == "zh" else found.name
+        line = self.lines.get(code)
+        if line is None:
+            return self("Everyone") if code == ANY_LINE else code
+        return line.zh if self.language == "zh" else line.name
 
     def time(self, at: float, form: str = TIME_FORMAT) -> str:
         """Date and time in the user's time zone. `at` is Unix time."""
         return datetime.fromtimestamp(at, UTC).astimezone(self.zone).strftime(form)
 
-    def change_reason(self, why: str) -> str:
-        """The reason of a change. What people wrote is not translated."""
-        return REASONS_OF_NODES.get(why, why) if self.language == "zh" else why
+    def change_reason(self, reason: str) -> str:
+        """The reason of a change. What users wrote is not translated."""
+        return REASONS_OF_NODES.get(reason, reason) if self.language == "zh" else reason
 
     @cached_property
     def _reasons(self) -> Language:
@@ -121,7 +124,7 @@ class Translator:
         return CERTIFICATE_ERRORS.get(error, error) if isinstance(error, str) else self._reasons(error)
 
     def reason(self, reason: Reason) -> str:
-        """The sentence."""
+        """The reason as a sentence."""
         return without_direction_marks(self._reasons(reason))
 
     def problem(self, problem: Problem) -> str:
@@ -129,24 +132,24 @@ class Translator:
         return self.reason(problem.reason)
 
     def located_problem(self, problem: Problem) -> str:
-        """The same with the document and the field in front."""
+        """A problem with its document and field in front."""
         return ": ".join(filter(None, (problem.place, problem.field, self.problem(problem))))
 
     def refusal(self, error: Exception) -> str:
-        """The message of an error; of a DocumentError a line for each problem."""
+        """The message of an error. A DocumentError has a line for each problem."""
         if isinstance(error, DocumentError):
             return "\n".join(map(self.located_problem, error.problems))
         return self.reason(reason_of(error))
 
     def refusal_with_advice(self, error: Exception) -> str:
-        """The same for an error of a write; for a conflict also what to do about it."""
+        """The message of a write's error. A conflict also says what to do about it."""
         advice = self("Another user changed this in the meantime. Check the current version and try again.")
         return f"{advice} ({self.refusal(error)})" if isinstance(error, Conflict) else self.refusal(error)
 
 
 def zone_of(text: str) -> tzinfo | None:
-    """The time zone for `Asia/Calcutta 330`: that of the IANA name, or if this machine does not know the name, so many
-    minutes east of UTC. None if neither is valid."""
+    """The time zone for a text such as `Asia/Calcutta 330`. If this machine does not know the IANA name, the number
+    gives the minutes east of UTC. None if neither is valid."""
     name, _, minutes = text.partition(" ")
     with suppress(ValueError, OSError, ZoneInfoNotFoundError):
         return ZoneInfo(name)
@@ -158,7 +161,8 @@ def zone_of(text: str) -> tzinfo | None:
 def preferred(accepted: str) -> str:
     """The first supported language of an Accept-Language header (RFC 9110 12.5.4)."""
     for part in accepted.lower().split(","):
-        code = part.strip().partition(";")[0].partition("-")[0]
+        tag, _, _ = part.strip().partition(";")
+        code, _, _ = tag.partition("-")
         if code in LANGUAGES:
             return code
     return "en"

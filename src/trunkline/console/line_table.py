@@ -35,7 +35,7 @@ FORMATS = ("cidr", "csv", "iptoasn", "mmdb", "xdb")
 
 T = TypeVar("T")
 
-LOOK = 0.2
+PROGRESS_INTERVAL = 0.2
 """Seconds between two updates of the progress."""
 
 MAX_LISTED = 12
@@ -51,30 +51,30 @@ was made for). It blocks, reports its progress, and raises TrunklineError.
 
 
 class LineTablePanel:
-    """`found` is the line table of the API. Operators can import and remove layers and restore the previous table;
-    `changed` is called then."""
+    """The panel of the line table. Operators can import and remove layers and restore the previous table; `changed` is
+    called then."""
 
-    def __init__(self, ctx: PageContext, found: TableStatus, changed: Callable[[], None]) -> None:
+    def __init__(self, ctx: PageContext, table: TableStatus, changed: Callable[[], None]) -> None:
         self._ctx = ctx
         self._t = ctx.t
         self._changed = changed
         t = ctx.t
-        may = ctx.may_use("POST /line_table/layers")
-        self._can_remove = may and any(layer.imported for layer in found.layers)
+        may_write = ctx.may_use("POST /line_table/layers")
+        self._can_remove = may_write and any(layer.imported for layer in table.layers)
         with ui.element("section").classes("panel"):
             with widgets.title_row(t("Line table")):
-                if may:
+                if may_write:
                     widgets.upload_button(t, t("Import data"), self._import, max_size=MAX_FILE_SIZE)
-            widgets.Text("p", found.version)
-            if found.made:
-                widgets.Text("p", created_text(t, found.made), "quiet")
+            widgets.Text("p", table.version)
+            if table.made:
+                widgets.Text("p", created_text(t, table.made), "quiet")
             titles = t("Layer"), t("Contents"), t("Source"), t("Age"), t("Ranges")
             with draw_table((*titles, "") if self._can_remove else titles, name=t("Line table"), numbers=titles[-1:]):
-                for layer in found.layers:
+                for layer in table.layers:
                     self._draw_layer(layer)
             with ui.element("div").classes("row"):
                 ui.button(t("Test with known resolvers"), icon="fact_check", on_click=self._test).props("outline")
-                if may and found.previous:
+                if may_write and table.previous:
                     title = t("Restore the previous table")
                     restore = partial(self._confirm, title, partial(restore_previous, ctx.client))
                     ui.button(title, icon="undo", on_click=widgets.on_page(restore)).props("outline")
@@ -122,10 +122,10 @@ def age_text(t: Translator, layer: LayerStatus) -> str:
     return t("{date}, {count} days", date=layer.date, count=layer.age_days) if layer.date else "–"
 
 
-def created_text(t: Translator, made: TableInfo) -> str:
+def created_text(t: Translator, info: TableInfo) -> str:
     """When, by whom and why a table was created; the built-in table has no such data."""
-    text = t("Created {when} by {by}", when=format_time(t, made.at), by=made.by)
-    return f"{text}: {made.why}" if made.why else text
+    text = t("Created {when} by {by}", when=format_time(t, info.at), by=info.by)
+    return f"{text}: {info.why}" if info.why else text
 
 
 def restore_previous(client: Client, parameters: Mapping[str, Json], report: Progress) -> JobStatus | Used:
@@ -147,7 +147,7 @@ async def _ask(ctx: PageContext, path: Path) -> bool:
         hint = t("Letters, digits, - and _. A layer of the same name is replaced.")
         value = line_table.layer_name(path)
         name = fields.text("name", t("Layer name"), value=value, hint=hint).props("autofocus")
-        formats = {"": t("detect automatically"), **{one: one for one in FORMATS}}
+        formats = {"": t("detect automatically"), **{code: code for code in FORMATS}}
         format_ = fields.add("format", ui.select(formats, label=t("Format"), value="").classes("wide"))
         hint = t("Only for a plain list of networks: the line they are on.")
         line = fields.text("line", t("Line"), hint=hint)
@@ -176,8 +176,8 @@ async def confirm_change(ctx: PageContext, title: str, change: Change) -> bool:
         dialog.props("persistent")
         steps = _Steps(t)
         outcome = ui.element("div").classes("outcome")
-        why = ui.input(t("Reason (saved with the table)")).props("autocomplete=off").classes("wide")
-        leave, go = widgets.dialog_buttons(dialog, t("Cancel"), t("Apply"))
+        reason_input = ui.input(t("Reason (saved with the table)")).props("autocomplete=off").classes("wide")
+        cancel_button, apply_button = widgets.dialog_buttons(dialog, t("Cancel"), t("Apply"))
 
     async def plan() -> None:
         planned = await steps.of(ctx, partial(change, {"plan": True}))
@@ -185,25 +185,26 @@ async def confirm_change(ctx: PageContext, title: str, change: Change) -> bool:
             return
         with outcome:
             draw_outcome(t, planned)
-        if anyway := bool(planned.faults):
-            go.set_text(t("Apply in spite of failed checks")).props("color=negative")
-        go.on_click(partial(use, {"anyway": anyway, "follows": planned.follows}))
-        for element in (why, go):
+        anyway = bool(planned.faults)
+        if anyway:
+            apply_button.set_text(t("Apply in spite of failed checks")).props("color=negative")
+        apply_button.on_click(partial(use, {"anyway": anyway, "follows": planned.follows}))
+        for element in (reason_input, apply_button):
             element.set_visibility(True)
 
     async def use(options: Mapping[str, Json]) -> None:
-        for element in (go, leave):
+        for element in (apply_button, cancel_button):
             element.disable()
-        done = await steps.of(ctx, partial(change, {**options, "why": why.value}))
-        if isinstance(done, Used) or (done and done.state == "done"):
+        result = await steps.of(ctx, partial(change, {**options, "why": reason_input.value}))
+        if isinstance(result, Used) or (result and result.state == "done"):
             dialog.submit(True)
             return
-        leave.enable()
-        if done is not None:  # a safety check failed only now, because something else changed meanwhile
+        cancel_button.enable()
+        if result is not None:  # a safety check failed only now, because something else changed meanwhile
             with outcome.clear():
-                draw_outcome(t, done)
+                draw_outcome(t, result)
 
-    for element in (why, go):
+    for element in (reason_input, apply_button):
         element.set_visibility(False)
     ui.timer(0, plan, once=True)
     return bool(await widgets.dialog_result(dialog))
@@ -217,7 +218,7 @@ class _Steps:
         self._now: tuple[str, int, int] = ("waiting", 0, 0)
         self._status = widgets.Text("p", "", "quiet").props("role=status")
         self._refused = widgets.Text("p", "", "refused").props("role=alert")
-        self._timer = ui.timer(LOOK, self._show, active=False)
+        self._timer = ui.timer(PROGRESS_INTERVAL, self._show, active=False)
 
     async def of(self, ctx: PageContext, action: Callable[[Progress], T]) -> T | None:
         """Runs a step and returns its result; shows the error and returns None if it failed."""
@@ -231,12 +232,13 @@ class _Steps:
             self._timer.deactivate()
             self._status.set_text("")
 
-    def _report(self, step: str, done: int, of: int) -> None:
-        self._now = step, done, of
+    def _report(self, step: str, done: int, total: int) -> None:
+        self._now = step, done, total
 
     def _show(self) -> None:
-        step, done, of = self._now
-        self._status.set_text(f"{step_text(self._t, step)} {100 * done // of} %" if of else step_text(self._t, step))
+        step, done, total = self._now
+        percentage = f" {100 * done // total} %" if total else ""
+        self._status.set_text(step_text(self._t, step) + percentage)
 
 
 def step_text(t: Translator, step: str) -> str:
@@ -276,7 +278,7 @@ def _draw_lines(t: Translator, lines: Sequence[LineImpact]) -> None:
     with draw_table(titles, name=t("Clients that change lines"), numbers=titles[-2:]):
         for row in lines[:MAX_LISTED]:
             counts = counts_text(row.v4_gained, row.v4_lost), counts_text(row.v6_gained, row.v6_lost)
-            draw_row(Cell(line_title(t, row.line), "", "th"), *(Cell(one, "number") for one in counts))
+            draw_row(Cell(line_title(t, row.line), "", "th"), *(Cell(text, "number") for text in counts))
     draw_rest(t, len(lines) - MAX_LISTED)
 
 
@@ -291,4 +293,5 @@ def _draw_domains(t: Translator, domains: Sequence[DomainImpact]) -> None:
 
 def counts_text(gained: int, lost: int) -> str:
     """`+1,024 −256`, or a dash without changes."""
-    return " ".join(f"{sign}{count:,}" for sign, count in (("+", gained), ("−", lost)) if count) or "–"
+    changes = {"+": gained, "−": lost}
+    return " ".join(f"{sign}{count:,}" for sign, count in changes.items() if count) or "–"

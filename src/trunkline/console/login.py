@@ -46,10 +46,9 @@ def login_routes(url: str) -> APIRouter:
     @ui.page("/login", title="trunkline")
     async def login(request: Request) -> None:
         t = translator_for(request)
-        reason = browser_storage().pop(REFUSED, None)
-        draw_login(
-            t, local_path(request.query_params.get("then", "/")), t.reason(read_reason(reason, "")) if reason else ""
-        )
+        refusal = browser_storage().pop(REFUSED, None)
+        refusal_text = t.reason(read_reason(refusal, "")) if refusal else ""
+        draw_login(t, local_path(request.query_params.get("then", "/")), refusal_text)
 
     return router
 

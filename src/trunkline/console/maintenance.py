@@ -11,7 +11,7 @@ from nicegui import ui
 from trunkline.client import Json
 from trunkline.console.page import PageContext
 from trunkline.console.parts.data_table import Rows
-from trunkline.console.parts.fields import OFFERED, Fields, fill_in, search_select
+from trunkline.console.parts.fields import MAX_OFFERED_NAMES, Fields, fill_in, search_select
 from trunkline.console.parts.markup import MarkupElement, span
 from trunkline.console.parts.relative_time import format_time, parse_time
 from trunkline.console.parts.widgets import Text, panel, row_button
@@ -22,27 +22,34 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.documents import ApplyResult
 from trunkline.results.status import AddressStatus
 
-MINUTES = "%Y-%m-%d %H:%M"
+MINUTE_FORMAT = "%Y-%m-%d %H:%M"
 
 
 def draw_planned(ctx: PageContext) -> None:
-    """Hidden while nothing is planned."""
+    """Draws the list, which is hidden while nothing is planned."""
     t = ctx.t
 
-    def draw(one: Maintenance) -> None:
-        period = " – ".join(format_time(t, at.timestamp(), MINUTES) for at in (one.starts, one.ends))
+    def draw(maintenance: Maintenance) -> None:
+        period = " – ".join(
+            format_time(t, at.timestamp(), MINUTE_FORMAT) for at in (maintenance.starts, maintenance.ends)
+        )
         with ui.element("li").classes("row between"):
-            MarkupElement("span", span(one.name, "name"), f" · {period} · {one.reason}", span(f" · {one.by}", "quiet"))
+            MarkupElement(
+                "span",
+                span(maintenance.name, "name"),
+                f" · {period} · {maintenance.reason}",
+                span(f" · {maintenance.by}", "quiet"),
+            )
             if ctx.may_change(Maintenance.kind):
-                cancel = partial(ctx.try_call, ctx.client.delete, one.kind, one.name)
-                row_button(t("Cancel the maintenance of {name}", name=one.name), cancel, t("Cancel"))
+                cancel = partial(ctx.try_call, ctx.client.delete, maintenance.kind, maintenance.name)
+                row_button(t("Cancel the maintenance of {name}", name=maintenance.name), cancel, t("Cancel"))
 
     with panel(t("Planned maintenance")) as section:
         rows = Rows[Maintenance, None](ui.element("ul").classes("planned"), draw)
 
     def show(planned: list[Maintenance]) -> None:
         section.set_visibility(bool(planned))
-        rows.show(dict.fromkeys(sorted(planned, key=lambda one: one.starts)))
+        rows.show(dict.fromkeys(sorted(planned, key=lambda maintenance: maintenance.starts)))
 
     ctx.on_update(lambda state: show([*state.of_kind(Maintenance).values()]))
 
@@ -50,7 +57,7 @@ def draw_planned(ctx: PageContext) -> None:
 async def plan_maintenance(ctx: PageContext) -> None:
     """Opens the form. Times are in the browser's time zone."""
     t = ctx.t
-    names = [row.name for row in (await ctx.statuses(AddressStatus, OFFERED, order="key")).rows]
+    names = [row.name for row in (await ctx.statuses(AddressStatus, MAX_OFFERED_NAMES, order="key")).rows]
 
     def moment(field: str, typed: str | None) -> datetime:
         try:
@@ -63,8 +70,8 @@ async def plan_maintenance(ctx: PageContext) -> None:
         address = fields.add("name", ui.select(names, label=t("Address"), with_input=True).classes("wide"))
         search_select(ctx, address, "address")
         times = {"starts": fields.text("starts", t("From")), "ends": fields.text("ends", t("Until"))}
-        for one in times.values():
-            one.props("type=datetime-local stack-label")
+        for time_input in times.values():
+            time_input.props("type=datetime-local stack-label")
         reason = fields.text("reason", t("Reason (visible to all users)"))
         alert = ui.checkbox(t("Send alerts about it meanwhile"))
 
@@ -72,7 +79,7 @@ async def plan_maintenance(ctx: PageContext) -> None:
             if address.value in ctx.state.of_kind(Maintenance):
                 raise DocumentError([Problem("", "name", Reason("already_planned"))])
             body: Json = {"name": address.value or "", "reason": reason.value or "", "alert": alert.value}
-            body |= {field: moment(field, one.value).isoformat() for field, one in times.items()}
+            body |= {field: moment(field, time_input.value).isoformat() for field, time_input in times.items()}
             planned = read_document(Maintenance, body, lambda path: "")
             return await ctx.write(ctx.client.put, planned, why=planned.reason, expected=0)
 

@@ -34,8 +34,7 @@ from trunkline.policies import find_policy
 from trunkline.results.documents import HistoryEntry
 from trunkline.results.status import AddressStatus, MonitorStatus
 
-ROWS = 10
-"""Links per page."""
+LINKS_PER_PAGE = 10
 
 MAX_REVISIONS = 10
 """Revisions that are listed, the newest first."""
@@ -50,29 +49,31 @@ class Link(NamedTuple):
 
 
 class LinkList:
-    """Links to objects with their states. `none` is shown if there are none. With `reasons` each object that is not up
-    has the reason."""
+    """Links to objects with their states. `empty_text` is shown if there are none. With `reasons`, each object that is
+    not up has its reason."""
 
-    def __init__(self, t: Translator, title: str, none: str, *, reasons: bool = False) -> None:
+    def __init__(self, t: Translator, title: str, empty_text: str, *, reasons: bool = False) -> None:
         self._t = t
         self._title = title
         self._reasons = reasons
         self._heading = Text("h3", title)
-        self._rows = Rows[DocumentId, Link](ui.element("ul").classes("object-links"), self._draw, none)
+        self._rows = Rows[DocumentId, Link](ui.element("ul").classes("object-links"), self._draw, empty_text)
 
     def show(self, links: Sequence[Link], count: int) -> None:
         """Shows these of so many links."""
         self._heading.set_text(f"{self._title} ({count})" if count > 1 else self._title)
-        self._rows.show({one.id: one for one in links})
+        self._rows.show({link.id: link for link in links})
 
     def _draw(self, id: DocumentId) -> Callable[[Link], None]:
         item = MarkupElement("li")
-        link = html_tag("a", {"href": object_path(*id)}, display_name(*id))
+        anchor = html_tag("a", {"href": object_path(*id)}, display_name(*id))
 
-        def show(one: Link) -> None:
-            present = state_of(one.row) if one.row else UNKNOWN
-            why = reason_text(self._t, one.row) if self._reasons and one.row and present not in (UP, DISABLED) else ""
-            item.show(link, chip(self._t, present), span(one.note, "quiet"), span(why, "quiet block"))
+        def show(link: Link) -> None:
+            state = state_of(link.row) if link.row else UNKNOWN
+            reason = ""
+            if self._reasons and link.row and state not in (UP, DISABLED):
+                reason = reason_text(self._t, link.row)
+            item.show(anchor, chip(self._t, state), span(link.note, "quiet"), span(reason, "quiet block"))
 
         return show
 
@@ -80,7 +81,7 @@ class LinkList:
 def draw_members(session: DraftSession, id: DocumentId) -> Update:
     """The addresses of a pool, or the monitors of an address."""
     t = session.ctx.t
-    if id[0] == "pool":
+    if id.kind == "pool":
         links = LinkList(t, t("Addresses"), t("It has no addresses."), reasons=True)
     else:
         links = LinkList(t, t("Monitors"), t("It has no monitors, so it always counts as up."))
@@ -88,28 +89,29 @@ def draw_members(session: DraftSession, id: DocumentId) -> Update:
     def show(state: ConsoleState) -> None:
         document = state.documents[id]
         notes = _notes(t, document)
-        pager.show([Link(one, state.rows.get(one), notes.get(one[1], "")) for one in dict.fromkeys(members(document))])
+        member_ids = dict.fromkeys(members(document))
+        pager.show([Link(member, state.rows.get(member), notes.get(member.key, "")) for member in member_ids])
 
-    pager: ListPager[Link] = ListPager(t, lambda page: links.show(page, len(pager.all)), ROWS)
+    pager: ListPager[Link] = ListPager(t, lambda page: links.show(page, len(pager.all)), LINKS_PER_PAGE)
     return show
 
 
 def _notes(t: Translator, document: Document) -> dict[str, str]:
-    """By name of the member: the port of a monitor, or what the pool's policy uses, the weight or the lines."""
+    """Name of a member → its note: the port of a monitor, or the weight or lines that the pool's policy uses."""
     match document:
         case Address():
-            return {one.monitor: f":{one.port}" if one.port else "" for one in document.monitors}
+            return {member.monitor: f":{member.port}" if member.port else "" for member in document.monitors}
         case Pool() if find_policy(document.policy).by_weight:
-            return {one.address: f"×{one.weight}" for one in document.addresses}
+            return {member.address: f"×{member.weight}" for member in document.addresses}
         case Pool() if find_policy(document.policy).by_line:
-            return {one.address: ", ".join(map(t.line, one.lines)) for one in document.addresses}
+            return {member.address: ", ".join(map(t.line, member.lines)) for member in document.addresses}
     return {}
 
 
 def draw_users(session: DraftSession, id: DocumentId) -> None:
-    """What uses it, directly or not: for each kind a list, those with problems first."""
+    """Draws what uses the object, directly or not: a list for each kind, with problems first."""
     t = session.ctx.t
-    kind = id[0]
+    kind = id.kind
     texts = {
         "address": (t("Used by addresses"), t("No address uses it.")),
         "pool": (t("Used by pools"), t("No pool uses it.")),
@@ -122,13 +124,13 @@ def draw_users(session: DraftSession, id: DocumentId) -> None:
 
 def _draw_users(session: DraftSession, links: LinkList, kind: str, used: DocumentId) -> StatusPager[ObjectStatus]:
     def show(page: StatusPage[ObjectStatus]) -> None:
-        links.show([Link((kind, row_key(row)), row) for row in page.rows], page.count)
+        links.show([Link(DocumentId(kind, row_key(row)), row) for row in page.rows], page.count)
 
-    return StatusPager(session.ctx, STATUS_TYPES[kind], show, lambda: dict([used]), ROWS)
+    return StatusPager(session.ctx, STATUS_TYPES[kind], show, used.as_filter, LINKS_PER_PAGE)
 
 
 def draw_settings(session: DraftSession, id: DocumentId) -> Update:
-    """Its settings, and how soon it detects a failure."""
+    """Draws the object's settings, and how soon a failure is detected."""
     t = session.ctx.t
     revision = -1
     Text("h3", t("Settings"))
@@ -141,8 +143,8 @@ def draw_settings(session: DraftSession, id: DocumentId) -> Update:
             return
         revision = state.revision
         body = values_of(state.documents[id])
-        listed.show(facts(dict(main_settings(t, id[0], body))))
-        reason = failover_time(id[0], body, RelatedDocuments(state, Draft()))
+        listed.show(facts(dict(main_settings(t, id.kind, body))))
+        reason = failover_time(id.kind, body, RelatedDocuments(state, Draft()))
         sentence.set_text(t.reason(reason) if reason else "")
 
     return show
@@ -151,9 +153,9 @@ def draw_settings(session: DraftSession, id: DocumentId) -> Update:
 def draw_results(session: DraftSession, id: DocumentId) -> Update | None:
     """The last result of each check at each location."""
     section = ui.context.slot.parent
-    if id[0] != "monitor":
+    if id.kind != "monitor":
         return draw_checks(session.ctx.t, id, section)
-    session.tasks.append(draw_monitor_checks(session.ctx, id[1], section))
+    session.tasks.append(draw_monitor_checks(session.ctx, id.key, section))
     return None
 
 
@@ -162,27 +164,29 @@ def reason_text(t: Translator, row: ObjectStatus) -> str:
     if isinstance(row, MonitorStatus):
         up = t("{up} of {count} addresses up", up=row.succeeding, count=row.checks)
         return up if row.checks else t("No address uses it.")
-    return "" if isinstance(row, AddressStatus) and state_of(row) is UP else t.reason(row.reason)
+    if isinstance(row, AddressStatus) and state_of(row) is UP:
+        return ""
+    return t.reason(row.reason)
 
 
 def main_settings(t: Translator, kind: str, body: Values) -> Iterator[tuple[str, str]]:
     """Label and value of the main settings, and of others that are not the default or matter because of another one."""
     layout = LAYOUTS[kind]
     fields = KINDS[kind].model_for(body).model_fields
-    for one in (*layout.head, *layout.first, *layout.others):
-        value = body.get(one.name)
-        if one.name in ("name", "enabled") or value in (None, "", [], {}) or not one.applies(body):
+    for field in layout.fields:
+        value = body.get(field.name)
+        if field.name in ("name", "enabled") or value in (None, "", [], {}) or not field.applies(body):
             continue
-        is_conditional = not one.applies({})
-        if one not in layout.others or is_conditional or value != fields[one.name].default:
-            yield t(one.label), _value(t, one, value)
+        is_conditional = not field.applies({})
+        if field not in layout.others or is_conditional or value != fields[field.name].default:
+            yield t(field.label), _value(t, field, value)
 
 
 def _value(t: Translator, field: Field, value: Json) -> str:
     if isinstance(value, bool):
         return t("yes") if value else t("no")
     if isinstance(value, Mapping):
-        return ", ".join(f"{name}: {one}" for name, one in value.items())
+        return ", ".join(f"{name}: {entry}" for name, entry in value.items())
     if isinstance(value, list):
         return ", ".join(map(str, value))
     if value in field.choices:
@@ -200,11 +204,11 @@ def draw_history(session: DraftSession, id: DocumentId) -> Update:
         rows = ui.element("ul").classes("revisions")
 
     async def read() -> None:
-        found = await session.ctx.call(session.ctx.client.history, *id, limit=MAX_REVISIONS)
+        revisions = await session.ctx.call(session.ctx.client.history, *id, limit=MAX_REVISIONS)
         if not rows.is_deleted:
             with rows.clear():
-                for row in found:
-                    _draw_revision(session, id, row, found[0].revision)
+                for row in revisions:
+                    _draw_revision(session, id, row, revisions[0].revision)
 
     refresh = RefreshTask(read)
     return lambda state: refresh.request_for(state.revision)
@@ -213,15 +217,15 @@ def draw_history(session: DraftSession, id: DocumentId) -> Update:
 def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, newest: int) -> None:
     """`newest` is the latest revision of the document."""
     t = session.ctx.t
-    change = next(one for one in row.changes if (one.kind, one.key) == id)
+    change = next(change for change in row.changes if (change.kind, change.key) == id)
     before = change.before
     after = change.after
-    names = past_fields(t, id[0], before, after) if before and after else t(change_kind(change))
+    names = past_fields(t, id.kind, before, after) if before and after else t(change_kind(change))
     with ui.element("li"):
         MarkupElement("div", span(f"{row.revision} · {row.by} · "), ago(t, row.at), span(f" · {names}"))
         if row.why:
             Text("div", t.change_reason(row.why), "quiet")
-        if before and after and session.ctx.may_change(id[0]):
+        if before and after and session.ctx.may_change(id.kind):
             restore = partial(_restore, session, id, before, newest)
             ui.button(t("Restore previous version"), icon="undo", on_click=restore).props("flat dense size=sm")
 
@@ -229,9 +233,9 @@ def _draw_revision(session: DraftSession, id: DocumentId, row: HistoryEntry, new
 async def _restore(session: DraftSession, id: DocumentId, body: Json, newest: int) -> None:
     """Restores a version into the draft. Stored bodies do not repeat the fields of the key."""
     await session.ctx.wait_for_revision(newest)
-    name, _, type = id[1].partition("/")
+    name, _, type = id.key.partition("/")
     key = {"name": name, "type": type} if type else {"name": name}
-    session.change_document(parse_document(id[0], key | body))
+    session.change_document(parse_document(id.kind, key | body))
 
 
 Section = Callable[[DraftSession, DocumentId], Update | None]

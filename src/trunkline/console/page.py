@@ -56,7 +56,7 @@ class Page:
     group: Group = Group.NONE
 
     def contains(self, page: Page) -> bool:
-        """Whether it is that page, or the list with that page's object."""
+        """Whether this is that page, or the list that has the page's object."""
         return page is self or page.path.startswith(f"{self.path}/")
 
 
@@ -65,7 +65,7 @@ class Written(Protocol):
 
     @property
     def revision(self) -> int:
-        """That of the documents after it."""
+        """The revision of the documents after the write."""
 
 
 W = TypeVar("W", bound=Written)
@@ -107,9 +107,9 @@ class PageContext:
         permissions = self.user.permissions
         return permissions is None or route in permissions.routes
 
-    async def call(self, work: Callable[P, T], *given: P.args, **named: P.kwargs) -> T:
+    async def call(self, work: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
         """Runs a method of the client in a thread and returns its result. Raises TrunklineError."""
-        return await asyncio.to_thread(work, *given, **named)
+        return await asyncio.to_thread(work, *args, **kwargs)
 
     async def statuses(self, shape: type[T], limit: int, **filters: Json) -> StatusPage[T]:
         """Some status rows of that type, read once for all pages. `filters` are those of `NodeReader.statuses`. Raises
@@ -119,18 +119,18 @@ class PageContext:
 
     async def get(self, model: type[D], key: str) -> Fetched[D]:
         """A document as it is now, and its revision. Raises NotFound and other TrunklineErrors."""
-        found = await self.call(self.client.get, model.kind, key)
-        return Fetched(await self.call(stored_document, model, found.body), found.revision)
+        fetched = await self.call(self.client.get, model.kind, key)
+        return Fetched(await self.call(stored_document, model, fetched.body), fetched.revision)
 
     async def read_documents(self, ids: Iterable[DocumentId]) -> ConsoleState:
         """The state with these documents as they are now, and everything that they use. Raises TrunklineError."""
         return await self.call(self.feed.reader.read_documents, self.state, ids)
 
-    async def write(self, work: Callable[P, W], *given: P.args, **named: P.kwargs) -> W:
-        """The same for methods that change documents. It returns when the pages show the change."""
-        done = await self.call(work, *given, **named)
-        await self.wait_for_revision(done.revision)
-        return done
+    async def write(self, work: Callable[P, W], *args: P.args, **kwargs: P.kwargs) -> W:
+        """Runs a method of the client that changes documents. Returns its result once this page shows the change."""
+        result = await self.call(work, *args, **kwargs)
+        await self.wait_for_revision(result.revision)
+        return result
 
     async def wait_for_revision(self, revision: int) -> None:
         """Returns when this page shows that revision of the documents, or after WRITE_TIMEOUT."""
@@ -138,10 +138,10 @@ class PageContext:
         for update in self.updates:
             await update()
 
-    async def try_call(self, work: Callable[P, Any], *given: P.args, **named: P.kwargs) -> bool:
-        """The same, but shows errors to the user. Returns whether it succeeded."""
+    async def try_call(self, work: Callable[P, Any], *args: P.args, **kwargs: P.kwargs) -> bool:
+        """Runs a method of the client, and shows its error to the user. Returns whether it succeeded."""
         try:
-            await self.call(work, *given, **named)
+            await self.call(work, *args, **kwargs)
         except TrunklineError as error:
             self.show_error(error)
             return False
@@ -149,7 +149,7 @@ class PageContext:
         return True
 
     def show_error(self, error: Exception) -> None:
-        """Also for exceptions that were not caught, so that a button never seems to do nothing."""
+        """Shows any exception to the user, also an internal one, so that a button never seems to do nothing."""
         if isinstance(error, TrunklineError):
             self.show_error_text(self.t.refusal_with_advice(error))
         else:
@@ -158,12 +158,12 @@ class PageContext:
     def show_error_text(self, text: str) -> None:
         """Shows a message above the buttons of the open dialog. Without one, it stays until the user closes it."""
         elements = page_context.client.elements.values()
-        dialogs = [one for one in elements if isinstance(one, ui.dialog) and one.value]
+        dialogs = [element for element in elements if isinstance(element, ui.dialog) and element.value]
         if not dialogs:
             ui.notify(text, type="negative", multi_line=True, timeout=0, close_button=self.t("Close"))
             return
         card = dialogs[-1].default_slot.children[0]
-        for earlier in [one for one in card if "dialog-error" in one.classes]:
+        for earlier in [element for element in card if "dialog-error" in element.classes]:
             earlier.delete()
         with card:
             message = ui.label(text).classes("refused dialog-error").props("role=alert")
@@ -186,7 +186,7 @@ class PageContext:
                 with client:
                     listener(state)
 
-        async def begin() -> None:
+        async def resume() -> None:
             # Messages that were lost are sent again first. They would overwrite newer updates.
             while client.outbox.messages and client.has_socket_connection:  # noqa: ASYNC110  there is no event for it
                 await asyncio.sleep(RESEND_CHECK_INTERVAL)
@@ -200,7 +200,7 @@ class PageContext:
             if not client.has_socket_connection:
                 feed.unsubscribe(update)
 
-        client.on_connect(begin)
+        client.on_connect(resume)
         client.on_disconnect(end)
         client.on_delete(lambda: feed.unsubscribe(update))
         if client.has_socket_connection:  # this part of the page was created after the page was loaded
@@ -230,7 +230,7 @@ class PageContext:
 
 
 def browser_storage() -> dict[str, Any]:
-    """Data stored on this machine for this browser: token, language, theme, drafts."""
+    """The data that this machine stores for this browser: token, language, theme and drafts."""
     return app.storage.user
 
 
@@ -248,4 +248,5 @@ def client_host(request: Request) -> str:
 def translator_for(request: Request) -> Translator:
     """The chosen language, or the browser's; times in the browser's time zone."""
     language = browser_storage().get("language") or preferred(request.headers.get("accept-language", ""))
-    return Translator(language, zone_of(unquote(request.cookies.get(TIME_ZONE_COOKIE, ""))))
+    time_zone = unquote(request.cookies.get(TIME_ZONE_COOKIE, ""))
+    return Translator(language, zone_of(time_zone))

@@ -41,10 +41,11 @@ START_TIMEOUT = 60.0
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """`listen` is (address, port), `url` the node's API, `folder` the place of the stored logins and drafts.
+    """How the console runs. `listen` is (address, port), `url` the node's API, `folder` holds logins and drafts.
 
     A `child` process ends when its standard input closes, and waits for its port, which an earlier console may still
-    use. Without `tls` it is plain HTTP. `insecure`: there is no warning if `url` is plain HTTP to another machine.
+    use. Without `tls` the console serves plain HTTP. `insecure` suppresses the warning about a `url` that is plain HTTP
+    to another machine.
     """
 
     listen: tuple[str, int]
@@ -93,25 +94,25 @@ def run_console(settings: Settings) -> None:
 
         async def serve() -> None:
             asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(MAX_REQUESTS))
-            following = asyncio.create_task(certificate.follow(_log_changes())) if certificate else None
+            certificate_watch = asyncio.create_task(certificate.follow(_log_changes())) if certificate else None
             scheme = "https" if certificate else "http"
             log.info(f"console on {scheme}://{join_host_port(*listener.getsockname()[:2])}; node at {settings.url}")
             await uvicorn.Server(config).serve(sockets=[listener])
-            if following:
-                following.cancel()
+            if certificate_watch:
+                certificate_watch.cancel()
 
         asyncio.run(serve())
 
 
 def _log_changes() -> Callable[[Reason | None], None]:
     """Logs each problem once, although it is reported every second."""
-    known: Reason | None = None
+    last_problem: Reason | None = None
 
     def report(problem: Reason | None) -> None:
-        nonlocal known
-        if problem and problem != known:
+        nonlocal last_problem
+        if problem and problem != last_problem:
             log.error(str(problem))
-        known = problem
+        last_problem = problem
 
     return report
 
@@ -126,18 +127,18 @@ def _open_port(address: tuple[str, int], timeout: float) -> socket.socket:
     """Listens on the port, so that connections are accepted as soon as the log names the address. Tries again for
     `timeout` seconds, then raises AddressInUse."""
     is_ipv6 = ":" in address[0]
-    until = time.monotonic() + timeout
+    deadline = time.monotonic() + timeout
     while True:
         try:
             family = socket.AF_INET6 if is_ipv6 else socket.AF_INET
             listener = socket.create_server(address, family=family, dualstack_ipv6=is_ipv6)
         except OSError as error:
-            if time.monotonic() < until:
+            if time.monotonic() < deadline:
                 time.sleep(0.2)
                 continue
-            why = "another process listens on it" if error.errno == errno.EADDRINUSE else str(error)
+            reason = "another process listens on it" if error.errno == errno.EADDRINUSE else str(error)
             raise AddressInUse(
-                f"the console cannot listen on {join_host_port(*address)}: {why}; choose another address or port"
+                f"the console cannot listen on {join_host_port(*address)}: {reason}; choose another address or port"
             ) from None
         listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # connections inherit it
         return listener

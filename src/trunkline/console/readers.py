@@ -1,4 +1,4 @@
-"""Read from the node what pages show, once for all pages of a feed. All readers can be called from any thread."""
+"""Readers of what pages show. Each reads from the node once for all pages of a feed, and is thread-safe."""
 
 from __future__ import annotations
 
@@ -26,15 +26,15 @@ from trunkline.results.status import StatusRows
 
 T = TypeVar("T")
 
-MAX_KEYS = 100
+MAX_KEYS_PER_REQUEST = 100
 """Documents that are read with one request."""
 
-MAX_RESULTS = 200
+MAX_CACHED_RESULTS = 200
 """Results that are kept at a time, however long nothing changes."""
 
 
-FRESH = 1.8
-"""Seconds for which a result is reused."""
+RATES_LIFETIME = 1.8
+"""Seconds for which query rates are reused."""
 
 MAX_ENTRIES = 12
 """Entries of each log."""
@@ -82,12 +82,12 @@ class NodeReader:
         return self._once(state.read_at, frozenset(ids), lambda: self.read_documents(state, ids))
 
     def forget_documents(self, ids: Collection[DocumentId]) -> None:
-        """Makes the next call of `documents` with these ask the node."""
+        """Makes the next call of `documents` with these IDs ask the node."""
         with self._lock:
             self._known.pop(frozenset(ids), None)
 
     def read_documents(self, state: ConsoleState, ids: Iterable[DocumentId]) -> ConsoleState:
-        """The same as they are now."""
+        """Reads from the node what `documents` returns, without the cache."""
         by_kind: dict[str, list[str]] = {}
         for kind, key in ids:
             # An override is read with its address.
@@ -96,30 +96,30 @@ class NodeReader:
         rows: dict[DocumentId, ObjectStatus] = {}
         revision = state.revision
         for kind, keys in by_kind.items():
-            for first in range(0, len(keys), MAX_KEYS):
-                found = self._client.dependencies(kind, keys[first : first + MAX_KEYS])
-                documents |= stored_documents(found.body.documents)
-                rows |= _rows_by_id(found.body.status)
-                revision = found.revision
+            for first in range(0, len(keys), MAX_KEYS_PER_REQUEST):
+                fetched = self._client.dependencies(kind, keys[first : first + MAX_KEYS_PER_REQUEST])
+                documents |= stored_documents(fetched.body.documents)
+                rows |= _rows_by_id(fetched.body.status)
+                revision = fetched.revision
         return replace(state, revision=revision, documents=documents, rows=rows)
 
-    def _once(self, read_at: float, what: object, read: Callable[[], T]) -> T:
-        """The result of `read`, which is called once for all pages that ask for the same."""
+    def _once(self, read_at: float, cache_key: object, read: Callable[[], T]) -> T:
+        """The result of `read`, which is called once for all pages that ask with the same key."""
         with self._lock:
             if read_at != self._read_at:
                 self._read_at = read_at
                 self._known = {}
             known = self._known
-            is_first = what not in self._known
-            result: Future[T] = known.setdefault(what, Future())
-            while len(known) > MAX_RESULTS:
+            is_first = cache_key not in self._known
+            result: Future[T] = known.setdefault(cache_key, Future())
+            while len(known) > MAX_CACHED_RESULTS:
                 del known[next(iter(known))]
         if is_first:
             began = time.monotonic()
             try:
                 result.set_result(read())
             except BaseException as error:
-                known.pop(what, None)
+                known.pop(cache_key, None)
                 result.set_exception(error)
             with self._lock:
                 self._duration += time.monotonic() - began
@@ -129,10 +129,10 @@ class NodeReader:
 def _rows_by_id(status: StatusRows) -> dict[DocumentId, ObjectStatus]:
     kinds = {shape: kind for kind, shape in STATUS_TYPES.items()}
     rows: list[ObjectStatus] = [*status.access_domains, *status.pools, *status.addresses, *status.monitors]
-    return {(kinds[type(row)], row_key(row)): row for row in rows}
+    return {DocumentId(kinds[type(row)], row_key(row)): row for row in rows}
 
 
-OUTDATED = 60.0
+MAX_COUNTER_AGE = 60.0
 """Seconds after which counters are too old for a present rate."""
 
 
@@ -149,9 +149,10 @@ class Meter:
     def read(self) -> Rates:
         """The rates since the last call; unknown if that was long ago. Raises TrunklineError."""
         with self._lock:
-            if (age := time.monotonic() - self._at) >= FRESH:
+            age = time.monotonic() - self._at
+            if age >= RATES_LIFETIME:
                 counters = self._client.traffic()
-                self._rates = rates(self._last, counters) if self._last and age < OUTDATED else Rates()
+                self._rates = rates(self._last, counters) if self._last and age < MAX_COUNTER_AGE else Rates()
                 self._last = counters
                 self._at = time.monotonic()
             return self._rates
@@ -171,12 +172,12 @@ class Rates:
 
 def rates(before: Traffic, after: Traffic) -> Rates:
     """The rates between two responses of /v1/traffic. A counter that decreased was reset by a restart."""
-    passed = after.at - before.at
-    if passed <= 0:
+    seconds = after.at - before.at
+    if seconds <= 0:
         return Rates()
 
-    def rate(old_count: float, now: float) -> float:
-        return (now - old_count if now >= old_count else now) / passed
+    def rate(old_count: float, new_count: float) -> float:
+        return (new_count - old_count if new_count >= old_count else new_count) / seconds
 
     old = _domain_queries(before)
     return Rates(
@@ -187,7 +188,7 @@ def rates(before: Traffic, after: Traffic) -> Rates:
 
 
 def _domain_queries(counters: Traffic) -> dict[tuple[str, str], int]:
-    return {(one.name, one.type): one.queries for one in counters.access_domains}
+    return {(domain.name, domain.type): domain.queries for domain in counters.access_domains}
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -209,24 +210,24 @@ class RecentActivityReader:
         self._revision = -1
         self._recent = RecentActivity()
 
-    def read(self, seen: float, revision: int) -> RecentActivity:
+    def read(self, read_at: float, revision: int) -> RecentActivity:
         """The latest entries for the state that was read at `read_at`, with that revision of the documents.
 
         It reads a log only if its content can have changed, and returns the same object if it did not. Raises
         TrunklineError.
         """
         with self._lock:
-            is_logged = time.time() - seen >= LOG_DELAY
+            is_logged = time.time() - read_at >= LOG_DELAY
             if self._revision >= 0 and not is_logged:
                 return self._recent
             switches = self._recent.switches
             writes = self._recent.writes
             if revision != self._revision:
                 writes = tuple(self._client.history(limit=MAX_ENTRIES, changes=MAX_CHANGES))
-            if seen != self._seen:
+            if read_at != self._seen:
                 switches = tuple(self._client.log(LoggedMoment, limit=MAX_ENTRIES))
             self._revision = revision
-            self._seen = seen if is_logged else -1.0
+            self._seen = read_at if is_logged else -1.0
             if (switches, writes) != (self._recent.switches, self._recent.writes):
                 self._recent = RecentActivity(switches, writes)
             return self._recent

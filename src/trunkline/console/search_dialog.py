@@ -6,6 +6,7 @@ console for the results, and handles the keyboard as the ARIA pattern for combob
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from heapq import nsmallest
 from ipaddress import ip_address
@@ -32,11 +33,14 @@ PATH = "/search"
 MAX_LENGTH = 255
 """Characters of the text: no name of a document is longer."""
 
-LIMIT = 20
+MAX_RESULTS = 20
 """Results that are returned, the best first."""
 
 TYPES: Mapping[str, type[ObjectStatus | ZoneStatus]] = {**STATUS_TYPES, "zone": ZoneStatus}
 """Kinds with pages, in the order of equally good results."""
+
+SURROGATES = range(0xD800, 0xE000)
+"""Code points that UTF-8 cannot encode."""
 
 SCRIPT = """<script>
   (() => {
@@ -124,7 +128,7 @@ def add_search_dialog(t: Translator) -> None:
 
 def draw_results(results: Sequence[Result]) -> Markup:
     """The options of the list."""
-    return join_markup(*(_option(index, one) for index, one in enumerate(results)))
+    return join_markup(*(_option(index, result) for index, result in enumerate(results)))
 
 
 def _option(index: int, result: Result) -> Markup:
@@ -148,33 +152,48 @@ class Result(NamedTuple):
     path: str
 
 
-Match = tuple[str, ObjectStatus | ZoneStatus]
-"""A kind, and the status row of a document."""
+class Match(NamedTuple):
+    """The kind and the status row of a document that was found."""
+
+    kind: str
+    row: ObjectStatus | ZoneStatus
 
 
 def matching_documents(reader: NodeReader, state: ConsoleState, text: str) -> list[Match]:
-    """Documents of the node with that text in their name, endpoint or remark, those that begin with it among them.
-    If there are none, those whose rows in lists show it. Raises TrunklineError."""
+    """The node's documents with that text in their name, endpoint or remark. If there are none, the documents whose
+    rows in lists show the text. Raises TrunklineError."""
     text = text.strip()
-    found: list[Match] = []
-    for kind, shape in TYPES.items() if text else ():
-        order = "" if kind == "zone" else "key"
-        page = reader.statuses(state.read_at, shape, limit=LIMIT, order=order, contains=text)
-        rows: Sequence[ObjectStatus | ZoneStatus] = page.rows
-        if page.count > len(rows):
-            following = reader.statuses(state.read_at, shape, limit=LIMIT, order=order, after=_before(text)).rows
-            rows = [*[row for row in following if row.name.startswith(text)], *rows]
-        found += {row_key(row): (kind, row) for row in rows}.values()
-    if not found and (mentions := search_filter(text))["mentions"]:
-        for kind, shown in STATUS_TYPES.items():
-            found += [(kind, row) for row in reader.statuses(state.read_at, shown, limit=LIMIT, **mentions).rows]
-    return found
+    if not text:
+        return []
+    matches = [match for kind in TYPES for match in _containing(reader, state, kind, text)]
+    filters = search_filter(text)
+    if not matches and filters["mentions"]:
+        for kind, shape in STATUS_TYPES.items():
+            page = reader.statuses(state.read_at, shape, limit=MAX_RESULTS, **filters)
+            matches += [Match(kind, row) for row in page.rows]
+    return matches
 
 
-def _before(text: str) -> str:
-    """A text between those that are smaller and `text`, in the order of code points, which has no surrogates."""
-    last = ord(text[-1]) - 1
-    return text[:-1] + chr(0xD7FF if 0xD800 <= last <= 0xDFFF else last) + chr(0x10FFFF)
+def _containing(reader: NodeReader, state: ConsoleState, kind: str, text: str) -> list[Match]:
+    """Some documents of a kind that contain the text. Names that begin with the text are among them."""
+    order = "" if kind == "zone" else "key"
+    page = reader.statuses(state.read_at, TYPES[kind], limit=MAX_RESULTS, order=order, contains=text)
+    rows = list(page.rows)
+    if page.count > len(rows):
+        following = reader.statuses(
+            state.read_at, TYPES[kind], limit=MAX_RESULTS, order=order, after=_just_before(text)
+        )
+        rows = [row for row in following.rows if row.name.startswith(text)] + rows
+    distinct = {row_key(row): row for row in rows}
+    return [Match(kind, row) for row in distinct.values()]
+
+
+def _just_before(text: str) -> str:
+    """A text that sorts directly before `text`, in the order of code points."""
+    previous = ord(text[-1]) - 1
+    if previous in SURROGATES:
+        previous = SURROGATES.start - 1
+    return text[:-1] + chr(previous) + chr(sys.maxunicode)
 
 
 def find(
@@ -182,20 +201,25 @@ def find(
 ) -> list[Result]:
     """The best results, with these documents among them. Without a text, the pages of the menu."""
     text = text.strip().lower()
-    offered = [one for one in pages if one.position is not None and one.is_useful(state)]
-    matching = [one for one in offered if has_words(f"{one.title} {CHINESE.get(one.title, '')}", text)]
-    found_pages = [Result(t(one.title), t("Page"), "", one.path) for one in matching]
+    offered = [page for page in pages if page.position is not None and page.is_useful(state)]
+    matching = [page for page in offered if has_words(f"{page.title} {CHINESE.get(page.title, '')}", text)]
+    page_results = [Result(t(page.title), t("Page"), "", page.path) for page in matching]
     if not text:
-        return found_pages
-    best = nsmallest(LIMIT, documents, key=lambda one: _rank(one[1].name.lower(), text))
-    results = [*_lines_of_client(t, text), *found_pages, *(_document(t, *one) for one in best)]
+        return page_results
+    best = nsmallest(MAX_RESULTS, documents, key=lambda match: (_rank(match.row.name, text), len(match.row.name)))
+    results = [*_lines_of_client(t, text), *page_results]
+    results += [_document(t, match.kind, match.row) for match in best]
     results += _lines(t, text)
-    return sorted(results, key=lambda one: _rank(one.title.lower(), text)[0])[:LIMIT]
+    results.sort(key=lambda result: _rank(result.title, text))
+    return results[:MAX_RESULTS]
 
 
-def _rank(name: str, text: str) -> tuple[int, int]:
-    """Equal names first, then names that begin with the text, then the others; short names first."""
-    return (0 if name == text else 1 if name.startswith(text) else 2), len(name)
+def _rank(name: str, text: str) -> int:
+    """Equal names come first, then names that begin with the text, then the others. `text` is in lower case."""
+    name = name.lower()
+    if name == text:
+        return 0
+    return 1 if name.startswith(text) else 2
 
 
 def _document(t: Translator, kind: str, row: ObjectStatus | ZoneStatus) -> Result:

@@ -30,8 +30,8 @@ REFRESH_INTERVAL = 60.0
 LOADS_INTERVAL = 10.0
 """Seconds between two updates of the present queries of an address or a pool."""
 
-CURVES = 6
-"""Curves of a chart: all but the largest lines are one."""
+MAX_CURVES = 6
+"""Curves of a chart. With more lines, the last curve is the sum of the smaller ones."""
 
 MAX_SERIES = 100
 """Lines that are read."""
@@ -39,15 +39,15 @@ MAX_SERIES = 100
 MAX_EVENTS = 200
 """Entries of the log that are read."""
 
-NOISE = 0.02
-"""The part by which the sum of a name's lines may differ from its total, because they are read one after the other."""
+COUNTING_TOLERANCE = 0.02
+"""The share by which the sum of a name's lines may differ from its total, because they are read one after the other."""
 
 
 class RangedChart:
     """Draws its buttons into `head`, and itself into the current element. `read` returns the chart of a range, or
     nothing if there is no data."""
 
-    def __init__(self, ctx: PageContext, head: ui.element, read: Callable[[str], Markup], nothing: str = "") -> None:
+    def __init__(self, ctx: PageContext, head: ui.element, read: Callable[[str], Markup], empty_text: str = "") -> None:
         self._ctx = ctx
         self._read = read
         t = ctx.t
@@ -59,8 +59,8 @@ class RangedChart:
                 for code, title in zip(RANGES, titles, strict=True)
             }
         self._chart = chart_element(t)
-        nothing = nothing or t("No queries in this time range. The chart is updated every minute.")
-        self._nothing = Text("p", nothing, "quiet").set_visibility(False)
+        empty_text = empty_text or t("No queries in this time range. The chart is updated every minute.")
+        self._nothing = Text("p", empty_text, "quiet").set_visibility(False)
         self._mark_range()
         ctx.run_every(REFRESH_INTERVAL, self.update)
 
@@ -68,12 +68,12 @@ class RangedChart:
         """Reads the chart again."""
         wanted = self._range
         try:
-            found = await self._ctx.call(self._read, wanted)
+            chart = await self._ctx.call(self._read, wanted)
         except TrunklineError:  # the frame reports that the node does not respond
             return
         if wanted == self._range:
-            self._nothing.set_visibility(not found)
-            self._chart.set_visibility(bool(found)).show(found)
+            self._nothing.set_visibility(not chart)
+            self._chart.set_visibility(bool(chart)).show(chart)
 
     async def _choose(self, code: str) -> None:
         self._range = code
@@ -89,9 +89,8 @@ async def draw_queries_by_line(ctx: PageContext) -> None:
     """A panel for the page Home. It is complete when this returns, so that nothing below it moves later."""
     with ui.element("section").classes("panel"):
         chart = RangedChart(ctx, title_row(ctx.t("Queries by line")), partial(queries_by_line, ctx.client, ctx.t))
-        Text(
-            "p", ctx.t("Queries count as Default unless their access domain has the client's line."), "quiet loads-note"
-        )
+        note = ctx.t("Queries count as Default unless their access domain has the client's line.")
+        Text("p", note, "quiet loads-note")
     await chart.update()
 
 
@@ -119,10 +118,13 @@ def draw_traffic(session: DraftSession, id: DocumentId) -> None:
 def draw_present_traffic(ctx: PageContext, id: DocumentId) -> None:
     """The queries that an address gets now, or a pool and its addresses."""
     shown = MarkupElement("div")
-    read = partial(ctx.client.loads, *([[], [id[1]]] if id[0] == "pool" else [[id[1]]]))
+    kind, name = id
+    addresses = [name] if kind == "address" else []
+    pools = [name] if kind == "pool" else []
 
     async def update() -> None:
-        shown.show(present_markup(ctx.t, await ctx.call(read)))
+        loads = await ctx.call(ctx.client.loads, addresses, pools)
+        shown.show(present_markup(ctx.t, loads))
 
     ctx.run_every(LOADS_INTERVAL, update)
 
@@ -131,7 +133,8 @@ def draw_uptime(session: DraftSession, id: DocumentId) -> None:
     """Latency and uptime of an address, of all monitors and locations together."""
     ctx = session.ctx
     t = session.ctx.t
-    read = partial(checks_of, ctx.client, t, id[1])
+    _, address = id
+    read = partial(checks_of, ctx.client, t, address)
     RangedChart(ctx, _heading(t("Latency and uptime")), read, t("No checks were counted yet."))
 
 
@@ -147,19 +150,19 @@ def per_second(t: Translator, rate: float) -> str:
 
 
 def _chart(t: Translator, day: Day, curves: Sequence[Curve], marks: Sequence[Mark]) -> Markup:
-    """Empty without curves."""
+    """A chart of query rates; empty markup if there are no curves."""
     return time_chart(t, day, curves, marks, partial(per_second, t)) if curves else Markup()
 
 
 def queries_by_line(client: Client, t: Translator, within: str) -> Markup:
-    """Of all access domains, with the servers that went down. Raises TrunklineError."""
+    """The chart of all queries by line, with the servers that went down. Raises TrunklineError."""
     day = client.series([SeriesKind.LINE_QUERIES], limit=MAX_SERIES, within=within)
     log = client.log(LoggedStatus, kind="address", since=day.start, limit=MAX_EVENTS)
     return _chart(t, day, line_curves(day.series, t), failures(log, t))
 
 
 def queries_of(client: Client, t: Translator, key: str, within: str) -> Markup:
-    """Of the access domain NAME/TYPE by line, with its changed answers. Raises TrunklineError."""
+    """The chart of the access domain NAME/TYPE by line, with its changed answers. Raises TrunklineError."""
     kinds = SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, SeriesKind.ACCESS_DOMAIN_QUERIES
     day = client.series(kinds, [key], limit=MAX_SERIES, within=within)
     log = client.log(LoggedSwitch, key=key, since=day.start, limit=MAX_EVENTS)
@@ -167,58 +170,73 @@ def queries_of(client: Client, t: Translator, key: str, within: str) -> Markup:
 
 
 def queries_to(client: Client, t: Translator, id: DocumentId, within: str) -> Markup:
-    """Of an address or a pool. Raises TrunklineError."""
-    day = client.series([f"{id[0]}_queries"], [id[1]], within=within)
-    return _chart(t, day, [Curve(one.key, one.values) for one in day.series], [])
+    """The chart of the queries that an address or a pool gets. Raises TrunklineError."""
+    kind, name = id
+    day = client.series([f"{kind}_queries"], [name], within=within)
+    return _chart(t, day, [Curve(series.key, series.values) for series in day.series], [])
 
 
 def checks_of(client: Client, t: Translator, address: str, within: str) -> Markup:
-    """Latency and uptime. Raises TrunklineError."""
+    """The chart of an address's latency, and the strip of its uptime. Raises TrunklineError."""
     day = client.series([SeriesKind.ADDRESS_LATENCY, SeriesKind.ADDRESS_UPTIME], [address], within=within)
-    series = {one.kind: one.values for one in day.series}
-    latency = [None if one is None else 1000 * one for one in series.get(SeriesKind.ADDRESS_LATENCY, ())]
-    chart = Markup()
-    uptime = series.get(SeriesKind.ADDRESS_UPTIME)
-    if any(one is not None for one in latency):
-        chart = time_chart(t, day, [Curve(t("Latency"), latency)], [], lambda ms: t("{value} ms", value=rate_text(ms)))
-    return join_markup(chart, *uptime_strip(t, day, uptime) if uptime else ())
+    values = {series.kind: series.values for series in day.series}
+    latency = [None if seconds is None else 1000 * seconds for seconds in values.get(SeriesKind.ADDRESS_LATENCY, ())]
+    parts = []
+    if any(value is not None for value in latency):
+        curve = Curve(t("Latency"), latency)
+        parts.append(time_chart(t, day, [curve], [], lambda value: t("{value} ms", value=rate_text(value))))
+    if uptime := values.get(SeriesKind.ADDRESS_UPTIME):
+        parts += uptime_strip(t, day, uptime)
+    return join_markup(*parts)
 
 
-def line_curves(series: Sequence[Series], t: Translator) -> list[Curve]:
+def line_curves(all_series: Sequence[Series], t: Translator) -> list[Curve]:
     """The largest lines that had queries, and the sum of the others."""
-    used = [(one.key.rpartition("/")[2], one.values) for one in series if any(one.values)]
-    largest = used if len(used) <= CURVES else used[: CURVES - 1]
+    used = [(series.key.rpartition("/")[2], series.values) for series in all_series if any(series.values)]
+    largest = used if len(used) <= MAX_CURVES else used[: MAX_CURVES - 1]
     curves = [Curve(t.line(line), values, line_color(line)) for line, values in largest]
     if others := [values for _, values in used[len(largest) :]]:
         curves.append(Curve(t("{count} other lines", count=len(others)), _sums(others), "var(--other-lines)"))
     return curves
 
 
-def name_curves(series: Sequence[Series], t: Translator) -> list[Curve]:
+def name_curves(all_series: Sequence[Series], t: Translator) -> list[Curve]:
     """The lines of one access domain, and what its total has beyond them: the node keeps only the busiest lines."""
-    curves = line_curves([one for one in series if one.kind is SeriesKind.ACCESS_DOMAIN_LINE_QUERIES], t)
-    for total in (one.values for one in series if one.kind is SeriesKind.ACCESS_DOMAIN_QUERIES):
-        known = _sums([one.values for one in curves] or [[None] * len(total)])
-        rest = [
-            whole and (whole - (part or 0.0) if (part or 0.0) < (1 - NOISE) * whole else 0.0)
-            for whole, part in zip(total, known, strict=True)
-        ]
+    lines = [series for series in all_series if series.kind is SeriesKind.ACCESS_DOMAIN_LINE_QUERIES]
+    totals = [series.values for series in all_series if series.kind is SeriesKind.ACCESS_DOMAIN_QUERIES]
+    curves = line_curves(lines, t)
+    for total in totals:
+        recorded = _sums([curve.values for curve in curves]) if curves else [None] * len(total)
+        rest = [_unrecorded(whole, part or 0.0) for whole, part in zip(total, recorded, strict=True)]
         if any(rest):
             curves.append(Curve(t("Line not recorded"), rest, "var(--no-line)"))
     return curves
 
 
-def _sums(rows: Sequence[Values]) -> Values:
-    return [
-        None if all(one is None for one in values) else sum(filter(None, values)) for values in zip(*rows, strict=True)
-    ]
+def _unrecorded(total: float | None, recorded: float) -> float | None:
+    if total is None:
+        return None
+    is_significant = recorded < (1 - COUNTING_TOLERANCE) * total
+    return total - recorded if is_significant else 0.0
+
+
+def _sums(curves: Sequence[Values]) -> Values:
+    """The sum for each step; None for a step in which no curve has a value."""
+    sums: list[float | None] = []
+    for values in zip(*curves, strict=True):
+        known = [value for value in values if value is not None]
+        sums.append(sum(known) if known else None)
+    return sums
 
 
 def failures(log: Iterable[LoggedStatus], t: Translator) -> list[Mark]:
     """The addresses that went down by themselves, for all lines or some."""
     texts = {DOWN: "{name} down: {why}", DOWN_FOR_SOME: "{name} partly down: {why}"}
-    found = ((row, texts.get(state_of(row))) for row in log)
-    return [Mark(row.at, t(text, name=row.key, why=t.reason(row.reason))) for row, text in found if text]
+    marks = []
+    for entry in log:
+        if text := texts.get(state_of(entry)):
+            marks.append(Mark(entry.at, t(text, name=entry.key, why=t.reason(entry.reason))))
+    return marks
 
 
 def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
@@ -232,11 +250,13 @@ def changes(log: Iterable[LoggedSwitch], t: Translator) -> list[Mark]:
 
 def uptime_strip(t: Translator, day: Day, uptime: Values) -> tuple[Markup, ...]:
     """The share of checks after which the address was up, and a coloured strip for the time of the chart above."""
-    known = [one for one in uptime if one is not None]
+    known = [value for value in uptime if value is not None]
     share = 100 * sum(known) / len(known) if known else 0.0
-    share = min(share, 99.99) if any(one < 1 for one in known) else share  # rounding must not hide an outage
-    shown = uptime[-Axis.of(day, [Curve("", uptime)]).steps :]
-    parts = [strip_part(state, len([*steps])) for state, steps in groupby(map(_state, shown))]
+    if any(value < 1 for value in known):
+        share = min(share, 99.99)  # rounding must not hide an outage
+    axis = Axis.of(day, [Curve("", uptime)])
+    states = map(_state, uptime[-axis.steps :])
+    parts = [strip_part(state, len(list(steps))) for state, steps in groupby(states)]
     text = t("Up after {share} % of the checks", share=f"{share:.2f}".rstrip("0").rstrip("."))
     return html_tag("div", {"class": "strip", "aria-hidden": "true"}, *parts), html_tag("p", {}, text)
 
@@ -249,4 +269,6 @@ def strip_part(state: str, length: float) -> Markup:
 def _state(uptime: float | None) -> str:
     if uptime is None:
         return "none"
-    return "ok" if uptime >= 1 else "partly" if uptime > 0 else "down"
+    if uptime >= 1:
+        return "ok"
+    return "partly" if uptime > 0 else "down"

@@ -20,31 +20,31 @@ from trunkline.documents.contact_group import ContactGroup
 from trunkline.documents.settings import Settings
 from trunkline.errors import NotFound, TrunklineError
 
-APART = ("name", "remark", "rate_limit")
+OMITTED_FIELDS = ("name", "remark", "rate_limit")
 """Fields that are not in the form. `floods` has the same values as `rate_limit`."""
 
 
 async def draw_server_options(ctx: PageContext) -> None:
     """Everyone can read the settings; only admins can change them."""
     try:
-        found = await ctx.call(ctx.client.get, "settings", "global")
+        fetched = await ctx.call(ctx.client.get, "settings", "global")
     except NotFound:
-        found = Fetched({}, 0)
+        fetched = Fetched({}, 0)
     except TrunklineError as error:
         Text("p", ctx.t.refusal(error), "refused")
         return
     t = ctx.t
-    may = ctx.may_change(Settings.kind)
+    may_write = ctx.may_change(Settings.kind)
     Text("p", t("These settings apply to all nodes. Empty fields have their default."), "quiet")
-    if not may:
+    if not may_write:
         Text("p", t("Only admins can change them."), "quiet")
-    form = _Form(ctx, found.body, may=may)
-    if not may:
+    form = _Form(ctx, fetched.body, may_write=may_write)
+    if not may_write:
         return
 
     async def apply() -> None:
-        body = body_of(form.values(), stored_document(Settings, found.body).remark)
-        if await form.fields.attempt(review_and_save(ctx, "settings", body, found.revision)):
+        body = body_of(form.values(), stored_document(Settings, fetched.body).remark)
+        if await form.fields.attempt(review_and_save(ctx, "settings", body, fetched.revision)):
             leave_page()
 
     with ui.element("div").classes("actions"):
@@ -55,7 +55,7 @@ async def draw_server_options(ctx: PageContext) -> None:
 class _Form:
     """An input for each field, and a panel for each section of the document."""
 
-    def __init__(self, ctx: PageContext, body: Json, *, may: bool) -> None:
+    def __init__(self, ctx: PageContext, body: Json, *, may_write: bool) -> None:
         self._ctx = ctx
         self._t = ctx.t
         self.fields = Fields(ctx.t)
@@ -64,36 +64,41 @@ class _Form:
         for group, paths in groupby(sorted(schemas, key=_position), key=_panel):
             with panel(self._t(GROUPS.get(group, group))), ui.element("div").classes("settings-form"):
                 for path in paths:
-                    self._draw(path, schemas[path], value_at(body, path, schemas[path].default)).set_enabled(may)
+                    schema = schemas[path]
+                    self._draw(path, schema, value_at(body, path, schema.default)).set_enabled(may_write)
 
     def values(self) -> dict[str, Json]:
         """Path → value of all fields."""
         return {path: reader() for path, reader in self._readers.items()}
 
     def _draw(self, path: str, schema: Schema, value: Json) -> ui.select | ui.input:
-        """A new field without a label is called by its name, so that the page works all the same."""
+        """Draws the input for a field. A field without a label is shown by its name."""
         t = self._t
         default = input_text(schema.default)
         label = t(LABELS[path]) if path in LABELS else field_label(t, path.rpartition(".")[2])
         hint = t(schema.description)
         if schema.type in ("integer", "number") and default:
             hint = t("{hint}; default: {value}", hint=hint, value=default)
-        if (choices := self._choices(path, schema, value)) is not None:
-            drawn = ui.select(choices, label=label, value=value, multiple=schema.type == "array").classes("wide")
-            self._readers[path] = lambda: drawn.value
-            return self.fields.add(path, drawn, hint)
+        choices = self._choices(path, schema, value)
+        if choices is not None:
+            select = ui.select(choices, label=label, value=value, multiple=schema.type == "array").classes("wide")
+            self._readers[path] = lambda: select.value
+            return self.fields.add(path, select, hint)
         draw = self.fields.lines if schema.type == "array" else self.fields.text
-        typed = draw(path, label, value=input_text(value) if value != schema.default else "", hint=hint)
-        typed.props("stack-label").props["placeholder"] = default
-        self._readers[path] = lambda: parse_value(schema, typed.value or "")
-        return typed
+        text_input = draw(path, label, value=input_text(value) if value != schema.default else "", hint=hint)
+        text_input.props("stack-label").props["placeholder"] = default
+        self._readers[path] = lambda: parse_value(schema, text_input.value or "")
+        return text_input
 
     def _choices(self, path: str, schema: Schema, value: Json) -> dict[Json, str] | None:
         """Value → label; None if the value is typed."""
         if schema.type == "boolean":
             return {True: self._t("On"), False: self._t("Off")}
         if schema.enum:
-            return {None: self._t("Default"), **{one: self._t(OPTIONS.get(one, str(one))) for one in schema.enum}}
+            return {
+                None: self._t("Default"),
+                **{choice: self._t(OPTIONS.get(choice, str(choice))) for choice in schema.enum},
+            }
         if path == "alert_events":
             return {event: self._t(label) for event, label in EVENTS.items()}
         if path == "alert_groups":
@@ -113,11 +118,15 @@ def _panel(path: str) -> str:
 
 def setting_fields() -> dict[str, Schema]:
     """All fields by their dotted paths, in the order of the document."""
-    found: dict[str, Schema] = {}
+    fields: dict[str, Schema] = {}
     for name, schema in Schema.of(Settings.model_json_schema()).properties.items():
-        if name not in APART:
-            found |= {f"{name}.{inner}": one for inner, one in schema.properties.items()} or {name: schema}
-    return found
+        if name in OMITTED_FIELDS:
+            continue
+        if schema.properties:
+            fields |= {f"{name}.{inner_name}": inner for inner_name, inner in schema.properties.items()}
+        else:
+            fields[name] = schema
+    return fields
 
 
 def value_at(body: Json, path: str, default: Json) -> Json:
@@ -133,7 +142,8 @@ def body_of(values: Mapping[str, Json], remark: str) -> dict[str, Json]:
     for path, schema in setting_fields().items():
         if values[path] != schema.default:
             group, _, name = path.rpartition(".")
-            (body.setdefault(group, {}) if group else body)[name] = values[path]
+            section = body.setdefault(group, {}) if group else body
+            section[name] = values[path]
     return body
 
 

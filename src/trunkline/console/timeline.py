@@ -12,7 +12,6 @@ from dataclasses import dataclass, replace
 from functools import partial
 from heapq import merge
 from html import unescape
-from itertools import islice, takewhile
 from typing import Any, TypeVar
 
 from trunkline.client import Client
@@ -24,13 +23,15 @@ from trunkline.results.logs import LoggedAlert, LoggedDelivery, LoggedMoment, Lo
 
 T = TypeVar("T", HistoryEntry, LoggedAlert, LoggedMoment, LoggedStatus)
 
-FIRST_BATCH, LARGEST_BATCH = 30, 240
-"""Entries of a log in one request: few at first, more while a search goes on."""
+FIRST_BATCH_SIZE = 30
+"""Entries of a log in the first request. The number doubles with each further request."""
+
+MAX_BATCH_SIZE = 240
 
 MAX_LISTED = 50
 """Documents of a write that are read; of the others only the number is shown."""
 
-DELIVERED_WITHIN = 2 * 3600
+MAX_DELIVERY_DELAY = 2 * 3600
 """Seconds after an alert in which the results of its delivery are looked for."""
 
 _NOT_TEXT = re.compile(r"<i .*?</i>|<[^>]*>")
@@ -59,19 +60,29 @@ class Entry:
 
 
 def read_timeline(
-    client: Client, t: Translator, query: Query, most: int, is_wanted: Callable[[], bool] = lambda: True
+    client: Client, t: Translator, query: Query, limit: int, is_wanted: Callable[[], bool] = lambda: True
 ) -> list[tuple[Entry, Markup]]:
     """The newest entries that match, each as it is shown. Stops early if no longer wanted. Raises TrunklineError."""
     logs = {"alerts": _alerts, "switches": _answers, "standings": _health, "writes": _writes}
-    entries = merge(*(logs[log](client, query) for log in query.logs), key=lambda one: one.at, reverse=True)
-    others = [replace(t, language=one) for one in LANGUAGES if one != t.language]
+    entries = merge(*(logs[log](client, query) for log in query.logs), key=lambda entry: entry.at, reverse=True)
+    other_languages = [replace(t, language=language) for language in LANGUAGES if language != t.language]
     sought = _folded(query.text)
 
-    def matches(entry: Entry, shown: Markup) -> bool:
-        return not sought or sought in _text(shown) or any(sought in _text(entry.draw(one)) for one in others)
+    def matches(entry: Entry, markup: Markup) -> bool:
+        if not sought or sought in _text(markup):
+            return True
+        return any(sought in _text(entry.draw(translator)) for translator in other_languages)
 
-    drawn = ((entry, entry.draw(t)) for entry in takewhile(lambda entry: is_wanted(), entries))
-    return [*islice((one for one in drawn if matches(*one)), most)]
+    rows = []
+    for entry in entries:
+        if not is_wanted():
+            break
+        markup = entry.draw(t)
+        if matches(entry, markup):
+            rows.append((entry, markup))
+        if len(rows) >= limit:
+            break
+    return rows
 
 
 def _text(markup: Markup) -> str:
@@ -79,56 +90,70 @@ def _text(markup: Markup) -> str:
 
 
 def _folded(text: str) -> str:
-    """Without case and spaces: what is copied from the screen has other spaces than the markup."""
+    """The text in lower case and without spaces: what is copied from the screen has other spaces than the markup."""
     return "".join(text.casefold().split())
 
 
 def _batches(read: Callable[..., Sequence[T]], query: Query) -> Iterator[Sequence[T]]:
     before = None
-    limit = FIRST_BATCH
-    while found := read(limit=limit, before=before, since=query.since, until=query.until):
-        yield found
-        if len(found) < limit:
+    limit = FIRST_BATCH_SIZE
+    while batch := read(limit=limit, before=before, since=query.since, until=query.until):
+        yield batch
+        if len(batch) < limit:
             return
-        last = found[-1]
+        last = batch[-1]
         before = last.revision if isinstance(last, HistoryEntry) else last.number
-        limit = min(2 * limit, LARGEST_BATCH)
+        limit = min(2 * limit, MAX_BATCH_SIZE)
 
 
 def _alerts(client: Client, query: Query) -> Iterator[Entry]:
-    """Among other events, the alert of an address stands for those of its pools, as in messages."""
+    """The alerts. Among other logs, the alert of an address stands for those of its pools, as it does in messages."""
+    is_only_log = len(query.logs) == 1
     for alerts in _batches(partial(client.log, LoggedAlert), query):
-        deliveries = defaultdict[int, list[LoggedDelivery]](list)
-        if sent := [one.at for one in alerts if one.groups]:
-            period = Query((), since=min(sent), until=max(sent) + DELIVERED_WITHIN)
-            read: Any = partial(client.log, LoggedDelivery)
-            for delivery in (one for batch in _batches(read, period) for one in batch):
+        deliveries = _deliveries(client, alerts)
+        for alert in alerts:
+            if is_only_log or not alert.follows:
+                draw = partial(event_markup.alert, alert, deliveries[alert.number])
+                yield Entry("alerts", alert.number, alert.at, draw)
+
+
+def _deliveries(client: Client, alerts: Sequence[LoggedAlert]) -> defaultdict[int, list[LoggedDelivery]]:
+    """Number of an alert → its deliveries, the oldest first."""
+    deliveries: defaultdict[int, list[LoggedDelivery]] = defaultdict(list)
+    if sent_at := [alert.at for alert in alerts if alert.groups]:
+        period = Query((), since=min(sent_at), until=max(sent_at) + MAX_DELIVERY_DELAY)
+        read: Any = partial(client.log, LoggedDelivery)
+        for batch in _batches(read, period):
+            for delivery in batch:
                 deliveries[delivery.alert].insert(0, delivery)
-        for one in (one for one in alerts if len(query.logs) == 1 or not one.follows):
-            yield Entry("alerts", one.number, one.at, partial(event_markup.alert, one, deliveries[one.number]))
+    return deliveries
 
 
 def _answers(client: Client, query: Query) -> Iterator[Entry]:
     for moments in _batches(partial(client.log, LoggedMoment, first=query.text.strip() or None), query):
-        yield from (Entry("switches", one.number, one.at, partial(event_markup.answers, one)) for one in moments)
+        for moment in moments:
+            yield Entry("switches", moment.number, moment.at, partial(event_markup.answers, moment))
 
 
 def _health(client: Client, query: Query) -> Iterator[Entry]:
     for statuses in _batches(partial(client.log, LoggedStatus), query):
-        yield from (Entry("standings", one.number, one.at, partial(event_markup.health, one)) for one in statuses)
+        for status in statuses:
+            yield Entry("standings", status.number, status.at, partial(event_markup.health, status))
 
 
 def _writes(client: Client, query: Query) -> Iterator[Entry]:
-    """Of a write with more documents than are listed, a search lists those that have the text in their name."""
+    """The writes. If one has more documents than are listed, a search lists those with the text in their name."""
     read = partial(client.history, changes=MAX_LISTED)
+    text = query.text.strip()
     for writes in _batches(read, query):
-        large = [one for one in writes if one.left_out]
-        named: dict[int, HistoryEntry] = {}
-        if large and (text := query.text.strip()):
-            found = read(contains=text, before=large[0].revision + 1, since=large[-1].at, limit=len(writes))
-            named = {one.revision: one for one in found}
+        large = [write for write in writes if write.left_out]
+        matching: dict[int, HistoryEntry] = {}
+        if large and text:
+            matches = read(contains=text, before=large[0].revision + 1, since=large[-1].at, limit=len(writes))
+            matching = {match.revision: match for match in matches}
         for write in writes:
-            listed = named.get(write.revision, write).changes if write.left_out else write.changes
-            one = replace(write, changes=listed, left_out=len(write.changes) + write.left_out - len(listed))
+            listed = matching.get(write.revision, write).changes if write.left_out else write.changes
+            total = len(write.changes) + write.left_out
+            shown = replace(write, changes=listed, left_out=total - len(listed))
             undone = frozenset(change.kind for change in write.changes if change.kind in event_markup.UNDOABLE)
-            yield Entry("writes", one.revision, one.at, partial(event_markup.write, one), undone)
+            yield Entry("writes", write.revision, write.at, partial(event_markup.write, shown), undone)

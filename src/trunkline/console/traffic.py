@@ -30,17 +30,17 @@ def present_markup(t: Translator, loads: Loads) -> Markup:
 
 
 def rate_markup(t: Translator, load: Load) -> Markup:
-    """For a cell of a list."""
+    """The query rate and the used capacity, for a cell of a list."""
     return span(join_markup(span(rate_text(load.now), "load-rates"), " ", _used(t, load)), _level(load))
 
 
 def loads_markup(t: Translator, loads: Loads, *notes: str) -> Markup:
     """Warnings, a table with bars, and what the numbers cover."""
-    rows = [(t("Address"), one) for one in loads.addresses[:MAX_ROWS]]
-    rows += [(t("Pool"), one) for one in loads.pools[:MAX_ROWS]]
-    top = max((max(one.now, one.rate) for _, one in rows), default=0.0) or 1.0
+    rows = [(t("Address"), load) for load in loads.addresses[:MAX_ROWS]]
+    rows += [(t("Pool"), load) for load in loads.pools[:MAX_ROWS]]
+    highest_rate = max((max(load.now, load.rate) for _, load in rows), default=0.0) or 1.0
     titles = html_tag("th", {"scope": "col"}, t("Name")), html_tag("th", {"scope": "col"}, t("Queries/s"))
-    body = html_tag("tbody", {}, *(_row(t, kind, one, top) for kind, one in rows))
+    body = html_tag("tbody", {}, *(_row(t, kind, load, highest_rate) for kind, load in rows))
     table = html_tag("table", {"class": "plain loads"}, html_tag("thead", {}, html_tag("tr", {}, *titles)), body)
     rest = len(loads.addresses) + len(loads.pools) - len(rows)
     more = [t("… and {count} more", count=rest)] if rest else []
@@ -56,25 +56,32 @@ def _used(t: Translator, load: Load) -> Markup:
 
 
 def _warnings(t: Translator, loads: Loads) -> Iterator[Markup]:
-    for one in loads.addresses[:MAX_ROWS]:
-        if one.warning:
-            yield html_tag("p", {"class": f"warned {_level(one)}"}, icon("warning"), span(t.reason(one.warning)))
+    for load in loads.addresses[:MAX_ROWS]:
+        if load.warning:
+            yield html_tag("p", {"class": f"warned {_level(load)}"}, icon("warning"), span(t.reason(load.warning)))
 
 
-def _row(t: Translator, kind: str, load: Load, top: float) -> Markup:
-    rates = join_markup(
-        "" if load.then is None else f"{rate_text(load.now)} → ", html_tag("b", {}, rate_text(load.rate))
-    )
-    kept = min(load.now, load.rate)
-    moved = abs(load.rate - load.now)
-    parts = ("load-kept", kept), ("load-gained" if load.rate > load.now else "load-lost", moved)
-    bars = (
-        html_tag("span", {"class": name, "style": f"width: {100 * rate / top:.1f}%"}) for name, rate in parts if rate
-    )
-    cell = span(rates, "load-rates"), " ", _used(t, load), html_tag("div", {"class": "load-bar"}, *bars)
+def _row(t: Translator, kind: str, load: Load, highest_rate: float) -> Markup:
+    present_rate = "" if load.then is None else f"{rate_text(load.now)} → "
+    rates = span(join_markup(present_rate, html_tag("b", {}, rate_text(load.rate))), "load-rates")
     name = html_tag("th", {"scope": "row"}, load.name, " ", span(kind, "quiet"))
-    return html_tag("tr", {"class": _level(load)}, name, html_tag("td", {}, *cell))
+    cell = html_tag("td", {}, rates, " ", _used(t, load), _bar(load, highest_rate))
+    return html_tag("tr", {"class": _level(load)}, name, cell)
+
+
+def _bar(load: Load, highest_rate: float) -> Markup:
+    """A bar with the queries that stay, and those that are gained or lost."""
+    moved_class = "load-gained" if load.rate > load.now else "load-lost"
+    rate_by_class = {"load-kept": min(load.now, load.rate), moved_class: abs(load.rate - load.now)}
+    parts = [
+        html_tag("span", {"class": css_class, "style": f"width: {100 * rate / highest_rate:.1f}%"})
+        for css_class, rate in rate_by_class.items()
+        if rate
+    ]
+    return html_tag("div", {"class": "load-bar"}, *parts)
 
 
 def _level(load: Load) -> str:
-    return "load-over" if load.used > 1 else "load-high" if load.warning else ""
+    if load.used > 1:
+        return "load-over"
+    return "load-high" if load.warning else ""

@@ -18,7 +18,9 @@ SCRIPT = """<script>
     window.forgetInput = () => changed.clear();
   })();
 </script>"""
-"""Forms that were closed are no longer connected to the page. Options of a select are outside its form."""
+"""Asks before the user leaves a page with unsaved input.
+
+Forms that were closed are no longer connected to the page. The options of a select are outside its form."""
 
 LOST_INPUT = """<script>
   addEventListener("DOMContentLoaded", () => {
@@ -35,8 +37,8 @@ LOST_INPUT = """<script>
     socket.on("disconnect", () => [...unconfirmed.values()].forEach((message) => socket.emit("event", message)));
   });
 </script>"""
-"""What a browser sends on a connection that the console has already given up is lost. Without this, a form would save
-the value from before, and a button that waits for a typed name would never be enabled.
+"""Sends input again after a lost connection. Without this, a form would save an outdated value, and a button that waits
+for a typed name would never be enabled.
 
 Only new values of fields are sent again: twice has the same effect as once, unlike with a click. They are queued as
 soon as the connection ends, so they arrive before all later clicks."""

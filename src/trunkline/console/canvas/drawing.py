@@ -52,7 +52,7 @@ class Drawing:
         self._columns: list[_Column] = []
         self._curves: list[MarkupElement] = []
         self._graph = Graph((), ())
-        self._path = frozenset[DocumentId]()
+        self._path: frozenset[DocumentId] = frozenset()
         self._announcement = Text("div", classes="visually-hidden").props("role=status")
         with ui.element("div").classes("canvas") as self._all:
             for index, title in enumerate(titles):
@@ -65,9 +65,9 @@ class Drawing:
         """Updates the graph, and announces changes to screen readers."""
         self._graph = graph
         self._all.style(f"--rows: {_rows(graph)}; --above: {MAX_ROWS_ABOVE}")
-        announcements = [
-            text for column, cards in zip(self._columns, graph.columns, strict=True) for text in column.show(cards)
-        ]
+        announcements = []
+        for column, cards in zip(self._columns, graph.columns, strict=True):
+            announcements += column.show(cards)
         self._show_curves()
         if announcements:
             self._announcement.set_text("; ".join(announcements))
@@ -83,7 +83,7 @@ class Drawing:
                 button.highlight(is_selected=card == id, is_on_path=card in path)
 
     def _show_curves(self) -> None:
-        """One path for each state. The style sheet also dashes them, so that colour is not needed."""
+        """Draws one path for each state. The style sheet also dashes them, so that colour is not needed."""
         for svg, paths in zip(self._curves, _curves(self._graph, self._path), strict=False):
             svg.props(f'viewBox="0 0 {UNIT} {_rows(self._graph) * UNIT}"').show(paths)
 
@@ -116,21 +116,22 @@ class _Column:
         """Returns the changes, for screen readers. A card keeps its element, so that no click on it is lost."""
         self._rows.show({card.id: card for card in cards})
         self.cards = {card.id: self.cards[card.id] for card in cards}
-        return [text for card in cards if (text := self.cards[card.id].show_card(card))]
+        changes = [self.cards[card.id].show_card(card) for card in cards]
+        return [change for change in changes if change]
 
     def _draw(self, id: DocumentId) -> None:
         card = self._rows.current[id]
         with ui.element("li") as item:
-            if self._on_drop is not None and card.id[0] in MOVABLE:
+            if self._on_drop is not None and card.id.kind in MOVABLE:
                 item.props["draggable"] = "true"
-                item.props["data-name"] = card.id[1]
+                item.props["data-name"] = card.id.key
             self.cards[id] = _Button(self._t, card, self._on_select)
 
     def _on_drag_event(self, event: events.GenericEventArguments) -> None:
         self._dragged = event.args
 
     def _on_drop_event(self, event: events.GenericEventArguments) -> None:
-        ids = {id[1]: id for id in self.cards}  # all cards of a column are of one kind, so the name is enough
+        ids = {id.key: id for id in self.cards}  # all cards of a column are of one kind, so the name is enough
         dragged = ids.get(self._dragged)
         onto = ids.get(event.args)
         self._dragged = ""
@@ -156,13 +157,14 @@ class _Button(MarkupElement):
         if (before.state, before.facts) == (card.state, card.facts):
             return ""
         self._changes += 1
+        # Two classes take turns, because only a new class starts the animation again.
         self.classes(replace=f"card edge-{card.state.code} updated-{self._changes % 2}")
         return f"{card.title}: {self._t(card.state.label)}, {_facts(card)}"
 
     def highlight(self, *, is_selected: bool, is_on_path: bool) -> None:
         if is_selected != (self.props.get("aria-pressed") == "true"):
             self.props(f"aria-pressed={'true' if is_selected else 'false'}")
-        self.props(add="data-path=true" if is_on_path else None, remove=None if is_on_path else "data-path")
+        self.props.set_optional("data-path", "true" if is_on_path else None)
 
 
 @lru_cache(CACHED_STATES)
@@ -180,8 +182,11 @@ def _curve_paths(edges: Sequence[Edge], starts: Heights, ends: Heights, path: fr
         if edge.start in starts and edge.end in ends:
             curve = _curve(starts[edge.start], ends[edge.end])
             paths[edge.state.code] += curve
-            paths["path"] += curve if {edge.start, edge.end} <= path else ""
-    return join_markup(*(html_tag("path", {"class": f"curve-{code}", "d": one}) for code, one in paths.items() if one))
+            if edge.start in path and edge.end in path:
+                paths["path"] += curve
+    return join_markup(
+        *(html_tag("path", {"class": f"curve-{code}", "d": data}) for code, data in paths.items() if data)
+    )
 
 
 def _rows(graph: Graph) -> int:
@@ -209,5 +214,5 @@ def _card_content(t: Translator, card: Card) -> Markup:
         span(card.title, "card-title", title=card.title),
         chip(t, card.state),
         span(_facts(card), "card-facts", title=_facts(card)),
-        *((span(t("Draft"), "chip draft-chip"),) if card.drafted else ()),
+        span(t("Draft"), "chip draft-chip") if card.drafted else "",
     )

@@ -23,7 +23,7 @@ from trunkline.results.status import AddressStatus, DomainStatus, LineStatus, Mo
 class Card:
     """A document, or a line (a group of clients) with its answer; its kind is `line` then.
 
-    `facts` are short texts shown in a row, `because` is the node's reason, `drafted` means that the draft changes the
+    `facts` are short texts shown in a row, `reason` is the node's reason, `drafted` means that the draft changes the
     document. `failover` says how long a failover of an access domain takes.
     """
 
@@ -31,7 +31,7 @@ class Card:
     title: str
     state: State
     facts: tuple[str, ...]
-    because: str = ""
+    reason: str = ""
     drafted: bool = False
     failover: str = ""
 
@@ -60,7 +60,7 @@ class Graph:
         return next((card for column in self.columns for card in column if card.id == id), None)
 
 
-EMPTY = Graph(((),) * 5, ((),) * 4)
+EMPTY = Graph(columns=((), (), (), (), ()), edges=((), (), (), ()))
 
 
 def build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draft) -> Graph | None:
@@ -81,72 +81,82 @@ def _build_graph(t: Translator, state: ConsoleState, id: DocumentId, draft: Draf
     if not isinstance(row, DomainStatus) or not isinstance(domain, AccessDomain):
         return None
 
-    def cards(ids: Iterable[DocumentId]) -> dict[DocumentId, Card]:
-        documents = filter(None, map(state.documents.get, ids))
-        return {(one.kind, one.key): _card(t, one, _facts(t, one, domain), state, draft) for one in documents}
+    def card(id: DocumentId) -> Card:
+        document = state.documents[id]
+        return _card(t, document, _facts(t, document, domain), state, draft)
 
-    lines = tuple(_line(t, one) for one in row.answers)
-    pools = cards(members(domain))
-    pairs = [(pool, address) for pool in pools for address in members(state.documents[pool])]
-    addresses = cards(address for _, address in pairs)
+    lines = tuple(_line(t, answer) for answer in row.answers)
+    pools = {pool: card(pool) for pool in members(domain) if pool in state.documents}
+    addresses: dict[DocumentId, Card] = {}
+    address_edges = []
+    for pool in pools:
+        for address in members(state.documents[pool]):
+            if address in state.documents:
+                addresses[address] = card(address)
+                address_edges.append(Edge(pool, address, addresses[address].state))
     checks = tuple(edge for address in addresses for edge in _checks(state, address))
+    monitors = _monitors(state, checks, draft)
+    line_edges = tuple(Edge(line.id, id, line.state) for line in lines)
+    pool_edges = tuple(Edge(id, pool.id, pool.state) for pool in pools.values())
     return Graph(
-        (lines, (*cards([id]).values(),), (*pools.values(),), (*addresses.values(),), _monitors(state, checks, draft)),
-        (
-            tuple(Edge(line.id, id, line.state) for line in lines),
-            tuple(Edge(id, pool.id, pool.state) for pool in pools.values()),
-            tuple(Edge(pool, one, addresses[one].state) for pool, one in pairs if one in addresses),
-            checks,
-        ),
+        columns=(lines, (card(id),), tuple(pools.values()), tuple(addresses.values()), monitors),
+        edges=(line_edges, pool_edges, tuple(address_edges), checks),
     )
 
 
 def _line(t: Translator, row: LineStatus) -> Card:
-    return Card(("line", row.line), t.line(row.line), line_state(row), row.answer or ("—",), t.reason(row.reason))
+    return Card(
+        DocumentId("line", row.line), t.line(row.line), line_state(row), row.answer or ("—",), t.reason(row.reason)
+    )
 
 
 def _card(t: Translator, document: Document, facts: tuple[str, ...], state: ConsoleState, draft: Draft) -> Card:
-    """Of an access domain, a pool or an address. New documents of the draft have no status."""
-    id = document.kind, document.key
-    drafted = id in draft.changes or (id[0] == "address" and ("override", id[1]) in draft.changes)
+    """The card of an access domain, a pool or an address. New documents of the draft have no status."""
+    id = DocumentId.of(document)
+    has_drafted_override = id.kind == "address" and DocumentId("override", id.key) in draft.changes
+    drafted = id in draft.changes or has_drafted_override
     row = state.rows.get(id)
     if row is None or isinstance(row, MonitorStatus):
         return Card(id, document.name, UNKNOWN, facts, drafted=drafted)
-    why = t.reason(row.reason)
+    reason = t.reason(row.reason)
     if not isinstance(row, AddressStatus) and row.on_duty:
-        why = t("{why}; active: {name}", why=why, name=row.on_duty)
+        reason = t("{why}; active: {name}", why=reason, name=row.on_duty)
     failover = t.reason(row.failover) if isinstance(row, DomainStatus) and row.failover else ""
-    return Card(id, document.name, state_of(row), facts, why, drafted, failover)
+    return Card(id, document.name, state_of(row), facts, reason, drafted, failover)
 
 
 def _facts(t: Translator, document: Document, domain: AccessDomain) -> tuple[str, ...]:
-    """The policy of a pool is shown only if there are several addresses to choose from."""
+    """The short texts of a card. A pool shows its policy only if it has several addresses to choose from."""
     if isinstance(document, Address):
         return (document.endpoint,)
     if isinstance(document, Pool):
-        lines = [t.line(line) for one in domain.pools if one.pool == document.name for line in one.lines]
-        return (*lines, policy_name(t, document.policy)) if len(document.addresses) > 1 else (*lines,)
+        references = [reference for reference in domain.pools if reference.pool == document.name]
+        facts = [t.line(line) for reference in references for line in reference.lines]
+        if len(document.addresses) > 1:
+            facts.append(policy_name(t, document.policy))
+        return tuple(facts)
     return domain.type, policy_name(t, domain.policy), f"{domain.ttl} s"
 
 
 def _checks(state: ConsoleState, address: DocumentId) -> list[Edge]:
     row = state.rows.get(address)
     tasks = row.tasks if isinstance(row, AddressStatus) else ()
-    return [Edge(address, ("monitor", task.monitor), task_state(task)) for task in tasks]
+    return [Edge(address, DocumentId("monitor", task.monitor), task_state(task)) for task in tasks]
 
 
 def _monitors(state: ConsoleState, checks: Iterable[Edge], draft: Draft) -> tuple[Card, ...]:
-    found: dict[DocumentId, list[State]] = {}
+    states_by_monitor: dict[DocumentId, list[State]] = {}
     for check in checks:
-        found.setdefault(check.end, []).append(check.state)
-    return tuple(_monitor(state, id, states, id in draft.changes) for id, states in found.items())
+        states_by_monitor.setdefault(check.end, []).append(check.state)
+    return tuple(_monitor(state, id, states, id in draft.changes) for id, states in states_by_monitor.items())
 
 
 def _monitor(state: ConsoleState, id: DocumentId, states: list[State], drafted: bool) -> Card:
     monitor = state.documents.get(id)
     protocol = monitor.protocol if isinstance(monitor, Monitor) else ""
     port = f":{monitor.port}" if isinstance(monitor, PortMonitor) and monitor.port else ""
-    return Card(id, id[1], _monitor_state(states), (protocol + port, f"{states.count(UP)}/{len(states)}"), "", drafted)
+    facts = protocol + port, f"{states.count(UP)}/{len(states)}"
+    return Card(id, id.key, _monitor_state(states), facts, drafted=drafted)
 
 
 def _monitor_state(states: list[State]) -> State:

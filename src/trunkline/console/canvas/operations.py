@@ -49,8 +49,8 @@ Forced = Literal["up", "down", "drain"]
 MAX_USERS = 20
 """Documents that are listed; of the others only the number is shown."""
 
-HOURS = (0, 1, 4, 24, 168)
-"""Offered durations; 0 means until it is removed."""
+OVERRIDE_HOURS = (0, 1, 4, 24, 168)
+"""The durations that are offered; 0 means until the override is removed."""
 
 
 class OperationButtons:
@@ -76,22 +76,23 @@ class OperationButtons:
     def _available_actions(self, id: DocumentId) -> dict[str, Action]:
         t = self._t
         document = self._session.document(id)
-        if document is None or not self._session.ctx.may_change(id[0]):
+        if document is None or not self._session.ctx.may_change(id.kind):
             return {}
-        found: dict[str, Action] = {}
+        actions: dict[str, Action] = {}
         if isinstance(document, AccessDomain | Pool | Address):
-            found[t("Disable") if document.enabled else t("Enable")] = partial(self._enable, id, not document.enabled)
-        if id[0] == "address":
-            found |= self._override_actions(id[1])
+            label = t("Disable") if document.enabled else t("Enable")
+            actions[label] = partial(self._enable, id, not document.enabled)
+        if id.kind == "address":
+            actions |= self._override_actions(id.key)
         owners = self._session.lists_with(self._domain, id) if self._domain else []
-        if owner := next((one for one in owners if len(members(one)) > 1), None):
-            found[t("Move up")] = partial(self._move, owner, id, -1)
-            found[t("Move down")] = partial(self._move, owner, id, 1)
-        return {**found, t("Delete …"): partial(self._delete, id)}
+        if owner := next((candidate for candidate in owners if len(members(candidate)) > 1), None):
+            actions[t("Move up")] = partial(self._move, owner, id, -1)
+            actions[t("Move down")] = partial(self._move, owner, id, 1)
+        return {**actions, t("Delete …"): partial(self._delete, id)}
 
     def _override_actions(self, name: str) -> dict[str, Action]:
         t = self._t
-        if self._session.document(("override", name)) is not None:
+        if self._session.document(DocumentId("override", name)) is not None:
             return {t("Remove override"): partial(self._remove_override, name)}
         if ("address", name) not in self._session.state.documents:  # it is new in the draft
             return {}
@@ -101,17 +102,17 @@ class OperationButtons:
             t("Force up …"): partial(self._override, name, "up"),
         }
 
-    async def _enable(self, id: DocumentId, on: bool) -> None:
+    async def _enable(self, id: DocumentId, enabled: bool) -> None:
         t = self._t
-        if id[0] == "access_domain" and not on:
+        if id.kind == "access_domain" and not enabled:
             warning = t(
                 "Until you enable it again, DNS answers with the zone's own records for this name, if there are any."
             )
-            name = id[1].partition("/")[0]
-            if not await confirm_by_name(t, t("Disable {name}", name=id[1]), warning, name, t("Disable")):
+            name = id.key.partition("/")[0]
+            if not await confirm_by_name(t, t("Disable {name}", name=id.key), warning, name, t("Disable")):
                 return
         if document := self._session.document(id):
-            self._session.change_document(document.model_copy(update={"enabled": on}))
+            self._session.change_document(document.model_copy(update={"enabled": enabled}))
             await self._session.review()
 
     async def _override(self, name: str, state: Forced) -> None:
@@ -120,29 +121,31 @@ class OperationButtons:
 
     async def _remove_override(self, name: str) -> None:
         session = self._session
-        id = ("override", name)
+        id = DocumentId("override", name)
         if id in session.draft.changes:
             session.replace_draft(session.draft.without(id))
         else:
             await session.delete(id)
 
-    def _move(self, owner: Document, id: DocumentId, by: int) -> None:
-        self._session.change_document(with_members(owner, move_by(members(owner), id, by)))
+    def _move(self, owner: Document, id: DocumentId, steps: int) -> None:
+        self._session.change_document(with_members(owner, move_by(members(owner), id, steps)))
 
     async def _delete(self, id: DocumentId) -> None:
         t = self._t
         ctx = self._session.ctx
-        if kind := USER_KINDS.get(id[0]):
-            users = await ctx.call(partial(ctx.client.status_page, STATUS_TYPES[kind], limit=MAX_USERS, **dict([id])))
-            if users.count and id[0] == "pool":
-                if await delete_used_pool(ctx, id[1], users.count):
+        if kind := USER_KINDS.get(id.kind):
+            users = await ctx.call(
+                partial(ctx.client.status_page, STATUS_TYPES[kind], limit=MAX_USERS, **id.as_filter())
+            )
+            if users.count and id.kind == "pool":
+                if await delete_used_pool(ctx, id.key, users.count):
                     self._session.replace_draft(self._session.draft.without(id))
                 return
             if users.count:
-                await _show_users(t, id, [(kind, row_key(row)) for row in users.rows], users.count)
+                await _show_users(t, id, [DocumentId(kind, row_key(row)) for row in users.rows], users.count)
                 return
         warning = t("It is deleted immediately. You can restore it from the history.")
-        name = id[1].partition("/")[0] if id[0] == "access_domain" else id[1]
+        name = id.key.partition("/")[0] if id.kind == "access_domain" else id.key
         plan = await ctx.call(ctx.client.plan_deletion, *id)
         if await confirm_by_name(t, t("Delete {name}", name=name), warning, name, t("Delete"), plan):
             await ctx.write(ctx.client.delete, *id)
@@ -150,8 +153,8 @@ class OperationButtons:
 
 
 async def _show_users(t: Translator, id: DocumentId, users: Sequence[DocumentId], count: int) -> None:
-    """Lists some of the documents that refer to it, as links, and says how many others there are."""
-    with titled_dialog(t("{name} is in use", name=id[1]), "plan") as dialog:
+    """Lists some of the documents that refer to a document, as links, and says how many others there are."""
+    with titled_dialog(t("{name} is in use", name=id.key), "plan") as dialog:
         Text("p", t("It can be deleted when nothing refers to it any more. Remove it first from:"))
         with ui.element("ul").classes("users"):
             for kind, key in users:
@@ -174,23 +177,24 @@ class FormButtons:
 
     def draw(self, id: DocumentId) -> Update:
         """Draws the buttons."""
-        if self._session.document(id) is not None and self._session.ctx.may_change(id[0]):
+        if self._session.document(id) is not None and self._session.ctx.may_change(id.kind):
             with ui.element("div").classes("row row-actions"):
                 ui.button(self._t("Edit …"), icon="edit", on_click=lambda: self.open(id)).props("outline dense")
-                if id[0] in REFERENCES:
-                    new = self._t(NEW_LABELS[REFERENCES[id[0]][1]])
-                    ui.button(new, icon="add", on_click=lambda: self._add(id)).props("outline dense")
+                if id.kind in REFERENCES:
+                    _, member_kind = REFERENCES[id.kind]
+                    label = self._t(NEW_LABELS[member_kind])
+                    ui.button(label, icon="add", on_click=lambda: self._add(id)).props("outline dense")
         return lambda state: None
 
     async def open(self, id: DocumentId) -> None:
         """Opens the form of an existing document."""
         if self._session.document(id) is not None:
-            self._take_over(await self._form(id[0], id[1]).ask())
+            self._take_over(await self._form(id.kind, id.key).ask())
 
     async def _add(self, owner: DocumentId) -> None:
         """Opens the form of a new document, which is then added to `owner`."""
         session = self._session
-        kind = REFERENCES[owner[0]][1]
+        _, kind = REFERENCES[owner.kind]
         defaults = RelatedDocuments(session.state, session.draft).defaults(kind, values_of(session.document(owner)))
         saved = await self._form(kind, None, defaults, can_apply=False).ask()
         document = session.document(owner)  # others may have changed it meanwhile
@@ -201,12 +205,12 @@ class FormButtons:
             monitors = (*document.monitors, MonitorReference(monitor=saved.key))
             session.change_document(document.model_copy(update={"monitors": monitors}))
         else:
-            session.change_document(with_members(document, [*members(document), (kind, saved.key)]))
+            session.change_document(with_members(document, [*members(document), DocumentId(kind, saved.key)]))
 
     def _form(
         self, kind: str, key: str | None, defaults: Values | None = None, *, can_apply: bool = True
     ) -> FormDialog:
-        """It can write its change at once if there is no draft with others."""
+        """The form of a document. It can write its change at once only if there is no draft."""
         session = self._session
         label = self._t("Save to draft")
         can_apply = can_apply and not session.draft.changes
@@ -247,14 +251,14 @@ def _draw_override(t: Translator, name: str, state: Forced, meaning: str, fields
     """Returns the function that reads the inputs, and raises DocumentError."""
     Text("p", meaning)
     reason = fields.text("reason", t("Reason (visible to all users)")).props("autofocus")
-    lengths = {hours: t("{hours} h", hours=hours) if hours else t("until it is removed") for hours in HOURS}
-    until = ui.select(lengths, value=0, label=t("Duration")).classes("wide")
+    durations = {hours: t("{hours} h", hours=hours) if hours else t("until it is removed") for hours in OVERRIDE_HOURS}
+    duration = ui.select(durations, value=0, label=t("Duration")).classes("wide")
     alert = ui.checkbox(t("Send alerts about it meanwhile")).set_visibility(state == "drain")
 
     def read() -> Override:
         if not reason.value.strip():
             raise DocumentError([Problem("", "reason", text(t("Say why, so that others know when it may end.")))])
-        end = round(time.time()) + until.value * HOUR if until.value else None
+        end = round(time.time()) + duration.value * HOUR if duration.value else None
         body = {"name": name, "state": state, "reason": reason.value, "expires": end, "alert": alert.value}
         return read_document(Override, body, lambda path: "")
 
@@ -285,21 +289,21 @@ async def override_address(ctx: PageContext, name: str, state: Forced = "drain")
 
 async def put_back(ctx: PageContext, name: str) -> None:
     """Removes the override of the address after a preview."""
-    found = await ctx.get(Override, name)
+    fetched = await ctx.get(Override, name)
     plan = await ctx.call(ctx.client.plan_deletion, Override.kind, name)
-    await confirm_write(ctx, plan, ctx.client.delete, Override.kind, name, expected=found.revision)
+    await confirm_write(ctx, plan, ctx.client.delete, Override.kind, name, expected=fetched.revision)
 
 
-def draw_out_and_back(ctx: PageContext, name: str) -> Callable[[ObjectStatus], None]:
+def draw_drain_buttons(ctx: PageContext, name: str) -> Callable[[ObjectStatus], None]:
     """The cell of an address in a list, with the button that drains it or puts it back. Returns its update."""
     t = ctx.t
     with ui.element("td"):
-        out = row_button(t("Drain {name}", name=name), partial(override_address, ctx, name), t("Drain …"))
-        back = row_button(t("Put {name} back", name=name), partial(put_back, ctx, name), t("Put back …"))
+        drain_button = row_button(t("Drain {name}", name=name), partial(override_address, ctx, name), t("Drain …"))
+        put_back_button = row_button(t("Put {name} back", name=name), partial(put_back, ctx, name), t("Put back …"))
 
     def show(row: ObjectStatus) -> None:
         override = row.override if isinstance(row, AddressStatus) else None
-        out.props("no-wrap").set_visibility(override is None)
-        back.props("no-wrap").set_visibility(override is not None and override.state != "up")
+        drain_button.props("no-wrap").set_visibility(override is None)
+        put_back_button.props("no-wrap").set_visibility(override is not None and override.state != "up")
 
     return show

@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 
 from nicegui import ui
 
-from trunkline.console.console_state import ConsoleState
+from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.draft import members
 from trunkline.console.page import PageContext
 from trunkline.console.parts.fields import search_select
@@ -30,28 +30,29 @@ class Question(NamedTuple):
 
 
 async def first_question(ctx: PageContext) -> Question:
-    """That of the page's URL, else of the first access domain."""
+    """The question in the page's URL, or else the question for the first access domain."""
     name = ctx.query.get("name", "")
     first = Question(name, "A")
     with suppress(TrunklineError):  # the frame reports that the node does not respond
-        found = await ctx.statuses(DomainStatus, 20, order="key", contains=name)
-        first = next((Question(row.name, row.type) for row in found.rows if name in ("", row.name)), first)
+        page = await ctx.statuses(DomainStatus, 20, order="key", contains=name)
+        if matches := [row for row in page.rows if not name or row.name == name]:
+            first = Question(matches[0].name, matches[0].type)
     return Question(first.name, ctx.query.get("type", first.type))
 
 
 class QueryForm:
-    """`asked` is called after each change."""
+    """The inputs for a domain name and a record type. `on_change` is called after each change."""
 
-    def __init__(self, ctx: PageContext, first: Question, asked: Callable[[], None]) -> None:
+    def __init__(self, ctx: PageContext, first: Question, on_change: Callable[[], None]) -> None:
         names = [first.name] if first.name else []
         types = [*dict.fromkeys([*TYPES, first.type])]
         label = ctx.t("Domain name")
         value = first.name or None
         self._name = ui.select(names, label=label, value=value, with_input=True, new_value_mode="add-unique")
-        self._name.classes("question-name").props("outlined dense").on_value_change(asked)
+        self._name.classes("question-name").props("outlined dense").on_value_change(on_change)
         search_select(ctx, self._name, "access_domain")
         self._type = ui.select(types, label=ctx.t("Record type"), value=first.type)
-        self._type.classes("question-type").props("outlined dense").on_value_change(asked)
+        self._type.classes("question-type").props("outlined dense").on_value_change(on_change)
 
     @property
     def name(self) -> str:
@@ -71,7 +72,11 @@ class Inquiry(RefreshTask):
         super().__init__(ask)
         self._t = ctx.t
         self._refused = Text("p", "", "refused").props("role=alert")
-        ctx.on_update(lambda state: None if state.error else self.request())
+        ctx.on_update(self._update)
+
+    def _update(self, state: ConsoleState) -> None:
+        if not state.error:
+            self.request()
 
     async def now(self) -> None:
         """Asks once."""
@@ -90,20 +95,25 @@ def set_page_url(path: str, parameters: Mapping[str, str]) -> None:
 
 def page_url(path: str, parameters: Mapping[str, str]) -> str:
     """The URL of a page with these parameters."""
-    given = {field: value for field, value in parameters.items() if value}
-    return f"{path}?{urlencode(given)}" if given else path
+    with_values = {field: value for field, value in parameters.items() if value}
+    return f"{path}?{urlencode(with_values)}" if with_values else path
 
 
 async def read_names(ctx: PageContext, access_domains: Iterable[str]) -> ConsoleState:
     """A state with the addresses of these access domains, for `names_by_endpoint`. Raises TrunklineError."""
-    return await ctx.call(ctx.feed.reader.documents, ctx.state, {("access_domain", key) for key in access_domains})
+    ids = {DocumentId("access_domain", key) for key in access_domains}
+    return await ctx.call(ctx.feed.reader.documents, ctx.state, ids)
 
 
 def names_by_endpoint(state: ConsoleState, name: str = "", type: str = "A") -> Mapping[str, str]:
-    """Endpoint → name of its address. If there are several, those that this access domain uses, else all of them."""
-    pools = members(state.documents.get(("access_domain", f"{name}/{type}")))
-    used = {address for pool in pools for _, address in members(state.documents.get(pool))}
-    found = defaultdict[str, list[str]](list)
+    """Endpoint → name of its address. Of several such addresses, the access domain's own are named if it has any."""
+    pools = members(state.documents.get(DocumentId("access_domain", f"{name}/{type}")))
+    used = {address.key for pool in pools for address in members(state.documents.get(pool))}
+    addresses_by_endpoint: defaultdict[str, list[str]] = defaultdict(list)
     for row in state.addresses:
-        found[row.endpoint].append(row.name)
-    return {endpoint: " / ".join([one for one in names if one in used] or names) for endpoint, names in found.items()}
+        addresses_by_endpoint[row.endpoint].append(row.name)
+    names = {}
+    for endpoint, addresses in addresses_by_endpoint.items():
+        used_addresses = [address for address in addresses if address in used]
+        names[endpoint] = " / ".join(used_addresses or addresses)
+    return names

@@ -35,7 +35,7 @@ MAP_ROWS = (
     "-- -- GX GD FJ -- --",
     "-- -- -- HI -- -- --",
 )
-"""About where the provinces are, by their codes in ISO 3166-2."""
+"""The approximate positions of the provinces, by their codes in ISO 3166-2."""
 
 PROVINCES = {
     "AH": "anhui", "BJ": "beijing", "CQ": "chongqing", "FJ": "fujian", "GD": "guangdong", "GS": "gansu",
@@ -50,17 +50,17 @@ PROVINCES = {
 BATCH_SIZE = 100
 """Lines per request. The page is updated after each."""
 
-MAX_NAMED = 4
+MAX_NAMED_LINES = 4
 """Lines of a group that are listed by name; of more only the number is shown."""
 
 NOERROR = "NOERROR"
 
-COLORS = 8
+COLOR_COUNT = 8
 """Colours in the style sheet. They repeat; letters do not."""
 
 
 class RegionGrid:
-    """Drawn at the first query, because reading the coverage of lines takes a moment."""
+    """The answers by region. The grid is drawn at the first query, because reading the coverage takes a moment."""
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
@@ -68,7 +68,7 @@ class RegionGrid:
         self._letters = AnswerLetters()
         self._answers: dict[str, str] = {}
         self._cells: list[Callable[[], None]] = []
-        """Each shows the answers of its lines."""
+        """Functions that each show the answers of some lines."""
         self._layout: RegionLayout | None = None
         self._progress = Text("p", ctx.t("Loading regions …"), "quiet").props("role=status")
         self._legend = named(MarkupElement("ul", classes="legend"), ctx.t("Answers"))
@@ -81,7 +81,8 @@ class RegionGrid:
         layout = self._layout
         if layout is None:
             covered = await ctx.call(ctx.client.coverage)
-            self._layout = layout = region_layout(ctx.t, {line.line for line in covered.lines if line.v4 or line.v6})
+            layout = region_layout(ctx.t, {line.line for line in covered.lines if line.v4 or line.v6})
+            self._layout = layout
             with self._content:
                 self._draw(layout)
         names = names_by_endpoint(await read_names(ctx, [f"{name}/{type}"]), name, type)
@@ -104,7 +105,7 @@ class RegionGrid:
         t = self._t
         with ui.element("div").classes("scroll"), ui.element("table").classes("plain grid"):
             Text("caption", t("Mainland China: provinces and carriers"))
-            carriers = [t("Other networks") if one == "region" else t.line(one) for one in layout.carriers]
+            carriers = [t("Other networks") if carrier == "region" else t.line(carrier) for carrier in layout.carriers]
             draw_titles((t("Province"), *carriers))
             for area, provinces in layout.areas.items():
                 with ui.element("tbody"):
@@ -131,7 +132,8 @@ class RegionGrid:
             nonlocal shown
             answer = self._answers.get(line, shown)
             if answer is not None and answer != shown:
-                cell.classes(replace=f"cell {self._letters.css_class(answer)}{'' if shown is None else ' updated'}")
+                highlight = "" if shown is None else "updated"
+                cell.classes(replace=f"cell {self._letters.css_class(answer)} {highlight}")
                 cell.props["data-answer"] = answer or self._t("no records")
                 cell.set_text(self._letters.letter(answer))
                 shown = answer
@@ -140,14 +142,15 @@ class RegionGrid:
 
     def _group_cells(self, group: tuple[str, Sequence[str]]) -> tuple[Cell, Cell]:
         """One answer if the whole group gets the same, else the lines of each answer."""
-        (title, lines) = group
-        found = defaultdict[str, list[str]](list)
+        title, lines = group
+        names_by_answer: defaultdict[str, list[str]] = defaultdict(list)
         parts: list[Markup] = []
         for line in lines:
             if line in self._answers:
-                found[self._answers[line]].append(self._t.line(line))
-        for answer, names in sorted(found.items(), key=lambda one: -len(one[1])):
-            text = ", ".join(names) if len(names) <= MAX_NAMED else self._t("{count} lines", count=len(names))
+                names_by_answer[self._answers[line]].append(self._t.line(line))
+        for answer in sorted(names_by_answer, key=lambda answer: -len(names_by_answer[answer])):
+            names = names_by_answer[answer]
+            text = ", ".join(names) if len(names) <= MAX_NAMED_LINES else self._t("{count} lines", count=len(names))
             parts += self._letters.badge(answer), span(text)
         return Cell(title, tag="th"), Cell(join_markup(*parts), "row")
 
@@ -164,41 +167,43 @@ class RegionLayout:
     @property
     def lines(self) -> tuple[str, ...]:
         """All lines of the layout, without duplicates."""
-        inside = (line for rows in self.areas.values() for lines in rows.values() for line in lines if line)
-        return tuple(dict.fromkeys([*inside, *(line for lines in self.groups.values() for line in lines)]))
+        rows = [row for provinces in self.areas.values() for row in provinces.values()]
+        return tuple(dict.fromkeys(line for lines in (*rows, *self.groups.values()) for line in lines if line))
 
 
 def region_layout(t: Translator, with_networks: Collection[str]) -> RegionLayout:
     """The layout for the lines that have networks; carriers and groups without any are left out."""
-    below = defaultdict[str | None, list[str]](list)
-    lines = t.lines.values()
-    for line in lines:
-        below[line.parent].append(line.code)
-    areas = {area: [code.removeprefix(MAINLAND) for code in below[area]] for area in below["internal"]}
-    names = [name for inside in areas.values() for name in inside]
+    children: defaultdict[str | None, list[str]] = defaultdict(list)
+    for line in t.lines.values():
+        children[line.parent].append(line.code)
+    areas = {area: [code.removeprefix(MAINLAND) for code in children[area]] for area in children["internal"]}
+    all_provinces = [province for provinces in areas.values() for province in provinces]
     carriers = tuple(
-        carrier for carrier in (*CARRIERS, "region") if any(f"cn_{carrier}_{name}" in with_networks for name in names)
+        carrier
+        for carrier in (*CARRIERS, "region")
+        if any(f"cn_{carrier}_{province}" in with_networks for province in all_provinces)
     )
 
-    def known(codes: Iterable[str]) -> tuple[str | None, ...]:
+    def row(province: str) -> tuple[str | None, ...]:
+        codes = (f"cn_{carrier}_{province}" for carrier in carriers)
         return tuple(code if code in with_networks else None for code in codes)
 
-    rows = {
-        t.line(area): {
-            t.line(MAINLAND + name): known(f"cn_{carrier}_{name}" for carrier in carriers) for name in inside
-        }
-        for area, inside in areas.items()
+    rows = {}
+    for area, provinces in areas.items():
+        rows[t.line(area)] = {t.line(MAINLAND + province): row(province) for province in provinces}
+    leaves = [line for line in t.lines.values() if line.code not in children]
+    candidates = {
+        t("Custom lines"): [line.code for line in t.lines.values() if line.category == "custom"],
+        t("Other carriers"): [line.code for line in leaves if line.category == "isp" and line.parent == "default"],
+        **{t.line(continent): children[continent] for continent in children["oversea"]},
+        t("Clouds"): [line.code for line in leaves if line.category == "cloud"],
+        t("Search engines"): children["search"],
     }
-    single = [line for line in lines if line.code not in below]
-    groups = {
-        t("Custom lines"): [line.code for line in lines if line.category == "custom"],
-        t("Other carriers"): [line.code for line in single if (line.category, line.parent) == ("isp", "default")],
-        **{t.line(code): below[code] for code in below["oversea"]},
-        t("Clouds"): [line.code for line in single if line.category == "cloud"],
-        t("Search engines"): below["search"],
-    }
-    found = {title: tuple(filter(None, known(codes))) for title, codes in groups.items()}
-    return RegionLayout(carriers, rows, {title: codes for title, codes in found.items() if codes})
+    groups = {}
+    for title, codes in candidates.items():
+        if lines := tuple(code for code in codes if code in with_networks):
+            groups[title] = lines
+    return RegionLayout(carriers, rows, groups)
 
 
 def province_map(t: Translator, letters: AnswerLetters, answers: Mapping[str, str]) -> Markup:
@@ -213,7 +218,9 @@ def province_map(t: Translator, letters: AnswerLetters, answers: Mapping[str, st
     def tile(code: str) -> Markup:
         title = t.line(MAINLAND + PROVINCES[code])
         name = span(title if t.language == "zh" else code, "tile-name")
-        parts = html_tag("div", {"class": "tile-parts"}, *(part(f"cn_{one}_{PROVINCES[code]}") for one in MAP_CARRIERS))
+        parts = html_tag(
+            "div", {"class": "tile-parts"}, *(part(f"cn_{carrier}_{PROVINCES[code]}") for carrier in MAP_CARRIERS)
+        )
         return html_tag("div", {"class": "tile", "title": title}, name, parts)
 
     order = ", ".join(map(t.line, MAP_CARRIERS))
@@ -240,7 +247,7 @@ class AnswerLetters:
 
     def css_class(self, answer: str) -> str:
         """The class in the style sheet."""
-        return f"answer-{self._numbers[answer] % COLORS}"
+        return f"answer-{self._numbers[answer] % COLOR_COUNT}"
 
     def badge(self, answer: str) -> Markup:
         """The letter in its colour."""
@@ -251,7 +258,7 @@ def legend(t: Translator, letters: AnswerLetters, answers: Iterable[str], names:
     """Items with letter, answer, names of the addresses, and number of lines. `answers` has one for each line; `names`
     is endpoint → name of the address."""
     for answer, count in Counter(answers).most_common():
-        name = ", ".join(names[one] for one in answer.split(", ") if one in names)
+        name = ", ".join(names[endpoint] for endpoint in answer.split(", ") if endpoint in names)
         texts = span(answer or t("no records"), "answer"), span(name, "quiet") if name else ""
         yield item(letters.badge(answer), *texts, html_tag("strong", {}, t("{count} lines", count=count)))
 

@@ -9,7 +9,7 @@ from nicegui import ui
 
 from trunkline.client import Json
 from trunkline.console.page import PageContext
-from trunkline.console.parts.fields import OFFERED, Fields, fill_in, follow_typing, read_number
+from trunkline.console.parts.fields import MAX_OFFERED_NAMES, Fields, fill_in, follow_typing, read_number
 from trunkline.console.parts.markup import MarkupElement, html_tag
 from trunkline.console.parts.widgets import Text
 from trunkline.console.previews.confirm import confirm_plan
@@ -35,12 +35,11 @@ async def review_edit(ctx: PageContext, selection: Selection, **changes: Json) -
 
     It changes the access domains in the preview, even if others match the filters by then.
     """
-    chosen = {"keys": selection.keys, "without": selection.without}
-    plan = await ctx.call(ctx.client.plan_edit, chosen | changes, **selection.filters)
-    keys = [one.key for one in plan.documents if one.kind == "access_domain"]
-    done = await confirm_plan(
-        ctx.t, plan, lambda why: ctx.write(ctx.client.edit_many, {"keys": keys, **changes}, why=why)
-    )
+    target = {"keys": selection.keys, "without": selection.without}
+    plan = await ctx.call(ctx.client.plan_edit, target | changes, **selection.filters)
+    keys = [change.key for change in plan.documents if change.kind == "access_domain"]
+    edit = {"keys": keys, **changes}
+    done = await confirm_plan(ctx.t, plan, lambda reason: ctx.write(ctx.client.edit_many, edit, why=reason))
     if done is None:
         return None
     ui.notify(ctx.t("Applied as revision {revision}.", revision=done.revision), type="positive")
@@ -61,15 +60,16 @@ async def change_ttl(ctx: PageContext, selection: Selection) -> bool | None:
 
 
 async def replace_pool(ctx: PageContext, selection: Selection, old: str) -> bool | None:
-    """Asks for a pool, at first `old`, and for the one in its place. Returns whether that was written."""
+    """Asks for a pool, by default `old`, and for its replacement. Returns whether the change was written."""
     t = ctx.t
 
     def draw(fields: Fields) -> Work:
         Text("p", t("Selected access domains: {count}", count=selection.count))
-        first = _pool_input(ctx, fields, "pool.old", t("Pool to replace"), old)
-        second = _new_pool_input(ctx, fields)
-        (second if old else first).props("autofocus")
-        return lambda: _review_pool(ctx, selection, first.value.strip(), second.value.strip())
+        old_input = _pool_input(ctx, fields, "pool.old", t("Pool to replace"), old)
+        new_input = _new_pool_input(ctx, fields)
+        first_empty = new_input if old else old_input
+        first_empty.props("autofocus")
+        return lambda: _review_pool(ctx, selection, old_input.value.strip(), new_input.value.strip())
 
     return await fill_in(ctx, t("Replace pool"), t("Preview"), draw)
 
@@ -96,9 +96,11 @@ async def _review_pool(
 
 
 def _new_pool_input(ctx: PageContext, fields: Fields) -> ui.input:
-    drawn = _pool_input(ctx, fields, "pool.new", ctx.t("Pool in its place"))
-    drawn.props["hint"] = ctx.t("It takes over position, weight and lines. Leave it empty to only remove the pool.")
-    return drawn.on("keydown.enter", fields.submit)
+    text_input = _pool_input(ctx, fields, "pool.new", ctx.t("Pool in its place"))
+    text_input.props["hint"] = ctx.t(
+        "It takes over position, weight and lines. Leave it empty to only remove the pool."
+    )
+    return text_input.on("keydown.enter", fields.submit)
 
 
 def _pool_input(ctx: PageContext, fields: Fields, path: str, label: str, value: str = "") -> ui.input:
@@ -106,20 +108,21 @@ def _pool_input(ctx: PageContext, fields: Fields, path: str, label: str, value: 
 
 
 def names_of(ctx: PageContext, shape: type[Json]) -> Callable[[str], Awaitable[Sequence[str]]]:
-    """Finds the names in the list of statuses of this type that contain a text."""
+    """A function that finds the names that contain a text, in the status list of this type."""
 
     async def find(typed: str) -> Sequence[str]:
-        return [row.name for row in (await ctx.statuses(shape, OFFERED, order="", contains=typed)).rows]
+        page = await ctx.statuses(shape, MAX_OFFERED_NAMES, order="", contains=typed)
+        return [row.name for row in page.rows]
 
     return find
 
 
-def suggest(drawn: ui.input, find: Callable[[str], Awaitable[Sequence[str]]]) -> ui.input:
+def suggest(text_input: ui.input, find: Callable[[str], Awaitable[Sequence[str]]]) -> ui.input:
     """The input, with the browser's list of suggestions for what is typed."""
-    options = MarkupElement("datalist").props(f"id={drawn.html_id}-datalist")  # the id that the input refers to
+    options = MarkupElement("datalist").props(f"id={text_input.html_id}-datalist")  # the id that the input refers to
 
     async def update(typed: str) -> None:
-        options.show(*(html_tag("option", {"value": one}) for one in await find(typed.strip())))
+        options.show(*(html_tag("option", {"value": suggestion}) for suggestion in await find(typed.strip())))
 
-    refresh = follow_typing(drawn, "update:value", update)
-    return drawn.props("autocomplete=off").on("focus", refresh.request, [])
+    refresh = follow_typing(text_input, "update:value", update)
+    return text_input.props("autocomplete=off").on("focus", refresh.request, [])

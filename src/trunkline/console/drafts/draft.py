@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from functools import partial
 from operator import attrgetter
 from typing import TypeVar
 
@@ -38,12 +37,13 @@ class Change:
         """Names of the changed top-level fields."""
         return changed_fields(values_of(self.before), values_of(self.after))
 
-    def values_on(self, now: Document | None) -> dict[str, Json]:
-        """The content based on another version: the fields changed here win, all others keep their value there."""
-        after = values_of(self.after)
+    def values_on(self, current: Document | None) -> dict[str, Json]:
+        """The content of another version of the document, with the changed fields taken from this change."""
         fields = self.fields
-        others = {name: value for name, value in values_of(now or self.after).items() if name not in fields}
-        return others | {name: value for name, value in after.items() if name in fields}
+        base = values_of(current or self.after)
+        unchanged = {name: value for name, value in base.items() if name not in fields}
+        changed = {name: value for name, value in values_of(self.after).items() if name in fields}
+        return unchanged | changed
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,44 +64,52 @@ class Draft:
         return self.changes[id].before if id in self.changes else state.documents.get(id)
 
     def with_document(self, state: ConsoleState, document: Document) -> Draft:
-        """With a changed document. If it equals the original, it is not part of the draft."""
-        return self.with_change(Change(self.original(state, (document.kind, document.key)), document))
+        """This draft with a changed document. A document that equals its original is left out."""
+        return self.with_change(Change(self.original(state, DocumentId.of(document)), document))
 
     def with_change(self, change: Change) -> Draft:
-        """The same for a change whose original was read earlier."""
-        id = change.after.kind, change.after.key
-        return self | Draft({id: change}) if change.fields else self.without(id)
+        """This draft with a change whose original was read earlier. A change of no fields is left out."""
+        id = DocumentId.of(change.after)
+        if not change.fields:
+            return self.without(id)
+        return self | Draft({id: change})
 
     def without(self, *ids: DocumentId) -> Draft:
-        """Without changes of these documents."""
+        """This draft without the changes of these documents."""
         return Draft({id: change for id, change in self.changes.items() if id not in ids})
 
     def applied_to(self, state: ConsoleState) -> ConsoleState:
         """The state with the documents of the draft; the status rows stay as they are."""
-        return replace(state, documents={**state.documents, **{id: one.after for id, one in self.changes.items()}})
+        drafted = {id: change.after for id, change in self.changes.items()}
+        return replace(state, documents={**state.documents, **drafted})
 
     def conflicts(self, state: ConsoleState) -> dict[DocumentId, tuple[str, ...]]:
         """Documents of the draft that others changed since, with the fields; no fields if they deleted the document."""
-        return {
-            id: Change(change.before, now).fields if now else ()
-            for id, change in self.changes.items()
-            if (now := state.documents.get(id)) != change.before
-        }
+        conflicts: dict[DocumentId, tuple[str, ...]] = {}
+        for id, change in self.changes.items():
+            current = state.documents.get(id)
+            if current != change.before:
+                conflicts[id] = Change(change.before, current).fields if current else ()
+        return conflicts
 
     def rebased_on(self, state: ConsoleState) -> Draft:
         """The draft based on the node's current documents. Raises DocumentError if the changes exclude each other."""
         draft = Draft()
         for id, change in self.changes.items():
-            draft = draft.with_document(state, parse_document(id[0], change.values_on(state.documents.get(id))))
+            values = change.values_on(state.documents.get(id))
+            draft = draft.with_document(state, parse_document(change.after.kind, values))
         return draft
 
     def without_applied(self, state: ConsoleState) -> Draft:
-        """Without documents that the node already has in this form."""
+        """This draft without the documents that the node already has in this form."""
         return Draft({id: change for id, change in self.changes.items() if state.documents.get(id) != change.after})
 
     def to_json(self) -> Json | None:
         """JSON for `from_json`; None for an empty draft."""
-        return [[*id, values_of(one.before) or None, values_of(one.after)] for id, one in self.changes.items()] or None
+        saved = []
+        for (kind, key), change in self.changes.items():
+            saved.append([kind, key, values_of(change.before) or None, values_of(change.after)])
+        return saved or None
 
     @classmethod
     def from_json(cls, saved: Json | None) -> Draft:
@@ -109,8 +117,8 @@ class Draft:
         draft = cls()
         for kind, _, before, after in saved or ():
             with suppress(ValueError):
-                read = partial(stored_document, KINDS[kind])
-                draft = draft.with_change(Change(before and read(before), read(after)))
+                original = stored_document(KINDS[kind], before) if before else None
+                draft = draft.with_change(Change(original, stored_document(KINDS[kind], after)))
         return draft
 
     def used(self) -> list[DocumentId]:
@@ -123,7 +131,7 @@ class Draft:
 
 
 def parse_document(kind: str, values: Mapping[str, Json]) -> Document:
-    """Checks the content of a document. Raises DocumentError, with places such as "pool Mobile"."""
+    """Checks the content of a document. Raises DocumentError, with sources such as "pool Mobile"."""
     return read_document(KINDS[kind], values, lambda path: f"{kind} {values.get('name', '')}")
 
 
@@ -134,28 +142,30 @@ def values_of(document: Document | None) -> dict[str, Json]:
 
 def changed_fields(before: Mapping[str, Json], after: Mapping[str, Json]) -> tuple[str, ...]:
     """Names of the fields that differ, sorted."""
-    return tuple(sorted(one for one in before.keys() | after.keys() if before.get(one) != after.get(one)))
+    return tuple(sorted(name for name in before.keys() | after.keys() if before.get(name) != after.get(name)))
 
 
 def members(document: Document | None) -> list[DocumentId]:
-    """The documents that it refers to, in order."""
+    """The documents that a document refers to, in order."""
     match document:
         case AccessDomain():
-            return [("pool", one.pool) for one in sorted(document.pools, key=attrgetter("serial"))]
+            pools = sorted(document.pools, key=attrgetter("serial"))
+            return [DocumentId("pool", reference.pool) for reference in pools]
         case Pool():
-            return [("address", one.address) for one in sorted(document.addresses, key=attrgetter("serial"))]
+            addresses = sorted(document.addresses, key=attrgetter("serial"))
+            return [DocumentId("address", reference.address) for reference in addresses]
         case Address():
-            return [("monitor", one.monitor) for one in document.monitors]
+            return [DocumentId("monitor", reference.monitor) for reference in document.monitors]
     return []
 
 
 def with_members(document: Document, wanted: Sequence[DocumentId]) -> Document:
     """An access domain or a pool with exactly these members in this order, with serials from 1."""
-    (field, kind) = REFERENCES[document.kind]
+    field, kind = REFERENCES[document.kind]
     values = values_of(document)
-    found = {one[kind]: one for one in values[field]}
-    shares = [found.get(name, {kind: name}) for _, name in dict.fromkeys(wanted)]
-    values[field] = [share | {"serial": serial} for serial, share in enumerate(shares, start=1)]
+    existing = {reference[kind]: reference for reference in values[field]}
+    references = [existing.get(name, {kind: name}) for _, name in dict.fromkeys(wanted)]
+    values[field] = [reference | {"serial": serial} for serial, reference in enumerate(references, start=1)]
     return parse_document(document.kind, values)
 
 
@@ -163,12 +173,12 @@ def move_onto(order: Sequence[T], name: T, onto: T) -> list[T]:
     """Moves `name` to the position of `onto`."""
     if name not in order or onto not in order:
         return [*order]
-    rest = [one for one in order if one != name]
+    rest = [other for other in order if other != name]
     rest.insert(order.index(onto), name)
     return rest
 
 
-def move_by(order: Sequence[T], name: T, by: int) -> list[T]:
-    """Moves `name` by so many positions, but not beyond the ends."""
-    index = min(max(order.index(name) + by, 0), len(order) - 1)
+def move_by(order: Sequence[T], name: T, steps: int) -> list[T]:
+    """Moves `name` by so many steps, but not beyond the ends."""
+    index = min(max(order.index(name) + steps, 0), len(order) - 1)
     return move_onto(order, name, order[index])

@@ -11,7 +11,7 @@ from nicegui import ui
 from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.bar import DraftActions, DraftBar, DraftStatus
 from trunkline.console.drafts.draft import Change, Draft, members
-from trunkline.console.drafts.storage import KeptDraft
+from trunkline.console.drafts.storage import StoredDraft
 from trunkline.console.drafts.summary import past_change, planned_change
 from trunkline.console.page import PageContext
 from trunkline.console.parts.formatting import object_path
@@ -35,7 +35,7 @@ class DraftSession:
         self.ctx = ctx
         self._redraw_page = redraw
         self._updates = DocumentUpdates(ctx, lambda: [id, *self.draft.used()], self._update_state)
-        self._stored = KeptDraft(ctx, object_path(*id), lambda saved: self._show_draft(Draft.from_json(saved)))
+        self._stored = StoredDraft(ctx, object_path(*id), lambda saved: self._show_draft(Draft.from_json(saved)))
         self.state = ConsoleState()
         self.draft = Draft.from_json(self._stored.read())
         self.applied: ApplyResult | None = None
@@ -46,7 +46,7 @@ class DraftSession:
         actions = DraftActions(self.review, self._discard, self._keep_mine, self._use_theirs, self.undo)
         self._bar = DraftBar(ctx.t, actions)
         self.tasks: list[RefreshTask] = []
-        """What else the page reads: before it is sent, and with each new state."""
+        """The page's other reads. They run before the page is sent, and with each new state."""
 
     async def start(self) -> None:
         """Reads the document with everything that it and the draft use, now and after each change."""
@@ -56,9 +56,10 @@ class DraftSession:
     def _update_state(self, state: ConsoleState) -> None:
         """Takes a new state of the node, and drops changes from the draft that the node already has."""
         self.state = state
-        if (left := self.draft.without_applied(state)) != self.draft:
-            self.draft = left
-            self._stored.save(left.to_json())
+        unapplied = self.draft.without_applied(state)
+        if unapplied != self.draft:
+            self.draft = unapplied
+            self._stored.save(unapplied.to_json())
         if not self._is_writing:
             self._redraw()
 
@@ -77,7 +78,7 @@ class DraftSession:
         self.replace_draft(self.draft.with_document(self.state, document))
 
     def lists_with(self, domain: DocumentId, member: DocumentId) -> list[Document]:
-        """Those of an access domain and its pools that refer to the member."""
+        """The documents that refer to the member, among an access domain and its pools."""
         owners = map(self.document, [domain, *members(self.document(domain))])
         return [owner for owner in owners if owner and member in members(owner)]
 
@@ -94,13 +95,13 @@ class DraftSession:
         self._show_draft(draft)
 
     def offer_undo(self, applied: ApplyResult) -> None:
-        """For what was written apart from the draft, unless the bar has a draft to show."""
+        """Offers to undo a write that was made apart from the draft, unless the bar has a draft to show."""
         if not self.draft.changes:
             self.replace_draft(self.draft, applied)
             self._bar.focus()
 
     def _show_draft(self, draft: Draft) -> None:
-        """Also called when another tab of this browser changes the draft."""
+        """Shows a new draft, which may come from another tab of this browser."""
         self.draft = draft
         self._redraw()
         self._updates.request()
@@ -132,10 +133,10 @@ class DraftSession:
         plan = await self.ctx.call(self.ctx.client.plan, self.draft.documents())
         await confirm_plan(self.ctx.t, plan, self._write)
 
-    async def _write(self, why: str) -> None:
+    async def _write(self, reason: str) -> None:
         self._is_writing = True
         try:
-            applied = await apply_draft(self.ctx, self.draft, self.state, why)
+            applied = await apply_draft(self.ctx, self.draft, self.state, reason)
         finally:
             self._is_writing = False
             self._redraw()
@@ -190,14 +191,14 @@ def _has_changes(result: ApplyResult) -> bool:
     return any(change.what != ChangeKind.UNCHANGED for change in result.documents)
 
 
-async def apply_draft(ctx: PageContext, draft: Draft, state: ConsoleState, why: str) -> ApplyResult:
+async def apply_draft(ctx: PageContext, draft: Draft, state: ConsoleState, reason: str) -> ApplyResult:
     """Writes the draft. Only changes of the same documents by others are a conflict; after any other write it tries
     again."""
     for _ in range(MAX_ATTEMPTS):
         if draft.conflicts(state):
             break
         try:
-            return await ctx.write(ctx.client.apply, draft.documents(), why=why, expected=state.revision)
+            return await ctx.write(ctx.client.apply, draft.documents(), why=reason, expected=state.revision)
         except Conflict:
             state = await ctx.read_documents(draft.used())
     raise Conflict(Reason("draft_outdated", revision=state.revision))

@@ -17,11 +17,11 @@ from trunkline.console.page import PageContext, browser_storage
 
 PREFIX = "draft of"
 
-_open: defaultdict[tuple[str, str], set[KeptDraft]] = defaultdict(set)
+_open_drafts: defaultdict[tuple[str, str], set[StoredDraft]] = defaultdict(set)
 """(browser, storage key) → open pages with that draft."""
 
 
-class KeptDraft:
+class StoredDraft:
     """The draft of the page at `path`. `changed` is called when another tab changes it, with None when it is
     deleted."""
 
@@ -30,15 +30,14 @@ class KeptDraft:
         self._name = f"{_prefix(ctx)}{path}"
         self._client = context.client
         self._changed = changed
-        others = _open[app.storage.browser["id"], self._name]
-        self._tabs = others
-        others.add(self)
-        self._client.on_delete(lambda: others.discard(self))
+        self._tabs = _open_drafts[app.storage.browser["id"], self._name]
+        self._tabs.add(self)
+        self._client.on_delete(lambda: self._tabs.discard(self))
 
     def read(self) -> Json | None:
         """The saved draft, or None."""
-        found = self._store.get(self._name)
-        return None if found is None else json.loads(json.dumps(found))  # changes of the original would be saved
+        saved = self._store.get(self._name)
+        return json.loads(json.dumps(saved))  # a copy, because the storage would save each change of the original
 
     def save(self, draft: Json | None) -> None:
         """Replaces the saved draft; None deletes it."""
@@ -48,7 +47,7 @@ class KeptDraft:
             self._store.pop(self._name)
         else:
             self._store[self._name] = draft
-        for tab in [one for one in self._tabs if one is not self]:
+        for tab in self._tabs - {self}:
             with tab._client:
                 tab._changed(self.read())
 

@@ -17,21 +17,25 @@ from trunkline.documents.pool import Override
 def planned_change(t: Translator, before: Document | None, after: Document) -> str:
     """What applying will do: `Pool Mobile: will be disabled`."""
     if isinstance(after, Override):
-        what = t({"drain": "will be drained", "down": "will be forced down", "up": "will be forced up"}[after.state])
-        return f"{document_title(t, 'address', after.key)}{t(': ')}{what}"
+        effect = t({"drain": "will be drained", "down": "will be forced down", "up": "will be forced up"}[after.state])
+        return _titled(t, "address", after.key, effect)
     switched = t("will be enabled" if getattr(after, "enabled", True) else "will be disabled")
     fields = _fields(t, after.kind, values_of(before), values_of(after), switched)
-    what = t(", ").join(fields) if before else t("will be created")
-    return f"{document_title(t, after.kind, after.key)}{t(': ')}{what}"
+    effect = t(", ").join(fields) if before else t("will be created")
+    return _titled(t, after.kind, after.key, effect)
 
 
-def past_change(t: Translator, kind: str, key: str, before: Document | None, now: Document | None) -> str:
+def past_change(t: Translator, kind: str, key: str, before: Document | None, current: Document | None) -> str:
     """What another user did: `Pool Mobile: was disabled`."""
-    if before and now:
-        what = past_fields(t, kind, values_of(before), values_of(now))
+    if before and current:
+        effect = past_fields(t, kind, values_of(before), values_of(current))
     else:
-        what = t("was created" if now else "was deleted")
-    return f"{document_title(t, kind, key)}{t(': ')}{what}"
+        effect = t("was created" if current else "was deleted")
+    return _titled(t, kind, key, effect)
+
+
+def _titled(t: Translator, kind: str, key: str, effect: str) -> str:
+    return document_title(t, kind, key) + t(": ") + effect
 
 
 def past_fields(t: Translator, kind: str, before: Mapping[str, Json], after: Mapping[str, Json]) -> str:
@@ -41,7 +45,7 @@ def past_fields(t: Translator, kind: str, before: Mapping[str, Json], after: Map
 
 
 def _fields(t: Translator, kind: str, old: Mapping[str, Json], new: Mapping[str, Json], switched: str) -> Iterator[str]:
-    """The name of a field alone could be read as its value. `switched` is the text for the field `enabled`."""
+    """A text for each changed field. `switched` is the text for the field `enabled`."""
     for name in changed_fields(old, new):
         sides = old.get(name), new.get(name)
         shown = translated_change(t, kind, FieldChange(name, *sides))
@@ -49,8 +53,12 @@ def _fields(t: Translator, kind: str, old: Mapping[str, Json], new: Mapping[str,
         if name == "enabled":
             yield switched
         elif name == "remark" or any(side is None or isinstance(side, list | dict) for side in sides):
-            yield t("{field} changed", field=label)
+            yield t("{field} changed", field=label)  # the name of the field alone could be read as its value
         else:
-            values = shown.before, shown.after
-            one, other = (t("on" if side else "off") if isinstance(side, bool) else value_text(side) for side in values)
-            yield f"{label} {one} → {other}"
+            yield f"{label} {_value(t, shown.before)} → {_value(t, shown.after)}"
+
+
+def _value(t: Translator, value: Json) -> str:
+    if isinstance(value, bool):
+        return t("on" if value else "off")
+    return value_text(value)

@@ -14,7 +14,7 @@ from trunkline.errors import DocumentError, Problem
 SIGNED = "yes"
 """The field `dnssec` of a zone that is to be signed; otherwise it is empty."""
 
-_ROW = re.compile(r"records\.(\d+)(?:\.(\w+))?")
+_RECORD_FIELD = re.compile(r"records\.(?P<index>\d+)(?:\.(?P<field>\w+))?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,7 +31,7 @@ class RecordInput:
 
     @classmethod
     def of(cls, record: RecordSet, zone: str) -> RecordInput:
-        """From a record set of a document. Names inside the zone become relative."""
+        """The inputs for a record set of a document. Names inside the zone become relative."""
         ttl = "" if record.ttl is None else str(record.ttl)
         return cls(relative(record.name, zone), record.type.upper(), ttl, "\n".join(record.data))
 
@@ -44,24 +44,26 @@ class RecordInput:
 
 @dataclass(frozen=True, slots=True)
 class RecordRow:
-    """A row of the table: the node's record set (`was`, None for a new one) and the changed one (`now`, None if
-    deleted)."""
+    """A row of the table. `before` is the node's record set, None for a new row. `after` is the record set in the
+    draft, None for a deleted row."""
 
     number: int
-    was: RecordInput | None
-    now: RecordInput | None
+    before: RecordInput | None
+    after: RecordInput | None
 
     @property
     def shown(self) -> RecordInput:
         """The content to show, also of deleted rows."""
-        return self.now or self.was or RecordInput()
+        return self.after or self.before or RecordInput()
 
     @property
     def mark(self) -> str:
         """`new`, `changed`, `deleted` or an empty string."""
-        if self.now is None:
+        if self.after is None:
             return "deleted"
-        return "new" if self.was is None else "changed" if self.was != self.now else ""
+        if self.before is None:
+            return "new"
+        return "changed" if self.before != self.after else ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,8 +78,8 @@ class ZoneDraft:
     @classmethod
     def of(cls, zone: Zone, revision: int) -> ZoneDraft:
         """A draft without changes."""
-        found = [RecordInput.of(record, zone.name) for record in zone.records]
-        rows = tuple(RecordRow(number, one, one) for number, one in enumerate(found))
+        records = [RecordInput.of(record, zone.name) for record in zone.records]
+        rows = tuple(RecordRow(number, record, record) for number, record in enumerate(records))
         return cls(zone, revision, _fields_of(zone), rows)
 
     @property
@@ -88,8 +90,16 @@ class ZoneDraft:
     @property
     def changes(self) -> int:
         """Number of changed rows and fields."""
-        fields = sum(one != self.fields[field] for field, one in _fields_of(self.zone).items())
-        return fields + sum(bool(row.mark) for row in self.rows)
+        changed_rows = [row for row in self.rows if row.mark]
+        return len(self._changed_fields()) + len(changed_rows)
+
+    def _changed_fields(self) -> dict[str, list[str]]:
+        """Field of the zone → the node's text and the draft's text, where they differ."""
+        originals = _fields_of(self.zone)
+        return {field: [originals[field], text] for field, text in self.fields.items() if text != originals[field]}
+
+    def _next_number(self) -> int:
+        return max((row.number for row in self.rows), default=-1) + 1
 
     def row(self, number: int) -> RecordRow:
         """The row with that number. Numbers never change."""
@@ -100,126 +110,157 @@ class ZoneDraft:
         return any(row.number == number for row in self.rows)
 
     def with_row(self, number: int, typed: RecordInput | None) -> ZoneDraft:
-        """With a changed row; None deletes it. A new row that is deleted disappears."""
-        rows = (replace(row, now=typed) if row.number == number else row for row in self.rows)
-        return replace(self, rows=tuple(row for row in rows if row.was or row.now))
+        """This draft with a changed row; None deletes the row. A new row that is deleted disappears."""
+        rows = (replace(row, after=typed) if row.number == number else row for row in self.rows)
+        return replace(self, rows=tuple(row for row in rows if row.before or row.after))
 
     def with_row_reset(self, number: int) -> ZoneDraft:
-        """With the node's version of the row. A new row disappears."""
-        return self.with_row(number, self.row(number).was)
+        """This draft with the node's version of the row. A new row disappears."""
+        return self.with_row(number, self.row(number).before)
 
     def with_new_row(self, typed: RecordInput) -> tuple[ZoneDraft, int]:
-        """With a new first row, and the number of that row."""
-        number = 1 + max((row.number for row in self.rows), default=-1)
+        """This draft with a new first row, and the number of that row."""
+        number = self._next_number()
         return replace(self, rows=(RecordRow(number, None, typed), *self.rows)), number
 
     def with_related_rows(self, number: int) -> ZoneDraft:
-        """With only those rows that the row could conflict with: those of its name, and all name servers. Checking a
-        zone of many thousand records after each row would take too long."""
+        """This draft with only the rows that a row could conflict with: those of its name, and all name servers.
+        Checking a zone of many thousand records after each row would take too long."""
         name = absolute(self.row(number).shown.name, self.name)
         rows = (row for row in self.rows if row.shown.type == "NS" or absolute(row.shown.name, self.name) == name)
         return replace(self, rows=tuple(rows))
 
     def with_imported(self, zone: Zone, *, is_whole: bool) -> ZoneDraft:
-        """With the record sets of `zone` in place of those with the same name and type. If it `is_whole`, all others
-        are deleted. Rows with the same meaning keep their text, and changed ones their position."""
+        """This draft with the record sets of `zone` in place of those with the same name and type. If the zone
+        `is_whole`, all others are deleted. Rows with the same meaning keep their text, changed rows their position."""
 
         def key(typed: RecordInput) -> tuple[str, str]:
             return absolute(typed.name.strip(), self.name), typed.type.strip().upper()
 
-        meanings = _meanings(zone)
-        has = {meaning: index for index, meaning in _meanings(self.zone).items()}
-        unchanged = {has[meaning] for meaning in meanings.values() if meaning in has}
         imported = [RecordInput.of(record, self.name) for record in zone.records]
-        changed = {key(one): one for index, one in enumerate(imported) if meanings.get(index) not in has}
-        replaced = {*map(key, imported)}
+        imported_keys = {key(record) for record in imported}
+        imported_meanings = _meanings(zone)
+        row_by_meaning = {meaning: number for number, meaning in _meanings(self.zone).items()}
+        unchanged_rows = set()
+        changed_records = {}
+        for index, record in enumerate(imported):
+            meaning = imported_meanings.get(index)
+            if meaning in row_by_meaning:
+                unchanged_rows.add(row_by_meaning[meaning])
+            else:
+                changed_records[key(record)] = record
         rows: list[RecordRow] = []
         for row in self.rows:
-            if row.was and row.number in unchanged:
-                rows.append(replace(row, now=row.was))
-            elif not is_whole and key(row.shown) not in replaced:
+            if row.before and row.number in unchanged_rows:
+                rows.append(replace(row, after=row.before))
+            elif not is_whole and key(row.shown) not in imported_keys:
                 rows.append(row)
-            elif row.was:
-                rows.append(replace(row, now=changed.pop(key(row.was), None if is_whole else row.was)))
-        end = 1 + max((row.number for row in self.rows), default=-1)
-        new = [RecordRow(end + index, None, one) for index, one in enumerate(changed.values())]
-        return replace(self, rows=(*new, *rows))
+            elif row.before:
+                if_missing = None if is_whole else row.before
+                rows.append(replace(row, after=changed_records.pop(key(row.before), if_missing)))
+        new_records = enumerate(changed_records.values(), start=self._next_number())
+        new_rows = [RecordRow(number, None, record) for number, record in new_records]
+        return replace(self, rows=(*new_rows, *rows))
 
     def to_json(self) -> Json | None:
-        """The changes as JSON, for `with_saved_changes`; None if there are none."""
-        was = _fields_of(self.zone)
-        fields = {field: [was[field], one] for field, one in self.fields.items() if one != was[field]}
-        rows = [[row.was and asdict(row.was), row.now and asdict(row.now)] for row in self.rows if row.mark]
-        rows = [row for row in rows if row != [None, asdict(RecordInput())]]  # new rows without content
+        """The changes as JSON, for `with_saved_changes`; None if there are none. Empty new rows are left out."""
+        fields = self._changed_fields()
+        rows = []
+        for row in self.rows:
+            is_empty = row.before is None and row.after == RecordInput()
+            if row.mark and not is_empty:
+                rows.append([asdict(record) if record else None for record in (row.before, row.after)])
         return {"fields": fields, "rows": rows} if fields or rows else None
 
     def with_saved_changes(self, saved: Json | None) -> tuple[ZoneDraft, tuple[str, ...]]:
-        """With saved changes on the current zone; and the record sets and fields that others changed since."""
+        """This draft with saved changes, and the names of the record sets and fields that others changed since."""
+        if not saved:
+            return self, ()
         draft = self
-        conflicts: list[str] = []
-        saved = saved or {"rows": [], "fields": {}}
-        for was, now in saved["rows"]:
-            before, after = (one and RecordInput(**one) for one in (was, now))
-            draft, is_conflict = draft._with_saved_row(before, after)
-            conflicts += [f"{(before or after).name} {(before or after).type}"] if is_conflict else []
-        changed = saved["fields"].items()
-        conflicts += [field for field, (was, now) in changed if self.fields[field] not in (was, now)]
-        return replace(draft, fields={**self.fields, **{field: now for field, (_, now) in changed}}), tuple(conflicts)
+        conflicts = []
+        for saved_row in saved["rows"]:
+            before, after = (RecordInput(**record) if record else None for record in saved_row)
+            record = before or after or RecordInput()
+            row = draft._stored_row(record)
+            current = row.before if row else None
+            if current == after:
+                continue
+            if current != before:
+                conflicts.append(f"{record.name} {record.type}")
+            if row:
+                draft = draft.with_row(row.number, after)
+            elif after:
+                draft, _ = draft.with_new_row(after)
+        fields = dict(self.fields)
+        for field, (original, typed) in saved["fields"].items():
+            if fields[field] not in (original, typed):
+                conflicts.append(field)
+            fields[field] = typed
+        return replace(draft, fields=fields), tuple(conflicts)
 
-    def _with_saved_row(self, before: RecordInput | None, after: RecordInput | None) -> tuple[ZoneDraft, bool]:
-        """With one saved row, and whether the node's version of it has changed since."""
-        key = _key(before or after or RecordInput())
-        found = next((row for row in self.rows if row.was and _key(row.was) == key), None)
-        current = found.was if found else None
-        if current == after:
-            return self, False
-        draft = self.with_row(found.number, after) if found else self.with_new_row(after)[0] if after else self
-        return draft, current != before
+    def _stored_row(self, record: RecordInput) -> RecordRow | None:
+        """The row of the node's record set with that name and type."""
+        return next((row for row in self.rows if row.before and _key(row.before) == _key(record)), None)
 
     def document(self) -> dict[str, Any]:
         """The changed zone as a document. Fields that have no inputs stay as they are."""
         values: dict[str, Any] = {field: as_number(text) for field, text in self.fields.items() if text.strip()}
-        records = [row.now.record() for row in self.rows if row.now]
+        records = [row.after.record() for row in self.rows if row.after]
         texts = {"remark": self.fields["remark"], "dnssec": self.fields["dnssec"] == SIGNED}
         servers = {field: read_servers(self.fields[field]) for field in ("primaries", "secondaries")}
-        without = {*self.fields, "records"} if any(servers.values()) else {*self.fields, "records", "tsig"}
-        return {**self.zone.model_dump(mode="json", exclude=without), **values, **texts, **servers, "records": records}
+        replaced = {*self.fields, "records"}
+        if not any(servers.values()):
+            replaced.add("tsig")  # a key without servers is not valid
+        untouched = self.zone.model_dump(mode="json", exclude=replaced)
+        return {**untouched, **values, **texts, **servers, "records": records}
 
     def locate(self, problem: Problem) -> tuple[int, str] | None:
         """Row number and field of a problem in `document()`; None for problems of the zone itself."""
-        if not (found := _ROW.match(problem.field)):
+        match = _RECORD_FIELD.match(problem.field)
+        if not match:
             return None
-        staying = [row.number for row in self.rows if row.now]
-        at = int(found[1])
-        return (staying[at], found[2] or "name") if at < len(staying) else None
+        numbers = [row.number for row in self.rows if row.after]
+        index = int(match["index"])
+        if index >= len(numbers):
+            return None
+        return numbers[index], match["field"] or "name"
 
     def row_problems(self, number: int, error: DocumentError) -> list[Problem]:
         """The problems of a row, with the names of its inputs."""
-        placed = [(self.locate(problem), problem) for problem in error.problems]
-        return [replace(problem, field=at[1]) for at, problem in placed if at and at[0] == number]
+        problems = []
+        for problem in error.problems:
+            row_number, field = self.locate(problem) or (None, "")
+            if row_number == number:
+                problems.append(replace(problem, field=field))
+        return problems
 
     def with_row_names(self, error: DocumentError) -> DocumentError:
-        """The same problems, with name and type of the record set in place of its position."""
+        """The error with the name and type of each record set in place of its position."""
         return DocumentError([self._with_row_name(problem) for problem in error.problems])
 
     def _with_row_name(self, problem: Problem) -> Problem:
-        if not (at := self.locate(problem)):
+        source = self.locate(problem)
+        if source is None:
             return problem
-        shown = self.row(at[0]).shown
-        return replace(problem, place=f"{shown.name} {shown.type}", field=at[1])
+        number, field = source
+        record = self.row(number).shown
+        return replace(problem, place=f"{record.name} {record.type}", field=field)
 
 
 def _meanings(zone: Zone) -> dict[int, Hashable]:
     """Index of a record set → its meaning, independent of its notation. Invalid ones are left out."""
-    sets = ((name, type_, one) for name, types in zone.contents.sets.items() for type_, one in types.items())
-    return {
-        int(one.field.rpartition(".")[2]): (name, type_, one.ttl, frozenset(one.rdatas)) for name, type_, one in sets
-    }
+    meanings: dict[int, Hashable] = {}
+    for name, sets_by_type in zone.contents.sets.items():
+        for type_, record_set in sets_by_type.items():
+            index = int(record_set.field.removeprefix("records."))
+            meanings[index] = name, type_, record_set.ttl, frozenset(record_set.rdatas)
+    return meanings
 
 
 def as_number(text: str) -> int | str:
     """7200 for `7200`; other texts stay as they are."""
-    return int(text) if text.strip().isascii() and text.strip().isdigit() else text.strip()
+    text = text.strip()
+    return int(text) if text.isascii() and text.isdigit() else text
 
 
 def relative(name: str, zone: str) -> str:
@@ -246,7 +287,8 @@ def _fields_of(zone: Zone) -> dict[str, str]:
 
 def read_servers(text: str) -> list[str]:
     """The addresses in a text with commas or spaces between them."""
-    return re.split(r"[\s,，、]+", text.strip(" ,，、")) if text.strip(" ,，、") else []
+    text = text.strip(" ,，、")
+    return re.split(r"[\s,，、]+", text) if text else []
 
 
 def _key(typed: RecordInput) -> tuple[str, str]:

@@ -34,7 +34,7 @@ class Controls:
     def show_error(self, error: TrunklineError) -> None:
         """Shows an error beside its fields."""
         self.fields.show_error(error)
-        if self.fields.has_error(*(one.name for one in LAYOUTS[self._kind].others)):
+        if self.fields.has_error(*(field.name for field in LAYOUTS[self._kind].others)):
             self._more.props("open")
 
     async def finish(self) -> bool:
@@ -42,14 +42,14 @@ class Controls:
         return self._members is None or await self._members.finish()
 
     def draw(self) -> None:
-        """Draws everything again: for other content, and because another protocol has other fields."""
+        """Draws all inputs again: for other content, and because each protocol has other fields."""
         self._body.clear()
         self._drawn: list[tuple[Field, ui.element]] = []
         layout = LAYOUTS[self._kind]
         model = KINDS[self._kind].model_for(self._values)
         self._schemas = Schema.of(model.model_json_schema()).properties
-        named = {one.name for one in (*layout.head, *layout.first, *layout.others)}
-        unnamed = [one for one in self._schemas if one not in named and one != layout.members]
+        in_layout = {layout.members, *(field.name for field in layout.fields)}
+        unnamed = [name for name in self._schemas if name not in in_layout]
         with self._body:
             self.fields = Fields(self._t)
             self._draw_fields(layout.head)
@@ -66,7 +66,7 @@ class Controls:
         self._show_applicable()
 
     def _from_schema(self, name: str) -> Field:
-        """A new field of a document without a place in the layout has an input all the same."""
+        """The input for a field of the document that the layout does not list."""
         return Field(name, field_label(self._t, name), self._schemas[name].description)
 
     def _draw_fields(self, fields: Sequence[Field]) -> None:
@@ -88,15 +88,18 @@ class Controls:
         return text.on_value_change(lambda event: self._set(field.name, schema.read(event.value or "")))
 
     def _draw_choice(self, field: Field, schema: Schema, label: str, hint: str, value: Json) -> ui.element:
-        several = schema.type == "array"
-        names = self._related.names(field.documents) if field.documents else schema.enum
-        choices = {one: self._t(text) for one, text in field.choices.items()}
-        choices |= {one: str(one) for one in names if one not in choices}
-        choices |= {one: str(one or "–") for one in (value or () if several else (value,)) if one not in choices}
-        drawn = ui.select(choices, value=value, label=label, multiple=several, with_input=bool(field.documents))
-        drawn.classes("wide").props("use-chips" if several else "")
-        self.fields.add(field.name, drawn, hint)
-        return drawn.on_value_change(lambda event: self._set(field.name, event.value))
+        is_multiple = schema.type == "array"
+        offered = self._related.names(field.documents) if field.documents else schema.enum
+        selected = (value or ()) if is_multiple else (value,)
+        choices = {choice: self._t(text) for choice, text in field.choices.items()}
+        for choice in offered:
+            choices.setdefault(choice, str(choice))
+        for choice in selected:
+            choices.setdefault(choice, str(choice or "–"))
+        select = ui.select(choices, value=value, label=label, multiple=is_multiple, with_input=bool(field.documents))
+        select.classes("wide").props("use-chips" if is_multiple else "")
+        self.fields.add(field.name, select, hint)
+        return select.on_value_change(lambda event: self._set(field.name, event.value))
 
     def _set(self, name: str, value: Json) -> None:
         """An empty input means the default."""
@@ -115,7 +118,7 @@ class Controls:
         self._form.changed()
 
     def _show_applicable(self) -> None:
-        for field, drawn in self._drawn:
-            drawn.set_visibility(field.applies(self._values))
+        for field, element in self._drawn:
+            element.set_visibility(field.applies(self._values))
         time = failover_time(self._kind, self._values, self._related)
         self._failover.set_text(self._t.reason(time) if time else "")

@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.console_state import ConsoleState, stored_document
+from trunkline.console.console_state import ConsoleState, DocumentId, stored_document
 from trunkline.console.drafts.draft import Change, Draft, parse_document, values_of
 from trunkline.console.drafts.session import apply_draft
-from trunkline.console.drafts.storage import KeptDraft
+from trunkline.console.drafts.storage import StoredDraft
 from trunkline.console.forms.controls import Controls
 from trunkline.console.forms.related import FormContent, RelatedDocuments, references
 from trunkline.console.i18n import Translator
@@ -33,9 +33,9 @@ async def open_form(ctx: PageContext, kind: str, key: str | None) -> str | None:
 
     Returns the key after the change was applied, or None if the user cancelled. Raises TrunklineError.
     """
-    ids = [] if key is None else [(kind, key)]
+    ids = [] if key is None else [DocumentId(kind, key)]
     state = await ctx.read_documents(ids)
-    if key is not None and (kind, key) not in state.documents:
+    if key is not None and DocumentId(kind, key) not in state.documents:
         raise NotFound(Reason("not_found", kind=kind, name=key))
     saved = await FormDialog(ctx, state, kind, key).ask()
     return None if saved is None else saved.key
@@ -80,21 +80,25 @@ class FormDialog:
         self._saving = asyncio.Lock()
         self._shows_errors = key is not None
         self._related = RelatedDocuments(state, self._draft)
-        self._original = None if key is None else self._draft.original(state, (kind, key))
-        found = None if key is None else self._draft.document(state, (kind, key))
-        self._values = values_of(found) or {**DEFAULTS.get(kind, {}), **(defaults or {})}
-        self._kept = KeptDraft(ctx, f"/forms/{kind}/{key or ''}", lambda saved: None)
+        self._original: Document | None = None
+        drafted = None
+        if key is not None:
+            self._original = self._draft.original(state, DocumentId(kind, key))
+            drafted = self._draft.document(state, DocumentId(kind, key))
+        self._values = values_of(drafted) or {**DEFAULTS.get(kind, {}), **(defaults or {})}
+        self._stored_input = StoredDraft(ctx, f"/forms/{kind}/{key or ''}", lambda saved: None)
 
     async def ask(self) -> SavedForm | None:
         """Opens the dialog. Returns None if the user cancelled."""
-        if (kept := self._kept.read()) is not None:
-            self._restore(kept)
+        last_input = self._stored_input.read()
+        if last_input is not None:
+            self._restore(last_input)
         await self._related.read_missing(self._ctx, references(self._kind, self._values))
-        new = self._t(NEW_LABELS[self._kind]).rstrip(" …")
-        title = new if self._key is None else self._t("Edit {name}", name=self._key)
+        new_title = self._t(NEW_LABELS[self._kind]).rstrip(" …")
+        title = new_title if self._key is None else self._t("Edit {name}", name=self._key)
         with titled_dialog(title, "form-dialog kept") as self._dialog:
             self._dialog.props("persistent")
-            if kept is not None:
+            if last_input is not None:
                 Text("p", self._t("Your input from last time was restored."), "quiet").props("role=status")
             form = FormContent(self._ctx, self._kind, self._values, self._related, self._changed, self._create)
             self._controls = Controls(form, new=self._key is None)
@@ -105,25 +109,28 @@ class FormDialog:
 
     def _close(self, saved: SavedForm | None = None) -> None:
         """Ends the dialog on purpose: the input is no longer needed."""
-        self._kept.save(None)
+        self._stored_input.save(None)
         self._dialog.submit(saved)
 
     def _draw_actions(self) -> None:
         t = self._t
         with ui.element("div").classes("actions"):
             if self._can_apply:
-                self._why = ui.input(t("Reason (saved in the history)")).props("autocomplete=off").classes("why")
+                self._reason_input = (
+                    ui.input(t("Reason (saved in the history)")).props("autocomplete=off").classes("why")
+                )
             ui.button(self._t("Cancel"), on_click=lambda: self._close()).props("flat")
             if self._to_draft:
                 ui.button(self._to_draft, on_click=self._return_changes).props("flat" if self._can_apply else "")
             if self._can_apply:
                 ui.button(self._t("Save"), on_click=self._save)
 
-    def _restore(self, kept: Json) -> None:
+    def _restore(self, last_input: Json) -> None:
         """Restores the input of a form that was left without saving."""
-        self._values = kept["values"]
-        self._original = kept["original"] and stored_document(KINDS[self._kind], kept["original"])
-        self._related.draft |= Draft.from_json(kept["created"])
+        self._values = last_input["values"]
+        original = last_input["original"]
+        self._original = stored_document(KINDS[self._kind], original) if original else None
+        self._related.draft |= Draft.from_json(last_input["created"])
 
     def _changed(self) -> None:
         self._save_input()
@@ -132,7 +139,7 @@ class FormDialog:
     def _save_input(self) -> None:
         """Keeps the input until the form is saved or cancelled, also if the user leaves the page."""
         original = values_of(self._original) or None
-        self._kept.save({"values": self._values, "original": original, "created": self._created().to_json()})
+        self._stored_input.save({"values": self._values, "original": original, "created": self._created().to_json()})
 
     def _created(self) -> Draft:
         """The new documents that the form refers to."""
@@ -159,7 +166,7 @@ class FormDialog:
 
     def _changes(self) -> SavedForm:
         after = self._document()
-        if self._key is None and self._related.document((self._kind, after.key)) is not None:
+        if self._key is None and self._related.document(DocumentId.of(after)) is not None:
             raise DocumentError([Problem("", "name", text(self._t("This name is already in use.")))])
         return SavedForm(after.key, self._created().with_change(Change(self._original, after)))
 
@@ -167,7 +174,7 @@ class FormDialog:
         """The effects of the form together with the draft; None if the node would refuse it."""
         try:
             if self._key is None:
-                await self._related.read_missing(self._ctx, [(self._kind, self._document().key)])  # is the name in use?
+                await self._related.read_missing(self._ctx, [DocumentId.of(self._document())])  # is the name in use?
             draft = self._draft | self._changes().changes
             plan = await self._ctx.call(self._ctx.client.plan, draft.documents())
         except TrunklineError as error:
@@ -183,7 +190,7 @@ class FormDialog:
             self._close(self._changes())
 
     async def _save(self) -> None:
-        """A second click meanwhile has no effect."""
+        """Writes the change. A second click meanwhile has no effect."""
         if not self._saving.locked():
             async with self._saving:
                 await self._apply()
@@ -191,14 +198,16 @@ class FormDialog:
     async def _apply(self) -> None:
         """Writes the change. If the user has not seen yet which answers it changes, they are shown first."""
         self._shows_errors = True
-        if not (await self._controls.finish() and await self._preview.is_shown()):
+        if not await self._controls.finish():
+            return
+        if not await self._preview.is_shown():
             return
         saved = self._changes()
         if not saved.changes.changes:
             self._close(saved)
             return
         try:
-            applied = await apply_draft(self._ctx, saved.changes, self._state, self._why.value or "")
+            applied = await apply_draft(self._ctx, saved.changes, self._state, self._reason_input.value or "")
         except Conflict as error:
             await self._combine(saved)
             self._controls.show_error(error)
@@ -208,10 +217,11 @@ class FormDialog:
             self._close(SavedForm(saved.key, saved.changes, applied))
 
     async def _combine(self, saved: SavedForm) -> None:
-        """Shows the version of others with the fields that were changed here."""
+        """Shows the version of other users, with the fields that were changed in this form."""
         change = Change(self._original, self._document())
-        self._state = await self._ctx.read_documents([(self._kind, saved.key), *saved.changes.used()])
-        self._original = self._state.documents.get((self._kind, saved.key))
+        id = DocumentId(self._kind, saved.key)
+        self._state = await self._ctx.read_documents([id, *saved.changes.used()])
+        self._original = self._state.documents.get(id)
         self._values.clear()
         self._values.update(change.values_on(self._original))
         self._controls.draw()
@@ -219,7 +229,7 @@ class FormDialog:
         await self._preview.show()
 
 
-DELAY = 0.5
+PREVIEW_DELAY = 0.5
 """Seconds after the last input until the preview is updated."""
 
 
@@ -236,7 +246,7 @@ class Preview:
 
     def update_later(self) -> None:
         """Call it after each input."""
-        self._inputs = self._inputs + 1
+        self._inputs += 1
         self._is_current = False
         self._refresh.request()
 
@@ -260,7 +270,7 @@ class Preview:
         inputs = -1
         while inputs != self._inputs:
             inputs = self._inputs
-            await asyncio.sleep(DELAY)
+            await asyncio.sleep(PREVIEW_DELAY)
         plan = None if self._box.is_deleted else await self._plan()
         if inputs == self._inputs and not self._box.is_deleted:
             self._show(plan)

@@ -24,13 +24,14 @@ async def edit_document(
     """Opens the form for the document of that name, or with the title `new` if the name is empty. Returns the document
     that was saved, None if the user cancelled."""
     t = ctx.t
-    found = await ctx.get(model, name) if name else Fetched(cast(D, model.model_construct(name="")), 0)
+    fetched = await ctx.get(model, name) if name else Fetched(cast(D, model.model_construct(name="")), 0)
 
     def draw(fields: Fields) -> Callable[[], Awaitable[Document | None]]:
-        read = inputs(fields, found.body)
-        return lambda: review_and_save(ctx, model.kind, read(), found.revision)
+        read = inputs(fields, fetched.body)
+        return lambda: review_and_save(ctx, model.kind, read(), fetched.revision)
 
-    return await fill_in(ctx, t("Edit {name}", name=name) if name else new, action or t("Preview"), draw, classes)
+    title = t("Edit {name}", name=name) if name else new
+    return await fill_in(ctx, title, action or t("Preview"), draw, classes)
 
 
 async def review_and_save(ctx: PageContext, kind: str, body: Json, expected: int) -> Document | None:
@@ -38,13 +39,14 @@ async def review_and_save(ctx: PageContext, kind: str, body: Json, expected: int
     was edited, 0 for a new document. Raises TrunklineError."""
     document = read_data({SECTION_OF[kind]: [body]})[0].document
     plan = await ctx.call(ctx.client.plan, [document])
-    return document if await confirm_write(ctx, plan, ctx.client.put, document, expected=expected) else None
+    is_saved = await confirm_write(ctx, plan, ctx.client.put, document, expected=expected)
+    return document if is_saved else None
 
 
 async def delete_document(ctx: PageContext, kind: str, name: str, consequence: str) -> None:
     """Deletes a document after the user typed its name, unless others change it meanwhile. `consequence` is the
     warning, in the user's language."""
     t = ctx.t
-    found = await ctx.call(ctx.client.get, kind, name)
+    fetched = await ctx.call(ctx.client.get, kind, name)
     if await confirm_by_name(t, t("Delete {name}", name=name), consequence, name, t("Delete")):
-        await ctx.try_call(ctx.client.delete, kind, name, expected=found.revision)
+        await ctx.try_call(ctx.client.delete, kind, name, expected=fetched.revision)

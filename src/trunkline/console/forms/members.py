@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from nicegui import ui
 
 from trunkline.client import Json
+from trunkline.console.console_state import DocumentId
 from trunkline.console.drafts.draft import REFERENCES, move_by, move_onto
 from trunkline.console.forms.picker import Option, Picker
 from trunkline.console.forms.related import MAX_SUGGESTIONS, FormContent, detail_of
@@ -18,10 +19,10 @@ from trunkline.console.parts.widgets import Text, focus, icon_button
 from trunkline.documents.line_names import code_of_line
 from trunkline.documents.words import has_words
 
-Share = dict[str, Json]
+Reference = dict[str, Json]
 """A reference, as JSON."""
 
-ROWS = 10
+ROWS_PER_PAGE = 10
 """Rows per page. Each row has several inputs and buttons, and the form should open at once."""
 
 TEXTS = {
@@ -40,22 +41,22 @@ class MemberTable:
         self._t = form.t
         values = form.values
         self._field, self._kind = REFERENCES[form.kind]
-        found = sorted(values.get(self._field, ()), key=lambda one: one.get("serial", 0))
-        values[self._field] = [dict(one) for one in found]
+        references = sorted(values.get(self._field, ()), key=lambda reference: reference.get("serial", 0))
+        values[self._field] = [dict(reference) for reference in references]
         self._dragged: int | None = None
-        self._shown: dict[int, Share] = {}
+        self._shown: dict[int, Reference] = {}
         self._line_pickers: dict[int, Picker] = {}
         self._columns = self._applicable_columns()
-        title, add, new = map(self._t, (*TEXTS[self._kind], NEW_LABELS[self._kind]))
+        title, add_label, new_label = map(self._t, (*TEXTS[self._kind], NEW_LABELS[self._kind]))
         with ui.element("fieldset").classes("members"):
             Text("legend", title)
             self._line_names = LineNames(self._t)
-            self._rows = Rows[int, int](ui.element("ol"), self._draw_share)
-            self._pager = Pager(self._t, self._draw, ROWS)
+            self._rows = Rows[int, int](ui.element("ol"), self._draw_reference)
+            self._pager = Pager(self._t, self._draw, ROWS_PER_PAGE)
             self._message = Text("p", "", "refused").props("role=alert")
             with ui.element("div").classes("row"):
-                self._picker = Picker(self._t, add, self._suggest, self._add)
-                ui.button(new, icon="add", on_click=self._add_new).props("flat dense")
+                self._picker = Picker(self._t, add_label, self._suggest, self._add)
+                ui.button(new_label, icon="add", on_click=self._add_new).props("flat dense")
         self._draw()
 
     async def finish(self) -> bool:
@@ -76,7 +77,8 @@ class MemberTable:
 
     def show_applicable_columns(self) -> None:
         """Call it after a change of the policy: it decides whether there are lines and weights."""
-        if self._columns != (columns := self._applicable_columns()):
+        columns = self._applicable_columns()
+        if columns != self._columns:
             self._columns = columns
             self._rows.show({})
             self._line_pickers.clear()
@@ -86,89 +88,91 @@ class MemberTable:
         return uses_lines(self._form.values), uses_weights(self._form.values)
 
     @property
-    def _shares(self) -> list[Share]:
-        found: list[Share] = self._form.values[self._field]
-        return found
+    def _references(self) -> list[Reference]:
+        references: list[Reference] = self._form.values[self._field]
+        return references
 
     def _draw(self) -> None:
         """Shows the current page. A reference keeps its row, so that no click or typed text in it is lost."""
-        page = self._pager.current_rows(self._shares)
-        self._shown = {id(share): share for share in page}
+        page = self._pager.current_rows(self._references)
+        self._shown = {id(reference): reference for reference in page}
         self._line_pickers = {key: picker for key, picker in self._line_pickers.items() if key in self._shown}
         self._rows.show({key: position for position, key in enumerate(self._shown, start=self._pager.first + 1)})
 
-    def _index_of(self, share: Share) -> int:
+    def _index_of(self, reference: Reference) -> int:
         """Two references to a monitor can be equal, so this compares identities."""
-        return next(index for index, other in enumerate(self._shares) if other is share)
+        return next(index for index, other in enumerate(self._references) if other is reference)
 
-    def _draw_share(self, key: int) -> Callable[[int], object] | None:
-        """Returns the function that shows its position, if the order matters."""
+    def _draw_reference(self, key: int) -> Callable[[int], object] | None:
+        """Draws the row of a reference. Returns the function that shows its position, if the order matters."""
         t = self._t
-        share = self._shown[key]
-        name = share[self._kind]
+        reference = self._shown[key]
+        name = reference[self._kind]
         is_ordered = self._kind != "monitor"
-        detail = detail_of(self._form.related.document((self._kind, name)))
+        detail = detail_of(self._form.related.document(DocumentId(self._kind, name)))
         with ui.element("li").props("draggable=true") as row:
             with ui.element("div").classes("member-name"):
                 number = Text("span", "", "quiet") if is_ordered else None
                 Text("span", name)
                 Text("span", detail if detail != name else "", "quiet")
-            self._draw_columns(share, name)
+            self._draw_columns(reference, name)
             with ui.element("div").classes("member-buttons"):
                 if is_ordered:
-                    self._draw_step_button(share, -1, "arrow_upward", t("Move {name} up", name=name))
-                    self._draw_step_button(share, 1, "arrow_downward", t("Move {name} down", name=name))
-                icon_button("close", t("Remove {name}", name=name), lambda: self._remove(share))
-        row.on("dragstart", lambda: self._start_drag(self._index_of(share)))
+                    self._draw_step_button(reference, -1, "arrow_upward", t("Move {name} up", name=name))
+                    self._draw_step_button(reference, 1, "arrow_downward", t("Move {name} down", name=name))
+                icon_button("close", t("Remove {name}", name=name), lambda: self._remove(reference))
+        row.on("dragstart", lambda: self._start_drag(self._index_of(reference)))
         row.on("dragover", js_handler="(event) => event.preventDefault()")
-        row.on("drop", lambda: self._drop(self._index_of(share)))
-        return None if number is None else lambda position: number.set_text(f"{position}.")
+        row.on("drop", lambda: self._drop(self._index_of(reference)))
+        if number is None:
+            return None
+        return lambda position: number.set_text(f"{position}.")
 
-    def _draw_step_button(self, share: Share, by: int, icon: str, label: str) -> None:
+    def _draw_step_button(self, reference: Reference, steps: int, icon: str, label: str) -> None:
         def step() -> None:
-            self._reorder(move_by(range(len(self._shares)), self._index_of(share), by))
+            self._reorder(move_by(range(len(self._references)), self._index_of(reference), steps))
             if not button.is_deleted:  # the row may be on another page now
-                focus(button)  # browsers take it from an element that moves
+                focus(button)  # an element that moves loses the focus
 
         button = icon_button(icon, label, step)
 
-    def _draw_columns(self, share: Share, name: str) -> None:
+    def _draw_columns(self, reference: Reference, name: str) -> None:
         has_lines, has_weights = self._columns
         if has_lines:
-            self._draw_lines(share, name)
+            self._draw_lines(reference, name)
         if has_weights:
-            self._number(share, "weight", self._t("Weight"), 1)
+            self._number(reference, "weight", self._t("Weight"), 1)
         if self._kind == "monitor":
-            self._number(share, "port", self._t("Port"), None)
+            self._number(reference, "port", self._t("Port"), None)
 
-    def _number(self, share: Share, name: str, label: str, default: int | None) -> None:
+    def _number(self, reference: Reference, name: str, label: str, default: int | None) -> None:
         def update(value: float | None) -> None:
-            share[name] = default if value is None else int(value)
+            reference[name] = default if value is None else int(value)
             self._form.changed()
 
-        number = ui.number(label, value=share.get(name, default), min=1, precision=0)
+        number = ui.number(label, value=reference.get(name, default), min=1, precision=0)
         number.on_value_change(lambda event: update(event.value)).classes("member-number")
 
     async def _suggest_lines(self, typed: str) -> Sequence[Option]:
         return self._line_names.options(typed)
 
-    def _draw_lines(self, share: Share, name: str) -> None:
+    def _draw_lines(self, reference: Reference, name: str) -> None:
         def set_lines(codes: list[str]) -> None:
-            share["lines"] = codes
+            reference["lines"] = codes
             chips.show(codes)
             self._form.changed()
 
         async def add(code: str) -> None:
-            set_lines([*dict.fromkeys([*share.get("lines", ()), code])])
+            set_lines([*dict.fromkeys([*reference.get("lines", ()), code])])
 
         def remove(code: str) -> None:
-            set_lines([other for other in share["lines"] if other != code])
+            set_lines([other for other in reference["lines"] if other != code])
 
         with ui.element("div").classes("member-lines"):
             chips = Chips(self._t, self._line_names.label, remove)
             label = self._t("Line for {name}", name=name)
-            self._line_pickers[id(share)] = Picker(self._t, label, self._suggest_lines, add, self._t("Add line"))
-        chips.show(share.get("lines", ()))
+            self._line_pickers[id(reference)] = Picker(self._t, label, self._suggest_lines, add, self._t("Add line"))
+        chips.show(reference.get("lines", ()))
 
     async def _suggest(self, typed: str) -> Sequence[Option]:
         return await self._form.related.options(self._form.ctx, self._kind, typed, self._form.values)
@@ -177,23 +181,24 @@ class MemberTable:
         related = self._form.related
         await related.read_entered(self._form.ctx, self._kind, entered)
         name = related.name_of(self._kind, entered, self._form.values)
-        if self._kind == "monitor" or all(one[self._kind] != name for one in self._shares):
-            self._shares.append({self._kind: name, **self._defaults()})
+        if self._kind == "monitor" or all(reference[self._kind] != name for reference in self._references):
+            self._references.append({self._kind: name, **self._defaults()})
             self._redraw()
 
     def _defaults(self) -> dict[str, Json]:
         """The first member on the default line answers everyone until there are others."""
         if self._kind == "monitor":
             return {}
-        has_default = any("default" in one.get("lines", ()) for one in self._shares)
-        return {"weight": 1, "lines": ["default"] if uses_lines(self._form.values) and not has_default else []}
+        has_default = any("default" in reference.get("lines", ()) for reference in self._references)
+        needs_default = uses_lines(self._form.values) and not has_default
+        return {"weight": 1, "lines": ["default"] if needs_default else []}
 
     async def _add_new(self) -> None:
         if name := await self._form.create(self._kind):
             await self._add(name)
 
-    def _remove(self, share: Share) -> None:
-        del self._shares[self._index_of(share)]
+    def _remove(self, reference: Reference) -> None:
+        del self._references[self._index_of(reference)]
         self._redraw()
 
     def _start_drag(self, index: int) -> None:
@@ -201,16 +206,16 @@ class MemberTable:
 
     def _drop(self, onto: int) -> None:
         if self._dragged is not None:
-            self._reorder(move_onto(range(len(self._shares)), self._dragged, onto))
+            self._reorder(move_onto(range(len(self._references)), self._dragged, onto))
 
     def _reorder(self, order: Sequence[int]) -> None:
-        self._form.values[self._field] = [self._shares[index] for index in order]
+        self._form.values[self._field] = [self._references[index] for index in order]
         self._redraw()
 
     def _redraw(self) -> None:
         if self._kind != "monitor":
-            for serial, share in enumerate(self._shares, start=1):
-                share["serial"] = serial
+            for serial, reference in enumerate(self._references, start=1):
+                reference["serial"] = serial
         self._draw()
         self._form.changed()
 
@@ -229,24 +234,24 @@ class LineNames:
 
     def __init__(self, t: Translator) -> None:
         self._t = t
-        self._codes = {name.casefold(): code for code, one in t.lines.items() for name in (one.name, one.zh, one.code)}
+        self._codes = {name.casefold(): code for code, line in t.lines.items() for name in (line.name, line.zh, code)}
 
     def options(self, typed: str) -> list[Option]:
-        """The lines with these words in their names or code: the one that is named, then those whose
-        name begins with the text, those of the large carriers, and the wider ones."""
+        """The lines with these words in their names or code. An exact match comes first, then names that begin with the
+        text, then the large carriers, then wider lines."""
         t = self._t
         exact = self.code(typed)
-        found = [
-            Option(code, t.line(code), one.name if t.language == "zh" else one.zh, code == exact)
-            for code, one in t.lines.items()
-            if code == exact or has_words(f"{one.name} {one.zh} {code}", typed)
+        options = [
+            Option(code, t.line(code), line.name if t.language == "zh" else line.zh, code == exact)
+            for code, line in t.lines.items()
+            if code == exact or has_words(f"{line.name} {line.zh} {code}", typed)
         ]
         if typed:
-            found.sort(key=lambda one: _rank(one, typed))
-        return found[:MAX_SUGGESTIONS]
+            options.sort(key=lambda option: _rank(option, typed))
+        return options[:MAX_SUGGESTIONS]
 
     def label(self, code: str) -> str:
-        """The name, with a note if no client is on the line, or if it is not known of all clients whether they are."""
+        """The name of a line, with a note if it has no networks, or if only some of its networks are known."""
         name = self._t.line(code)
         line = self._t.lines.get(code)
         if line and not line.matched:

@@ -35,8 +35,8 @@ KEYS = """(event) => {
   else return;
   event.preventDefault();
 }"""
-"""Enter sends the text, not the first suggestion, which may still be that of an earlier text. While an input method
-composes characters, the keys belong to it."""
+"""Enter sends the text, not the first suggestion, which may still belong to an earlier text. While an input method
+composes characters, the keys are left to the input method."""
 
 TYPE = '({target}) => { target.removeAttribute("aria-activedescendant"); emit("open", target.value, ""); }'
 
@@ -58,8 +58,10 @@ class Option(NamedTuple):
 
 
 class Picker:
-    """`suggest` returns the options for a text, the best first. Enter adds that one, or one for each item of a list
-    with commas. If there is none, or several fit exactly, the text stays and the reason is shown below it."""
+    """An input with suggestions. `suggest` returns the options for a text, the best first.
+
+    Enter adds the best option, or one option for each item of a list with commas. If there is no option, or several fit
+    exactly, the text stays and the reason is shown below it."""
 
     def __init__(
         self,
@@ -124,51 +126,66 @@ class Picker:
             self._show((), self._t.refusal(error))
         if values:
             self._show(())
-        self._replace_text(*((text, "") if values else ("", text)))
+            self._replace_text(text, "")
+        else:
+            self._replace_text("", text)
         return bool(values)
 
     async def _values(self, text: str, must_be_exact: bool) -> list[str]:
-        """What the text means. If that is not clear, the user is asked, and the result is empty."""
-        found = {text: await self._suggest(text)}
-        if (items := items_of(text)) and items != [text] and not _exact(found[text]):
-            each = {one: await self._suggest(one) for one in items}
-            # "web1, web10" has the words of web10, but that alone would drop web1.
-            if not found[text] or found[text][0].value in (options[0].value for options in each.values() if options):
-                found = each
-        for one, options in found.items():
+        """The values that the text means. If that is not clear, the user is asked, and the result is empty."""
+        options_by_text = await self._options_by_text(text)
+        for part, options in options_by_text.items():
+            exact = _exact(options)
             if not options:
-                self._show((), self._t("Nothing matches “{text}”. Check the spelling, or type less.", text=one))
-            elif len(exact := _exact(options)) > 1:
-                self._show(exact, self._t("“{text}” can mean several. Choose one:", text=one))
-            elif must_be_exact and not exact:
-                self._show(options, self._t("“{text}” is not added yet. Choose one, or delete the text:", text=one))
-            else:
-                continue
-            return []
-        return [options[0].value for options in found.values()]
+                self._show((), self._t("Nothing matches “{text}”. Check the spelling, or type less.", text=part))
+                return []
+            if len(exact) > 1:
+                self._show(exact, self._t("“{text}” can mean several. Choose one:", text=part))
+                return []
+            if must_be_exact and not exact:
+                self._show(options, self._t("“{text}” is not added yet. Choose one, or delete the text:", text=part))
+                return []
+        return [options[0].value for options in options_by_text.values()]
+
+    async def _options_by_text(self, text: str) -> dict[str, Sequence[Option]]:
+        """The options for the whole text, or for each of its items if it is meant as a list."""
+        for_whole = await self._suggest(text)
+        items = items_of(text)
+        if items in ([], [text]) or _exact(for_whole):
+            return {text: for_whole}
+        by_item = {item: await self._suggest(item) for item in items}
+        best_values = [options[0].value for options in by_item.values() if options]
+        # "web1, web10" has the words of web10, but that match alone would drop web1.
+        if not for_whole or for_whole[0].value in best_values:
+            return by_item
+        return {text: for_whole}
 
     def _replace_text(self, old: str, new: str) -> None:
-        """Unless the user has typed something else meanwhile."""
-        if self._text == old and not self.input.is_deleted:
-            self._text = new
-            script = "if (input.value === %s) input.value = %s;" + "input.focus();" * bool(new)
-            found = f"const input = getHtmlElement({self.input.id});"
-            self.input.client.run_javascript(f"{{ {found} {script % (json.dumps(old), json.dumps(new))} }}")
+        """Replaces the text in the input, unless the user has typed something else meanwhile."""
+        if self._text != old or self.input.is_deleted:
+            return
+        self._text = new
+        script = f"const input = getHtmlElement({self.input.id});"
+        script += f" if (input.value === {json.dumps(old)}) input.value = {json.dumps(new)};"
+        if new:
+            script += " input.focus();"
+        self.input.client.run_javascript(f"{{ {script} }}")
 
     def _show(self, options: Sequence[Option], error: str = "", *, is_first_selected: bool = False) -> None:
         if self.input.is_deleted:
             return
         self._error.set_text(error)
-        self._list.show(*(self._option(at, one, is_first_selected and not at) for at, one in enumerate(options)))
+        selected = 0 if is_first_selected else None
+        self._list.show(*(self._option(index, option, index == selected) for index, option in enumerate(options)))
         self.input.props(f"aria-expanded={json.dumps(bool(options))} aria-invalid={json.dumps(bool(error))}")
         if options:
             self._list.client.run_javascript(f"getHtmlElement({self._list.id})?.scrollIntoView({{block: 'nearest'}})")
 
-    def _option(self, at: int, option: Option, is_selected: bool) -> Markup:
-        attributes = {"id": f"{self._list.html_id}-{at}", "role": "option", "data-value": option.value}
+    def _option(self, index: int, option: Option, is_selected: bool) -> Markup:
+        attributes = {"id": f"{self._list.html_id}-{index}", "role": "option", "data-value": option.value}
         attributes["aria-selected"] = json.dumps(is_selected)
         return html_tag("li", attributes, span(option.label), " ", span(option.detail, "quiet"))
 
 
 def _exact(options: Sequence[Option]) -> list[Option]:
-    return [one for one in options if one.is_exact]
+    return [option for option in options if option.is_exact]

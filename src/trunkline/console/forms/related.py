@@ -29,53 +29,49 @@ MAX_SUGGESTIONS = 50
 
 
 class RelatedDocuments:
-    """Those of the node that were read, of a draft that is not written yet, and new ones, which are written together
-    with the form."""
+    """The documents that a form knows: those read from the node, those of a draft, and new ones, which are written
+    together with the form."""
 
     def __init__(self, state: ConsoleState, draft: Draft) -> None:
         self._state = state
         self.draft = draft
 
     async def options(self, ctx: PageContext, kind: str, typed: str, owner: Values) -> list[Option]:
-        """Some documents with the typed words, also of those that are not written yet, the best first. An endpoint that
-        no address has is offered as a new one in `owner`."""
+        """Documents with the typed words, the best first, including unwritten ones. An endpoint that no address has is
+        offered as a new address in `owner`."""
         if typed:
             await self.read_entered(ctx, kind, typed)
-        longest = max(words_of(typed), key=len, default="")
-        page = await ctx.statuses(STATUS_TYPES[kind], MAX_SUGGESTIONS, order="key", contains=longest)
-        known = {**{row.name: detail_of(row) for row in page.rows}, **self.names(kind)}
+        longest_word = max(words_of(typed), key=len, default="")
+        page = await ctx.statuses(STATUS_TYPES[kind], MAX_SUGGESTIONS, order="key", contains=longest_word)
+        known = {row.name: detail_of(row) for row in page.rows}
+        known.update(self.names(kind))
         endpoint = _endpoint(typed) if kind == "address" and typed not in known else None
         exact = [name for name, detail in known.items() if typed == name or endpoint == detail]
         similar = [name for name in known if name not in exact and has_words(f"{name} {known[name]}", typed)]
         similar.sort(key=lambda name: (not name.casefold().startswith(typed.casefold()), name.casefold()))
-        found = [Option(name, name, known[name], name in exact) for name in (*exact, *similar)][:MAX_SUGGESTIONS]
+        options = [Option(name, name, known[name], name in exact) for name in (*exact, *similar)][:MAX_SUGGESTIONS]
         if endpoint is None or exact:
-            return found
+            return options
         new = Option(endpoint, endpoint, ctx.t("new address"), is_exact=True)
         if endpoint_type(endpoint) != "domain":
-            return [new, *found]
+            return [new, *options]
         if owner.get("type") != "domain":
-            return found
-        return [*found, new._replace(is_exact=not found)]  # half of a domain name is a domain name too
+            return options
+        return [*options, new._replace(is_exact=not options)]  # half of a domain name is a domain name too
 
     async def read_missing(self, ctx: PageContext, ids: Iterable[DocumentId]) -> None:
-        """Reads those of these documents that are not known yet, with everything that they use. Raises
-        TrunklineError."""
+        """Reads the documents that are not known yet, with everything that they use. Raises TrunklineError."""
         if missing := {id for id in ids if self.document(id) is None}:
-            found = await ctx.read_documents(missing)
-            self._state = replace(self._state, documents={**self._state.documents, **found.documents})
+            state = await ctx.read_documents(missing)
+            self._state = replace(self._state, documents={**self._state.documents, **state.documents})
 
     async def read_entered(self, ctx: PageContext, kind: str, entered: str) -> None:
         """Reads the documents that the user may mean: addresses can also be entered by their endpoint."""
         keys = [entered]
-        if kind == "address" and self.document((kind, entered)) is None and (endpoint := _endpoint(entered)):
-            try:
-                keys.append((await ctx.get(Address, endpoint)).body.name)
-            except NotFound:
-                pass
-            except DocumentError as several:
-                keys += dict(several.problems[0].reason.parameters).get("names", ())
-        await self.read_missing(ctx, [(kind, key) for key in keys])
+        endpoint = _endpoint(entered) if kind == "address" else None
+        if endpoint and self.document(DocumentId(kind, entered)) is None:
+            keys += await _addresses_with(ctx, endpoint)
+        await self.read_missing(ctx, [DocumentId(kind, key) for key in keys])
 
     def document(self, id: DocumentId) -> Document | None:
         """The document, or None."""
@@ -84,11 +80,11 @@ class RelatedDocuments:
     def names(self, kind: str) -> Mapping[str, str]:
         """Name → detail of the known documents of that kind."""
         documents = self.draft.applied_to(self._state).documents.values()
-        return {one.name: detail_of(one) for one in documents if one.kind == kind}
+        return {document.name: detail_of(document) for document in documents if document.kind == kind}
 
     def defaults(self, kind: str, owner: Values) -> Values:
-        """The first content of a new document in `owner`: a pool has the type of the answers, and an address the
-        monitors of the last one in the list."""
+        """The initial content of a new document in `owner`. A pool gets the type of the answers, and an address gets
+        the monitors of the last address in the list."""
         if kind == "pool":
             return {"type": {"A": "IPv4", "AAAA": "IPv6", "CNAME": "domain"}[owner.get("type", "A")]}
         addresses = references("pool", owner) if kind == "address" else ()
@@ -101,19 +97,33 @@ class RelatedDocuments:
         endpoint = _endpoint(entered)
         if kind != "address" or entered in names or endpoint is None:
             return entered
-        if found := next((name for name, one in names.items() if one == endpoint), None):
-            return found
+        for name, known_endpoint in names.items():
+            if known_endpoint == endpoint:
+                return name
         new = parse_document("address", {"name": endpoint, "endpoint": endpoint, **self.defaults("address", owner)})
         self.draft = self.draft.with_change(Change(None, new))
         return endpoint
 
     def created_for(self, ids: Iterable[DocumentId], before: Draft) -> Draft:
-        """The new ones of these documents, and of those that they refer to. Those of `before` are left out."""
+        """The new documents among these and among those they refer to, without the ones that `before` has."""
         created = Draft()
         for id in ids:
-            if (change := self.draft.changes.get(id)) and id not in before.changes:
+            change = self.draft.changes.get(id)
+            if change and id not in before.changes:
                 created = created.with_change(change) | self.created_for(members(change.after), before)
         return created
+
+
+async def _addresses_with(ctx: PageContext, endpoint: str) -> list[str]:
+    """The names of the node's addresses with that endpoint."""
+    try:
+        fetched = await ctx.get(Address, endpoint)
+    except NotFound:
+        return []
+    except DocumentError as ambiguous:
+        parameters = dict(ambiguous.problems[0].reason.parameters)
+        return list(parameters.get("names", ()))
+    return [fetched.body.name]
 
 
 def _endpoint(text: str) -> str | None:
@@ -125,21 +135,21 @@ def _endpoint(text: str) -> str | None:
 
 def references(kind: str, values: Values) -> list[DocumentId]:
     """The documents that the content of a form refers to."""
-    field, member = REFERENCES.get(kind, ("", ""))
-    return [(member, one[member]) for one in values.get(field, ())]
+    field, member_kind = REFERENCES.get(kind, ("", ""))
+    return [DocumentId(member_kind, reference[member_kind]) for reference in values.get(field, ())]
 
 
-def detail_of(one: Document | ObjectStatus | None) -> str:
+def detail_of(subject: Document | ObjectStatus | None) -> str:
     """The endpoint of an address, the protocol of a monitor, or the remark."""
-    if isinstance(one, Address | AddressStatus):
-        return one.endpoint
-    if isinstance(one, Monitor | MonitorStatus):
-        return one.protocol
-    return one.remark if isinstance(one, Document) else ""
+    if isinstance(subject, Address | AddressStatus):
+        return subject.endpoint
+    if isinstance(subject, Monitor | MonitorStatus):
+        return subject.protocol
+    return subject.remark if isinstance(subject, Document) else ""
 
 
 def failover_time(kind: str, values: Values, related: RelatedDocuments) -> Reason | None:
-    """The time as a sentence. None for pools, and while the content is incomplete or invalid."""
+    """How long a failover takes, as a sentence. None for pools, and while the content is incomplete or invalid."""
     try:
         document = parse_document(kind, {"name": "new", **values})
         return _time_of(document, Config.of(_referenced(document, related)))
@@ -153,15 +163,19 @@ def _time_of(document: Document, config: Config) -> Reason | None:
     if isinstance(document, Address):
         seconds = address_detection_time(document, config.monitors)
         return Reason("no_failover") if seconds is None else Reason("detected_within", seconds=seconds)
-    return domain_failover(document, config) if isinstance(document, AccessDomain) and document.pools else None
+    if isinstance(document, AccessDomain) and document.pools:
+        return domain_failover(document, config)
+    return None
 
 
 def _referenced(document: Document, related: RelatedDocuments) -> Iterator[Document]:
-    """The documents that it refers to, also indirectly. Raises KeyError if there is no such document."""
-    for id in {*members(document)}:
-        if (found := related.document(id)) is None:
+    """The documents that a document refers to, also indirectly. Raises KeyError if one of them is unknown."""
+    for id in set(members(document)):
+        member = related.document(id)
+        if member is None:
             raise KeyError(id)
-        yield from (found, *_referenced(found, related))
+        yield member
+        yield from _referenced(member, related)
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,11 +14,11 @@ from trunkline.console.parts.state import BY_CODE
 from trunkline.documents.differences import FieldChange, change_text
 from trunkline.documents.reading.secret_values import HIDDEN
 
-OWN_KEYS = ("headers", "header_env")
+FIELDS_WITH_FREE_KEYS = ("headers", "header_env")
 """Fields whose keys the user chooses."""
 
 _INPUTS: Mapping[tuple[str, str], Field] = {
-    (kind, one.name): one for kind, layout in LAYOUTS.items() for one in (*layout.head, *layout.first, *layout.others)
+    (kind, field.name): field for kind, layout in LAYOUTS.items() for field in layout.fields
 }
 
 _CHOICES: Mapping[str, Mapping[Json, str]] = {
@@ -32,15 +32,15 @@ _CHOICES: Mapping[str, Mapping[Json, str]] = {
 
 def change_line(t: Translator, kind: str, change: FieldChange) -> str:
     """`ttl 60 → 30`, `+ 地址池 North (权重 2)`."""
-    one = translated_change(t, kind, change)
+    translated = translated_change(t, kind, change)
     if change.before == change.after == HIDDEN:
-        return f"{one.field} {t('changed (hidden)')}"
-    text = change_text(one.field, one.before, one.after)
-    return f"{one.field} {t('order changed')}" if text == f"{one.field} order changed" else text
+        return f"{translated.field} {t('changed (hidden)')}"
+    text = change_text(translated.field, translated.before, translated.after)
+    return f"{translated.field} {t('order changed')}" if text == f"{translated.field} order changed" else text
 
 
 def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldChange:
-    """With the labels of its field and values. Names that users gave stay, also if a field has the same name."""
+    """The change with the labels of its field and values. Names that users gave stay, even if a field has that name."""
     sides = change.before, change.after
     if t.language == "en" or (kind == "zone" and " " in change.field):  # the names of record sets have a space
         return change
@@ -49,23 +49,25 @@ def translated_change(t: Translator, kind: str, change: FieldChange) -> FieldCha
     if not rest or kind == "settings":
         title = field_title(t, kind, change.field)
         name = first
-    elif first in OWN_KEYS or any(isinstance(side, Mapping) for side in sides):  # `rest` is a name as a whole
+    elif first in FIELDS_WITH_FREE_KEYS or any(
+        isinstance(side, Mapping) for side in sides
+    ):  # `rest` is a name as a whole
         title = f"{field_title(t, kind, first)} {rest}"
         name = ""
     else:
         title = " ".join(filter(None, (field_title(t, kind, first), member, FIELDS.get(last, last))))
         name = last
     is_added_or_removed = None in sides and any(isinstance(side, Mapping | list) for side in sides)
-    values = (side if is_added_or_removed and not side else _value(t, kind, name, side) for side in sides)
-    return FieldChange(title, *values)
+    before, after = (side if is_added_or_removed and not side else _value(t, kind, name, side) for side in sides)
+    return FieldChange(title, before, after)
 
 
 def field_title(t: Translator, kind: str, path: str) -> str:
-    """Of a top-level field or a setting; its name if it has no label."""
+    """The label of a top-level field or a setting; its name if it has no label."""
     if t.language == "en":
         return path
-    if found := _INPUTS.get((kind, path)):
-        return t(found.label)
+    if form_field := _INPUTS.get((kind, path)):
+        return t(form_field.label)
     labels = {**setting_labels.GROUPS, **setting_labels.LABELS} if kind == "settings" else {}
     title = FIELDS.get(path) or t(labels.get(path, "")) or path
     group = path.rpartition(".")[0]
@@ -74,17 +76,17 @@ def field_title(t: Translator, kind: str, path: str) -> str:
 
 def _value(t: Translator, kind: str, name: str, value: Json) -> Json:
     if isinstance(value, Mapping):
-        if name in OWN_KEYS or not value:
+        if name in FIELDS_WITH_FREE_KEYS or not value:
             return value
-        prefix = f"{name}." if kind == "settings" else ""
-        return {
-            field_title(t, kind, prefix + key) if prefix else FIELDS.get(key, key): _value(t, kind, key, one)
-            for key, one in value.items()
-        }
+        labelled = {}
+        for key, inner in value.items():
+            label = field_title(t, kind, f"{name}.{key}") if kind == "settings" else FIELDS.get(key, key)
+            labelled[label] = _value(t, kind, key, inner)
+        return labelled
     if value in (None, "", []):
         return t("none")
     if isinstance(value, list):
-        return [_value(t, kind, name, one) for one in value]
+        return [_value(t, kind, name, entry) for entry in value]
     if isinstance(value, bool):
         return t("on" if value else "off")
     if value == HIDDEN:

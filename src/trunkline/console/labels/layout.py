@@ -39,12 +39,21 @@ class Layout:
     first: Sequence[Field]
     others: Sequence[Field]
 
+    @property
+    def fields(self) -> tuple[Field, ...]:
+        """All fields except the table of references, from top to bottom."""
+        return *self.head, *self.first, *self.others
+
 
 def _policy_has(property_name: str) -> Callable[[Values], bool]:
-    return lambda values: bool(getattr(all_policies().get(values.get("policy", "")), property_name, False))
+    def has_property(values: Values) -> bool:
+        policy = all_policies().get(values.get("policy", ""))
+        return bool(getattr(policy, property_name, False))
+
+    return has_property
 
 
-def _if(name: str, *wanted: Json) -> Callable[[Values], bool]:
+def _field_is(name: str, *wanted: Json) -> Callable[[Values], bool]:
     return lambda values: values.get(name) in wanted
 
 
@@ -105,7 +114,7 @@ ACCESS_DOMAIN = Layout(
             "all_down_records",
             "Records",
             "one IP address per line, or one domain name",
-            applies=_if("all_down", "records"),
+            applies=_field_is("all_down", "records"),
         ),
         Field(
             "alert_mode",
@@ -116,9 +125,9 @@ ACCESS_DOMAIN = Layout(
             "alert_groups",
             "Contact groups",
             documents="contact_group",
-            applies=_if("alert_mode", "instance_config"),
+            applies=_field_is("alert_mode", "instance_config"),
         ),
-        Field("alert_events", "Events", choices=EVENTS, applies=_if("alert_mode", "instance_config")),
+        Field("alert_events", "Events", choices=EVENTS, applies=_field_is("alert_mode", "instance_config")),
         ENABLED,
         REMARK,
     ),
@@ -164,7 +173,7 @@ ADDRESS = Layout(
             "manual_status",
             "Status set by hand",
             choices={"available": "Up", "unavailable": "Down"},
-            applies=_if("mode", "manual"),
+            applies=_field_is("mode", "manual"),
         ),
         Field("capacity", "Capacity", "DNS queries at one node; previews warn from 80 %", unit="queries/s"),
         ENABLED,
@@ -178,7 +187,9 @@ MONITOR = Layout(
         Field(
             "protocol",
             "Protocol",
-            choices={one: {"grpc": "gRPC", "ping": "Ping"}.get(one, one.upper()) for one in PROTOCOLS},
+            choices={
+                protocol: {"grpc": "gRPC", "ping": "Ping"}.get(protocol, protocol.upper()) for protocol in PROTOCOLS
+            },
         ),
         Field("port", "Port", "empty: the usual one"),
         Field("path", "Path"),
@@ -211,7 +222,7 @@ MONITOR = Layout(
         Field(
             "header_env", "Headers from environment variables", "Name: variable, one per line; set on nodes and agents"
         ),
-        Field("request_body", "Request body", applies=_if("method", "POST", "PUT", "OPTIONS")),
+        Field("request_body", "Request body", applies=_field_is("method", "POST", "PUT", "OPTIONS")),
         Field("follow_redirects", "Follow redirects"),
         Field("tls", "Use TLS"),
         Field("verify", "Fail if the certificate is not trusted"),
@@ -251,4 +262,4 @@ DEFAULTS: Mapping[str, Values] = {
     "pool": {"type": "IPv4"},
     "monitor": {"protocol": "http", "interval": 10},
 }
-"""The first content of a new document, where another value than the field's default is more useful."""
+"""The initial content of a new document, where another value than the field's default is more useful."""

@@ -56,10 +56,11 @@ class Canvas:
         self._ctx = ctx
         self._element = element
         self._graph = Graph((), ())
-        self.id = ("access_domain", f"{ctx.path['name']}/{ctx.path['type']}")
+        self.id = DocumentId("access_domain", f"{ctx.path['name']}/{ctx.path['type']}")
         t = ctx.t
         self._not_found = Text("p", t("Access domain not found."), "notices")
-        self.session = session = DraftSession(ctx, self.id, self._redraw)
+        session = DraftSession(ctx, self.id, self._redraw)
+        self.session = session
         titles = (t("Lines"), t("Access domain"), t("Pools"), t("Addresses"), t("Monitors"))
         self._drawing = Drawing(t, titles, self._choose, self._dropped if ctx.may_change("access_domain") else None)
         self.forms = FormButtons(session)
@@ -72,7 +73,7 @@ class Canvas:
         self._panel = Panel(t, self._closed, parts)
 
     def _draw_traffic(self, id: DocumentId) -> Update:
-        if id[0] in ("address", "pool") and id in self.session.state.documents:
+        if id.kind in ("address", "pool") and id in self.session.state.documents:
             with ui.element("section"):
                 Text("h3", self._ctx.t("Traffic"))
                 draw_present_traffic(self._ctx, id)
@@ -101,8 +102,10 @@ class Canvas:
         """What the answer of the selected line comes from; empty if no line is selected."""
         row = self.session.state.rows.get(self.id)
         answers = row.answers if isinstance(row, DomainStatus) else ()
-        lines = (line for line in answers if ("line", line.line) == selected)
-        return next((line_path(line, self._graph) for line in lines), frozenset())
+        for answer in answers:
+            if selected == ("line", answer.line):
+                return line_path(answer, self._graph)
+        return frozenset()
 
     def _closed(self, id: DocumentId) -> None:
         self._element.classes(remove="open")
@@ -131,20 +134,19 @@ CHOSEN = (
 
 
 def line_path(line: LineStatus, graph: Graph) -> frozenset[DocumentId]:
-    """The path of a line, given by its row in the status of the access domain. Empty if the answer has no address of
-    the graph."""
+    """The cards that a line's answer comes from. Empty if the answer has no address of the graph."""
     lines, domains, _, addresses, _ = graph.columns
-    _, _, members, checks = graph.edges
+    _, _, address_edges, checks = graph.edges
     answered = {card.id for card in addresses if not set(card.facts).isdisjoint(line.answer)}
-    holding = {edge.start for edge in members if edge.end in answered}
-    if not holding:
+    pools_with_answer = {edge.start for edge in address_edges if edge.end in answered}
+    if not pools_with_answer:
         return frozenset()
     chosen = {*_chosen(line.reason)}
-    pools = {pool for pool in holding if pool[1] in chosen} or holding
-    used = {edge.end for edge in members if edge.start in pools and edge.end in answered}
+    pools = {pool for pool in pools_with_answer if pool.key in chosen} or pools_with_answer
+    used = {edge.end for edge in address_edges if edge.start in pools and edge.end in answered}
     monitors = {edge.end for edge in checks if edge.start in used}
-    own = {card.id for card in lines if card.id[1] == line.line}
-    return frozenset({*own, *(card.id for card in domains), *pools, *used, *monitors})
+    line_ids = {card.id for card in lines if card.id.key == line.line}
+    return frozenset({*line_ids, *(card.id for card in domains), *pools, *used, *monitors})
 
 
 def _chosen(reason: Reason) -> Iterator[str]:
@@ -179,18 +181,18 @@ class Panel:
         with self._aside.clear():
             with ui.element("div").classes("side-head"):
                 with ui.element("div"):
-                    code = f" · {card.id[1]}" if card.id[0] == "line" else ""
-                    Text("p", f"{kind_name(t, card.id[0])}{code}", "quiet")
+                    code = f" · {card.id.key}" if card.id.kind == "line" else ""
+                    Text("p", f"{kind_name(t, card.id.kind)}{code}", "quiet")
                     heading = Text("h2", card.title).props("tabindex=-1")
-                    if card.id[0] in OBJECT_PATHS:
+                    if card.id.kind in OBJECT_PATHS:
                         ui.link(t("Open its page"), object_path(*card.id))
                 icon_button("close", t("Close"), self.close)
             self._chip = MarkupElement("span")
-            self._because = Text("p")
+            self._reason = Text("p")
             self._facts = Text("p", classes="answer")
             self._failover = Text("p", classes="quiet")
             checks = draw_checks(t, card.id, ui.element("section"))
-            parts = () if card.id[0] == "line" else self._parts  # custom lines are not edited here
+            parts = () if card.id.kind == "line" else self._parts  # custom lines are not edited here
             self._updates = [checks, *(draw(card.id) for draw in parts)]
         self.show(state, graph)
         heading.run_method("focus")
@@ -210,11 +212,11 @@ class Panel:
             return
         if card := graph.card(self.id):
             self._chip.show(chip(self._t, card.state))
-            self._because.set_text(card.because)
+            self._reason.set_text(card.reason)
             self._facts.set_text(" · ".join(card.facts))
             self._failover.set_text(card.failover)
         else:
-            self._because.set_text(self._t("This access domain no longer uses it."))
+            self._reason.set_text(self._t("This access domain no longer uses it."))
         for update in self._updates:
             update(state)
 

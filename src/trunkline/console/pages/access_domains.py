@@ -26,7 +26,7 @@ from trunkline.results.traffic import rate_text
 
 PATH = "/domains"
 
-EVERY = 5.0
+RATES_INTERVAL = 5.0
 """Seconds between two updates of the query rates."""
 
 
@@ -35,17 +35,17 @@ async def build(ctx: PageContext) -> None:
     with ui.element("section").classes("panel"):
         table = _DomainTable(ctx)
     await table.pages.follow(ctx)
-    ctx.run_every(EVERY, table.update_rates)
+    ctx.run_every(RATES_INTERVAL, table.update_rates)
 
 
 class _Filters:
-    """The parameters of the page's URL are the first values."""
+    """The inputs that filter and sort the list. They start with the parameters of the page's URL."""
 
     def __init__(self, ctx: PageContext, on_change: Callable[[], None]) -> None:
         self._ctx = ctx
         self._on_change = on_change
         t = ctx.t
-        states = {code: t(label) for code, (label, _) in POOL_STATES.items()}
+        states = {code: t(state.label) for code, state in POOL_STATES.items()}
         orders = {"": t("Problems first"), "queries": t("Most queries first"), "key": t("Name")}
         with ui.element("div").classes("domain-filters").props("role=search"):
             self._inputs: dict[str, ui.input | ui.select] = {
@@ -62,12 +62,14 @@ class _Filters:
         return search_input(label, self._changed, self._ctx.query.get(name, ""))
 
     def _select(self, name: str, label: str, options: dict[str, str]) -> ui.select:
-        given = self._ctx.query.get(name, "")
-        drawn = ui.select(options, label=label, value=given if given in options else "", on_change=self._changed)
-        return drawn.classes("search")
+        requested = self._ctx.query.get(name, "")
+        select = ui.select(
+            options, label=label, value=requested if requested in options else "", on_change=self._changed
+        )
+        return select.classes("search")
 
     async def _lines(self, typed: str) -> Sequence[str]:
-        return [one.label for one in LineNames(self._ctx.t).options(typed)]
+        return [option.label for option in LineNames(self._ctx.t).options(typed)]
 
     def __getitem__(self, name: str) -> str:
         return str(self._inputs[name].value or "").strip()
@@ -77,15 +79,18 @@ class _Filters:
         self._on_change()
 
     def of_api(self) -> dict[str, Json]:
-        """Those that are set."""
-        texts = {**search_filter(self["search"]), **{name: self[name] for name in ("zone", "pool", "line", "address")}}
+        """The filters that are set, as parameters of the API."""
+        texts = {name: self[name] for name in ("zone", "pool", "line", "address")}
         if texts["line"]:  # the node knows custom lines only by their codes
-            texts["line"] = LineNames(self._ctx.t).code(self["line"])
-        return {name: text for name, text in texts.items() if text} | dict(POOL_STATES[self["state"]][1])
+            texts["line"] = LineNames(self._ctx.t).code(texts["line"])
+        filters = {**search_filter(self["search"]), **texts}
+        state_filters = POOL_STATES[self["state"]].parameters
+        return {name: value for name, value in filters.items() if value} | dict(state_filters)
 
 
 class _DomainTable:
-    """Selected are the access domains in `_marked`; or, with `_is_all`, all others that match, also on other pages."""
+    """The list with a selection: the access domains in `_marked`, or with `_is_all` all that match the filters except
+    the marked ones, also on other pages."""
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
@@ -119,11 +124,10 @@ class _DomainTable:
             self._all.on("update:model-value", self._toggle_all, [])
             self._status = Text("span", classes="quiet").props("role=status")
             ui.space()
-            self._buttons = [
-                ui.button(label, on_click=partial(self._run, action)).props("outline dense")
-                for label, action in (actions.items() if self._may_write else ())
-            ]
+            self._buttons = []
             if self._may_write:
+                for label, action in actions.items():
+                    self._buttons.append(ui.button(label, on_click=partial(self._run, action)).props("outline dense"))
                 new = ui.button(t("New access domain"), icon="add").props("dense")
                 new.on_click(lambda: open_form(ctx, "access_domain", None))
 
@@ -132,7 +136,7 @@ class _DomainTable:
         return {**self._requested, "order": self._filters["order"] or "severity", "rates": True}
 
     async def update_rates(self) -> None:
-        """Rows do not change places while the user selects among them."""
+        """Reads the rows again, unless they could change their order while the user selects among them."""
         if not (self._marked and self._filters["order"] == "queries"):
             self.pages.request()
 
@@ -146,7 +150,7 @@ class _DomainTable:
         self._show_selection()
 
     def _selection(self) -> Selection:
-        """Without marked rows that have left the list, for example because their state changed."""
+        """The selection, without marked rows that have left the list, for example because their state changed."""
         shown = self._rows.current.keys()
         listed = self._marked & shown if len(shown) == self._count else self._marked
         if self._is_all:
@@ -185,7 +189,7 @@ class _DomainTable:
             with ui.element("th").props("scope=row"), ui.element("div"):
                 box = self._draw_checkbox(key) if self._may_write else None
                 name = MarkupElement("div")
-            state = MarkupElement("td")
+            state_cell = MarkupElement("td")
             pools = MarkupElement("td", classes="pools")
             ttl = Text("td", classes="number")
             rate = Text("td", classes="number")
@@ -193,8 +197,9 @@ class _DomainTable:
         def show(row: DomainStatus) -> None:
             link = html_tag("a", {"class": "name", "href": object_path("access_domain", key)}, row.name)
             name.show(link, span(f"{row.type} · {policy_name(t, row.policy)}", "quiet block"))
-            found = state_of(row)
-            state.show(chip(t, found), span("" if found in (UP, DISABLED) else t.reason(row.reason), "quiet block why"))
+            state = state_of(row)
+            reason = "" if state in (UP, DISABLED) else t.reason(row.reason)
+            state_cell.show(chip(t, state), span(reason, "quiet block why"))
             pools.show(_pool_links(row.pools))
             ttl.set_text(str(row.ttl))
             queries = row.queries_per_second
@@ -205,14 +210,20 @@ class _DomainTable:
         return show
 
     def _draw_checkbox(self, key: str) -> ui.checkbox:
+        def toggle() -> None:
+            self._select(is_all=self._is_all, marked=self._marked ^ {key})
+
         box = named(ui.checkbox().props("dense"), self._t("Select {name}", name=display_name("access_domain", key)))
-        return box.on("update:model-value", lambda: self._select(is_all=self._is_all, marked=self._marked ^ {key}), [])
+        return box.on("update:model-value", toggle, [])
 
 
 def _pool_links(pools: Sequence[str]) -> Markup:
-    links = [html_tag("a", {"href": object_path("pool", name)}, name) for name in pools[:MAX_LISTED]]
-    more = [span(f"+{len(pools) - len(links)}", "quiet")] if len(pools) > len(links) else []
-    return join_markup(*[part for one in (*links, *more) for part in (", ", one)][1:]) or span("–", "quiet")
+    if not pools:
+        return span("–", "quiet")
+    first, *others = (html_tag("a", {"href": object_path("pool", name)}, name) for name in pools[:MAX_LISTED])
+    if len(pools) > MAX_LISTED:
+        others.append(span(f"+{len(pools) - MAX_LISTED}", "quiet"))
+    return join_markup(first, *(join_markup(", ", part) for part in others))
 
 
 PAGE = Page(PATH, "Access domains", "language", build, position=9, group=Group.OBJECTS)

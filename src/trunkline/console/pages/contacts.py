@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import chain, count
+
 from nicegui import ui
 
 from trunkline.client import Json
@@ -14,7 +16,7 @@ from trunkline.documents.contact_group import ContactGroup, Severity
 from trunkline.errors import DocumentError, Problem, TrunklineError
 from trunkline.reasons.reason import reason_of
 
-URL = "channels.0.url"
+URL_FIELD = "channels.0.url"
 
 
 async def build(ctx: PageContext) -> None:
@@ -42,7 +44,7 @@ class ContactForm:
             self._service = ui.radio(names, value=next(iter(names)), on_change=self._show_inputs).props("inline")
             named(self._service, t("Alert service"))
             self._hint = Text("p", "", "quiet")
-            self._url = fields.text(URL, t("URL")).on_value_change(self._follow_url)
+            self._url = fields.text(URL_FIELD, t("URL")).on_value_change(self._follow_url)
             self._secret = fields.text("secret", t("Signing secret"), hint=t("Only if the robot requires signatures."))
             self._server = fields.text("server", t("Mail server"), hint=t("With its port if needed, such as :465."))
             self._user = fields.text("user", t("User name"))
@@ -66,20 +68,20 @@ class ContactForm:
         self._url.props["placeholder"] = service.example
         self._name.props["placeholder"] = self._default_name()
         self._secret.set_visibility(code == "dingtalk")
-        for one in (self._server, self._user, self._password):
-            one.set_visibility(is_mail)
+        for control in (self._server, self._user, self._password):
+            control.set_visibility(is_mail)
 
     def _follow_url(self) -> None:
         """Selects the service whose URL was pasted."""
-        if found := choice_for(service_of(self._url.value or "")):
-            self._service.set_value(found)
+        if service := choice_for(service_of(self._url.value or "")):
+            self._service.set_value(service)
 
     def _default_name(self) -> str:
         """The name of the service, with a number if a contact has it already."""
         name = self._t(SERVICES[self._service.value].name)
         taken = self._ctx.state.of_kind(ContactGroup)
-        numbered = (f"{name} {number}" for number in range(2, len(taken) + 3))
-        return name if name not in taken else next(one for one in numbered if one not in taken)
+        numbered = (f"{name} {number}" for number in count(2))
+        return next(candidate for candidate in chain([name], numbered) if candidate not in taken)
 
     def _group(self) -> Json:
         """The contact group for the inputs. Raises DocumentError."""
@@ -92,7 +94,7 @@ class ContactForm:
                 url = channel_url(typed, self._secret.value if self._service.value == "dingtalk" else "")
         except ValueError as error:
             reason = reason_of(error)
-            field = "server" if reason.code == "no_mail_server" else URL
+            field = "server" if reason.code == "no_mail_server" else URL_FIELD
             raise DocumentError([Problem("", field, reason)]) from None
         return {
             "name": (self._name.value or "").strip() or self._default_name(),
@@ -117,8 +119,8 @@ class ContactForm:
             return
         self._fields.clear_errors()
         self._results.show()
-        for one in (self._url, self._secret, self._server, self._user, self._password, self._name):
-            one.set_value("")
+        for control in (self._url, self._secret, self._server, self._user, self._password, self._name):
+            control.set_value("")
         self._show_inputs()
         ui.notify(self._t("{name} now receives alerts.", name=group["name"]), type="positive")
 

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from typing import NamedTuple
 
 from nicegui import ui
 
@@ -23,7 +24,7 @@ from trunkline.console.previews.confirm import confirm_write
 from trunkline.console.previews.undo import undo_revision
 from trunkline.console.timeline import Entry, Query, read_timeline
 
-ROWS = 25
+BATCH_SIZE = 25
 """Entries that are shown at first, and added on request."""
 
 MAX_SEARCH = 200
@@ -32,16 +33,25 @@ MAX_SEARCH = 200
 LOG_DELAY = 1.0
 """Seconds after a change until the logs are read once more: the node answers first, and then logs."""
 
-RECENT = 900.0
+REREAD_PERIOD = 900.0
 """Seconds of the logs that a search reads again after a change: deliveries of alerts are tried for so long."""
 
 SECTIONS = {"": "Overview", "alerts": "Alerts", "switches": "Answers", "standings": "Health", "writes": "Configuration"}
-"""By the name of the log."""
+"""Name of the log → title of its section."""
 
 OVERVIEW = ("alerts", "switches", "writes")
-"""Without health: the alerts have its important changes."""
+"""The logs of the overview. Health is left out, because the alerts have its important changes."""
 
 Row = tuple[Entry, Markup]
+
+
+class _Listing(NamedTuple):
+    """The rows that were read for a query with a limit, and when the read began (Unix time)."""
+
+    query: Query
+    limit: int
+    read_at: float
+    rows: list[Row]
 
 
 async def build(ctx: PageContext) -> None:
@@ -66,17 +76,16 @@ class _Timeline:
         self._t = ctx.t
         self._logs = logs
         t = ctx.t
-        self._most = ROWS
+        self._limit = BATCH_SIZE
         self._refresh = RefreshTask(self._read)
-        self._last: tuple[tuple[Query, int], float, list[Row]] | None = None
-        """What was read last, when, and the result."""
-        self._again: asyncio.TimerHandle | None = None
+        self._last: _Listing | None = None
+        self._second_read: asyncio.TimerHandle | None = None
         with ui.element("section").classes("panel"):
             with ui.element("div").classes("event-filters").props("role=search"):
                 self._search = search_input(t("Search events"), self._restart, ctx.query.get("sought", ""))
                 self._period = [ui.input(label, on_change=self._restart) for label in (t("From"), t("Until"))]
-                for one in self._period:
-                    one.props("type=datetime-local stack-label step=1 debounce=100")
+                for field in self._period:
+                    field.props("type=datetime-local stack-label step=1 debounce=100")
             self._status = Text("p", "", "quiet").props("aria-live=polite")
             self._rows = Rows[tuple[str, int], Row](ui.element("ol").classes("timeline"), self._draw)
             with ui.element("div").classes("row between"):
@@ -90,72 +99,83 @@ class _Timeline:
         self._ctx.on_update(self._update)
 
     def _update(self, state: ConsoleState) -> None:
-        if self._search.value or self._again:
+        if self._search.value or self._second_read:
             self._refresh.request()
-        if self._again:
-            self._again.cancel()
-        self._again = asyncio.get_running_loop().call_later(LOG_DELAY, self._refresh.request)
+        if self._second_read:
+            self._second_read.cancel()
+        self._second_read = asyncio.get_running_loop().call_later(LOG_DELAY, self._refresh.request)
 
     def _restart(self) -> None:
-        self._most = ROWS
+        self._limit = BATCH_SIZE
         self._refresh.request()
 
     def _show_more(self) -> None:
-        self._most += ROWS
+        self._limit += BATCH_SIZE
         self._refresh.request()
 
-    def _wanted(self) -> tuple[Query, int]:
+    def _query(self) -> Query:
         since, until = map(self._time, self._period)
-        return Query(self._logs, (self._search.value or "").strip()[:MAX_SEARCH], since, until), self._most
+        text = (self._search.value or "").strip()
+        return Query(self._logs, text[:MAX_SEARCH], since, until)
 
     def _time(self, field: ui.input) -> float | None:
-        """None while it is incomplete. Browsers report years such as 0002 while they are typed."""
+        """The Unix time in an input, or None while it is incomplete. Browsers report years such as 0002 meanwhile."""
         with suppress(ValueError, OverflowError):
             return max(0.0, parse_time(self._t, field.value or ""))
         return None
 
     async def _read(self) -> None:
-        wanted = self._wanted()
+        """Reads and shows the entries. A search that is repeated reads only the recent entries again."""
+        query = self._query()
+        limit = self._limit
         began = time.time()
         page = ui.context.client
-        (query, most) = wanted
+        last = self._last
+        unread = query
         older: list[Row] = []
-        if query.text and self._last and self._last[0] == wanted:
-            since = max(query.since or 0.0, self._last[1] - RECENT)
-            query = replace(query, since=since)
-            older = [row for row in self._last[2] if row[0].at < since]
+        if query.text and last and (last.query, last.limit) == (query, limit):
+            since = max(query.since or 0.0, last.read_at - REREAD_PERIOD)
+            unread = replace(query, since=since)
+            older = [(entry, markup) for entry, markup in last.rows if entry.at < since]
         elif query.text:
             self._status.set_text(self._t("Searching …"))
 
         def is_wanted() -> bool:
-            return wanted == self._wanted() and not page.is_deleted
+            return query == self._query() and limit == self._limit and not page.is_deleted
 
-        rows = await self._ctx.call(read_timeline, self._ctx.client, self._t, query, most + 1, is_wanted) + older
+        newer = await self._ctx.call(read_timeline, self._ctx.client, self._t, unread, limit + 1, is_wanted)
         if is_wanted():  # otherwise another run follows
-            self._last = wanted, began, rows
-            is_filtered = wanted[0] != Query(self._logs)
-            self._status.set_text("" if rows else self._t("No events found." if is_filtered else "No events yet."))
-            self._more.set_visibility(len(rows) > most)
-            self._rows.show({(entry.log, entry.number): (entry, markup) for entry, markup in rows[:most]})
+            self._last = _Listing(query, limit, began, newer + older)
+            self._show(self._last)
+
+    def _show(self, listing: _Listing) -> None:
+        is_filtered = listing.query != Query(self._logs)
+        empty_text = self._t("No events found." if is_filtered else "No events yet.")
+        self._status.set_text("" if listing.rows else empty_text)
+        self._more.set_visibility(len(listing.rows) > listing.limit)
+        rows = listing.rows[: listing.limit]
+        self._rows.show({(entry.log, entry.number): (entry, markup) for entry, markup in rows})
 
     def _draw(self, key: tuple[str, int]) -> Callable[[Row], None]:
         t = self._t
-        (entry, _) = self._rows.current[key]
-        n = key[1]
-        back = None
+        entry, _ = self._rows.current[key]
+        revision = entry.number
+        roll_back = None
         with ui.element("li"):
             content = MarkupElement("div", classes="event")
             if entry.log == "writes" and self._ctx.may_use("POST /rollback"):
                 with ui.element("div").classes("event-actions"):
                     if entry.undone and all(map(self._ctx.may_change, entry.undone)):
-                        row_button(t("Undo revision {n}", n=n), partial(undo_revision, self._ctx, n), t("Undo"))
-                    label = t("Roll back to revision {n}", n=n)
-                    back = row_button(label, partial(self._roll_back, n), t("Roll back to this"))
+                        undo = partial(undo_revision, self._ctx, revision)
+                        row_button(t("Undo revision {n}", n=revision), undo, t("Undo"))
+                    label = t("Roll back to revision {n}", n=revision)
+                    roll_back = row_button(label, partial(self._roll_back, revision), t("Roll back to this"))
 
         def fill(row: Row) -> None:
-            content.show(row[1])
-            if back:
-                back.set_visibility(n < self._ctx.state.revision)
+            _, markup = row
+            content.show(markup)
+            if roll_back:
+                roll_back.set_visibility(revision < self._ctx.state.revision)
 
         return fill
 
@@ -163,8 +183,8 @@ class _Timeline:
         t = self._t
         client = self._ctx.client
         plan = await self._ctx.call(client.plan_rollback, revision)
-        why = t("rollback to revision {n}", n=revision)
-        if await confirm_write(self._ctx, plan, client.rollback, revision, reason=why, expected=plan.revision):
+        reason = t("rollback to revision {n}", n=revision)
+        if await confirm_write(self._ctx, plan, client.rollback, revision, reason=reason, expected=plan.revision):
             ui.notify(t("Rolled back to revision {n}.", n=revision), type="positive")
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Sequence
 
 from nicegui import ui
 
@@ -68,121 +69,149 @@ class _Explain:
             for field in (self._client, self._at):
                 field.props("outlined dense autocomplete=off").on("keydown.enter", self._refresh.request)
             ui.button(t("Explain"), icon="help_center", on_click=self._refresh.request)
-        self._because = Text("p", "", "message").props("role=status")
+        self._summary = Text("p", "", "message").props("role=status")
         self._link = ui.link(t("Link to this answer"))
         self._refused = Text("p", "", "refused").props("role=alert")
 
     def _update(self, state: ConsoleState) -> None:
-        if not state.error and not (self._at.value and self._url):
+        is_about_the_past = bool(self._at.value and self._url)
+        if not state.error and not is_about_the_past:
             self._refresh.request()
 
     async def _ask(self) -> None:
         name = self._question.name
         client = (self._client.value or "").strip()
         if not (name and client):
-            self._because.set_text(self._t("Enter the IP address of a client or of its DNS resolver."))
+            self._summary.set_text(self._t("Enter the IP address of a client or of its DNS resolver."))
             return
         question = {"name": name, "type": self._question.type, "from": client}
         try:
             at = parse_time(self._t, self._at.value) if self._at.value else None
-            self._set_url(page_url("/explain", question | ({"at": utc_time(at)} if at else {})))
+            self._set_url(page_url("/explain", {**question, "at": utc_time(at) if at else ""}))
             self._link.props["href"] = page_url("/explain", question | {"at": utc_time(at or time.time())})
-            found = await self._ctx.call(self._ctx.client.explain, name, client, self._question.type, at=at)
+            explanation = await self._ctx.call(self._ctx.client.explain, name, client, self._question.type, at=at)
         except (TrunklineError, ValueError) as error:
             self._refused.set_text(self._t.refusal(error))
-            self._because.set_text("")
+            self._summary.set_text("")
             self._show(False)
             return
         self._refused.set_text("")
-        self._show_result(found)
+        self._show_result(explanation)
 
     def _set_url(self, url: str) -> None:
-        """Makes the page's URL that of the question, so that it can be shared."""
+        """Puts the question into the page's URL, so that it can be shared."""
         if url != self._url:
             self._url = url
             ui.navigate.history.replace(url)
 
-    def _show_result(self, found: Explanation) -> None:
-        self._graph = explain_graph(self._t, found)
-        answer = ", ".join(found.answer) or found.rcode
-        sentences = [f"{found.asker} → {answer}: {self._t.reason(found.reason)}"]
-        if found.drain_or_disable_reason:
-            sentences.append(self._t.reason(found.drain_or_disable_reason))
-        self._because.set_text(" · ".join(sentences))
+    def _show_result(self, explanation: Explanation) -> None:
+        self._graph = explain_graph(self._t, explanation)
+        answer = ", ".join(explanation.answer) or explanation.rcode
+        sentences = [f"{explanation.asker} → {answer}: {self._t.reason(explanation.reason)}"]
+        if explanation.drain_or_disable_reason:
+            sentences.append(self._t.reason(explanation.drain_or_disable_reason))
+        self._summary.set_text(" · ".join(sentences))
         self._drawing.show(self._graph)
         with self._rows.clear():
             for title, cards in zip(self._titles, self._graph.columns, strict=True):
                 for card in cards:
-                    if card.id[0] != "line" or card.state is SELECTED:
+                    if card.id.kind != "line" or card.state is SELECTED:
                         self._draw_row(title, card)
         self._show(True)
 
     def _draw_row(self, step: str, card: Card) -> None:
         title = join_markup(span(card.title), html_tag("div", {"class": "answer quiet"}, " · ".join(card.facts)))
-        draw_row(Cell(step, "quiet"), Cell(title, tag="th"), chip(self._t, card.state), card.because)
+        draw_row(Cell(step, "quiet"), Cell(title, tag="th"), chip(self._t, card.state), card.reason)
 
     def _select_card(self, id: DocumentId) -> None:
         """Shows the reason of the selected card above the graph."""
         card = self._graph.card(id)
         if card is not None:
             self._drawing.select(id)
-            self._because.set_text(f"{card.title}: {card.because or self._t(card.state.label)}")
+            self._summary.set_text(f"{card.title}: {card.reason or self._t(card.state.label)}")
 
-    def _show(self, on: bool) -> None:
-        self._canvas.set_visibility(on)
-        self._link.set_visibility(on)
-        self._steps.set_visibility(on)
+    def _show(self, is_visible: bool) -> None:
+        self._canvas.set_visibility(is_visible)
+        self._link.set_visibility(is_visible)
+        self._steps.set_visibility(is_visible)
 
 
-def explain_graph(t: Translator, found: Explanation) -> Graph:
-    """Builds the graph of an explanation. Cards that were not selected are not connected to the answer. An address that
-    is selected in any pool counts as selected."""
-    why = t.reason(found.reason)
-    deciding = found.line or found.asker_lines[0]
-    lines = [
-        Card(("line", one), t.line(one), *((SELECTED, (found.network,)) if one == deciding else (NOT_SELECTED, ())))
-        for one in found.asker_lines
-    ]
-    if found.access_domain is None:
-        domain = Card(("zone", found.name), found.chain[-1], ANSWERED, (found.type,), why)
-    else:
-        key = found.access_domain
-        policy = policy_name(t, found.policy or "")
-        domain = Card(("access_domain", key), key, SELECTED, (policy,), why)
-    pools = [_considered(t, "pool", one, one.chosen, tuple(map(t.line, one.lines))) for one in found.pools]
-    members = [(pool, one) for pool in found.pools for one in pool.addresses]
-    chosen = {one.name for pool, one in members if pool.chosen and one.chosen}
-    addresses = {
-        one.name: _considered(t, "address", one, one.name in chosen, (one.endpoint or "",)) for _, one in members
-    }
-    first, *others = found.answer or (found.rcode,)
-    facts = (
-        f"TTL {found.ttl}" if found.ttl is not None else "",
-        f"ECS /{found.scope}" if found.scope is not None else "",
+def explain_graph(t: Translator, explanation: Explanation) -> Graph:
+    """Builds the graph of an explanation. Cards that were not selected are not connected to the answer."""
+    lines = tuple(_line_card(t, explanation, line) for line in explanation.asker_lines)
+    domain = _domain_card(t, explanation)
+    pools = tuple(
+        _considered(t, "pool", pool, pool.chosen, tuple(map(t.line, pool.lines))) for pool in explanation.pools
     )
-    state = ANSWERED if found.answer else REFUSED
-    answer = Card(("answer", found.name), first, state, (*others, *filter(None, facts)), why)
+    addresses = _address_cards(t, explanation.pools)
+    answer = _answer_card(t, explanation)
+    line_edges = tuple(Edge(line.id, domain.id, SELECTED) for line in lines if line.state is SELECTED)
+    pool_edges = tuple(Edge(domain.id, pool.id, _edge_state(pool)) for pool in pools)
+    address_edges = tuple(
+        _address_edge(pool, addresses[address.name]) for pool in explanation.pools for address in pool.addresses
+    )
+    answer_edges = tuple(Edge(card.id, answer.id, UP) for card in addresses.values() if card.state is SELECTED)
     return Graph(
-        (tuple(lines), (domain,), tuple(pools), tuple(addresses.values()), (answer,)),
-        (
-            tuple(Edge(one.id, domain.id, one.state) for one in lines if one.state is SELECTED),
-            tuple(Edge(domain.id, one.id, _leading(one)) for one in pools),
-            tuple(_member(pool, addresses[one.name]) for pool, one in members),
-            tuple(Edge(one.id, answer.id, UP) for one in addresses.values() if one.state is SELECTED),
-        ),
+        columns=(lines, (domain,), pools, tuple(addresses.values()), (answer,)),
+        edges=(line_edges, pool_edges, address_edges, answer_edges),
     )
 
 
-def _considered(t: Translator, kind: str, one: Considered, is_chosen: bool, facts: tuple[str, ...]) -> Card:
-    state = SELECTED if is_chosen else NOT_SELECTED if one.available else UNAVAILABLE
-    return Card((kind, one.name), one.name, state, facts, t.reason(one.reason))
+def _line_card(t: Translator, explanation: Explanation, line: str) -> Card:
+    id = DocumentId("line", line)
+    deciding_line = explanation.line or explanation.asker_lines[0]
+    if line == deciding_line:
+        return Card(id, t.line(line), SELECTED, (explanation.network,))
+    return Card(id, t.line(line), NOT_SELECTED, ())
 
 
-def _member(pool: Considered, address: Card) -> Edge:
-    return Edge(("pool", pool.name), address.id, _leading(address) if pool.chosen else DISABLED)
+def _domain_card(t: Translator, explanation: Explanation) -> Card:
+    """The card of the access domain, or of the zone if its own records answer."""
+    reason = t.reason(explanation.reason)
+    key = explanation.access_domain
+    if key is None:
+        return Card(DocumentId("zone", explanation.name), explanation.chain[-1], ANSWERED, (explanation.type,), reason)
+    policy = policy_name(t, explanation.policy or "")
+    return Card(DocumentId("access_domain", key), key, SELECTED, (policy,), reason)
 
 
-def _leading(card: Card) -> State:
+def _address_cards(t: Translator, pools: Sequence[Considered]) -> dict[str, Card]:
+    """Name → card of the addresses. An address that is selected in any selected pool counts as selected."""
+    chosen = {address.name for pool in pools for address in pool.addresses if pool.chosen and address.chosen}
+    return {
+        address.name: _considered(t, "address", address, address.name in chosen, (address.endpoint or "",))
+        for pool in pools
+        for address in pool.addresses
+    }
+
+
+def _answer_card(t: Translator, explanation: Explanation) -> Card:
+    title, *facts = explanation.answer or (explanation.rcode,)
+    if explanation.ttl is not None:
+        facts.append(f"TTL {explanation.ttl}")
+    if explanation.scope is not None:
+        facts.append(f"ECS /{explanation.scope}")
+    state = ANSWERED if explanation.answer else REFUSED
+    return Card(DocumentId("answer", explanation.name), title, state, tuple(facts), t.reason(explanation.reason))
+
+
+def _considered(t: Translator, kind: str, member: Considered, is_chosen: bool, facts: tuple[str, ...]) -> Card:
+    if is_chosen:
+        state = SELECTED
+    elif member.available:
+        state = NOT_SELECTED
+    else:
+        state = UNAVAILABLE
+    return Card(DocumentId(kind, member.name), member.name, state, facts, t.reason(member.reason))
+
+
+def _address_edge(pool: Considered, address: Card) -> Edge:
+    state = _edge_state(address) if pool.chosen else DISABLED
+    return Edge(DocumentId("pool", pool.name), address.id, state)
+
+
+def _edge_state(card: Card) -> State:
+    """The state of the edge that leads to a card."""
     return {SELECTED: UP, UNAVAILABLE: DOWN}.get(card.state, DISABLED)
 
 

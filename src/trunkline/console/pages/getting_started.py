@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 
 from nicegui import ui
 
 from trunkline.client import Json
-from trunkline.console.console_state import ConsoleState, stored_documents
+from trunkline.console.console_state import ConsoleState, DocumentId, stored_documents
 from trunkline.console.i18n import Translator
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.data_table import Cell, Rows, draw_row, draw_table
@@ -25,19 +26,21 @@ from trunkline.errors import TrunklineError
 from trunkline.results.documents import Preset
 from trunkline.results.status import AddressStatus
 
-FIRST = ("name", "type", "zone")
+TOP_PARAMETERS = ("name", "type", "zone")
 """Parameters at the top of the form, for every scenario."""
 
-CHECKS = ("protocol", "port", "path")
-"""Parameters of the health check. All others are under "More options"."""
+CHECK_PARAMETERS = ("protocol", "port", "path")
+"""Parameters of the health check, which follow the servers. All other parameters are under "More options"."""
 
-LISTS_OF_MORE = ("nameservers", "nameserver_addresses", "weights")
+OTHER_LISTS = ("nameservers", "nameserver_addresses", "weights")
 """Lists that are not addresses of servers."""
 
-LATER = {"enable"}
+OMITTED_PARAMETERS = {"enable"}
 """Parameters that are not in the form: enabling is the fourth step."""
 
-COME_TO = "setTimeout(() => { const h = getHtmlElement(%d); h.scrollIntoView({block: 'start'}); h.focus() }, 60)"
+SCROLL_AND_FOCUS = (
+    "setTimeout(() => { const h = getHtmlElement(%d); h.scrollIntoView({block: 'start'}); h.focus() }, 60)"
+)
 
 
 async def build(ctx: PageContext) -> None:
@@ -60,13 +63,13 @@ class _Steps:
     async def choose_preset(self, presets: Sequence[Preset]) -> None:
         t = self.ctx.t
         with _step(t("1. Choose a scenario"), is_first=True), ui.element("div").classes("presets").props("role=list"):
-            for one in presets:
+            for preset in presets:
                 with ui.element("div").props("role=listitem"):
                     button = ui.element("button").classes("preset").props("type=button")
                     with button:
-                        Text("strong", t(TITLES.get(one.name, one.name)))
-                        Text("span", t(SUMMARIES.get(one.name, one.summary)), "quiet")
-                    button.on("click", lambda one=one: self._choose(one))
+                        Text("strong", t(TITLES.get(preset.name, preset.name)))
+                        Text("span", t(SUMMARIES.get(preset.name, preset.summary)), "quiet")
+                    button.on("click", partial(self._choose, preset))
         self._rest = ui.element("div")
 
     def _choose(self, preset: Preset) -> None:
@@ -74,13 +77,17 @@ class _Steps:
         self.preset = preset.name
         self.fields = {}
         properties = Schema.of(preset.parameters).properties
-        servers = [name for name in properties if properties[name].type == "array" and name not in LISTS_OF_MORE]
-        more = [name for name in properties if name not in {*FIRST, *CHECKS, *servers, *LATER}]
+        servers = [name for name in properties if properties[name].type == "array" and name not in OTHER_LISTS]
+        more = [
+            name
+            for name in properties
+            if name not in {*TOP_PARAMETERS, *CHECK_PARAMETERS, *servers, *OMITTED_PARAMETERS}
+        ]
         self._rest.clear()
         with self._rest, _step(t("2. {preset}: domain name and servers", preset=t(TITLES.get(self.preset, "")))):
             self._inputs = Fields(t)
             with ui.element("div").classes("form"):
-                for name in (*FIRST, *servers, *CHECKS):
+                for name in (*TOP_PARAMETERS, *servers, *CHECK_PARAMETERS):
                     if name in properties:
                         self.fields[name] = _field(t, self._inputs, name, properties[name])
             self._more = ui.expansion(t("More options")).classes("wide")
@@ -93,7 +100,8 @@ class _Steps:
             self._preview = ui.element("div")
 
     def _parameters(self) -> dict[str, Json]:
-        return {name: value for name, read in self.fields.items() if (value := read()) not in (None, "", [])}
+        values = {name: read() for name, read in self.fields.items()}
+        return {name: value for name, value in values.items() if value not in (None, "", [])}
 
     async def _show_preview(self) -> None:
         t = self.ctx.t
@@ -102,31 +110,31 @@ class _Steps:
         self._inputs.clear_errors()
         self._preview.clear()
         try:
-            found = await self.ctx.call(client.set_up, self.preset, parameters, dry_run=True)
+            result = await self.ctx.call(client.set_up, self.preset, parameters, dry_run=True)
         except TrunklineError as error:
             self._inputs.show_error(error)
             if self._inputs.has_error(*self._more_fields):
                 self._more.open()
             return
-        created = ConsoleState(documents=stored_documents(found.documents))
+        created = ConsoleState(documents=stored_documents(result.documents))
         (domain,) = created.of_kind(AccessDomain).values()
         with self._preview, _step(t("3. Check what will be created")):
             with ui.element("ul").classes("created-documents"):
-                for (kind, key), one in created.documents.items():
+                for (kind, key), document in created.documents.items():
                     with ui.element("li"):
                         Text("span", kind_name(t, kind), "quiet")
                         Text("span", display_name(kind, key))
-                        Text("span", one.endpoint if isinstance(one, Address) else "", "mono")
+                        Text("span", document.endpoint if isinstance(document, Address) else "", "mono")
             with ui.element("div").classes("actions"):
                 ui.button(t("Create"), on_click=lambda: self._create(domain, parameters)).props("unelevated")
 
     async def _create(self, domain: AccessDomain, parameters: dict[str, Json]) -> None:
-        """Creates only what the preview shows: after other input, that is shown first."""
+        """Creates what the preview shows. If the input has changed since, shows a new preview instead."""
         if parameters != self._parameters():
             await self._show_preview()
             return
-        why = self.ctx.t("created with Get started in the console")
-        await self.ctx.call(self.ctx.client.set_up, self.preset, parameters, why=why)
+        reason = self.ctx.t("created with Get started in the console")
+        await self.ctx.call(self.ctx.client.set_up, self.preset, parameters, why=reason)
         self.ctx.feed.refresh_now()
         with self._preview.clear():
             await _Enabling(self.ctx, domain).draw()
@@ -143,7 +151,7 @@ class _Enabling:
 
     async def draw(self) -> None:
         t = self._t
-        id = ("access_domain", self._domain.key)
+        id = DocumentId("access_domain", self._domain.key)
         with _step(t("4. Enable it")):
             Text("p", t("Health checks are running. Enable the name when its servers are up."))
             rows = Rows[str, AddressStatus](ui.element("ul").classes("created-documents"), self._draw_address)
@@ -151,26 +159,30 @@ class _Enabling:
                 self._enable = ui.button(t("Enable {name}", name=self._domain.name), on_click=self._answer)
                 self._enable.props("unelevated")
             self._answers = ui.element("div")
-        updates = DocumentUpdates(
-            self._ctx, lambda: [id], lambda state: rows.show({row.name: row for row in state.addresses})
-        )
-        await updates.follow(self._ctx)
+
+        def show_addresses(state: ConsoleState) -> None:
+            rows.show({row.name: row for row in state.addresses})
+
+        await DocumentUpdates(self._ctx, lambda: [id], show_addresses).follow(self._ctx)
 
     def _draw_address(self, name: str) -> Callable[[AddressStatus], None]:
-        drawn = MarkupElement("li")
+        element = MarkupElement("li")
 
         def show(row: AddressStatus) -> None:
-            state = state_of(row) if not row.tasks or any(one.state for one in row.tasks) else UNKNOWN
-            drawn.show(chip(self._t, state), span(name), span(self._t.reason(row.reason), "quiet"))
+            awaits_first_check = bool(row.tasks) and not any(task.state for task in row.tasks)
+            state = UNKNOWN if awaits_first_check else state_of(row)
+            element.show(chip(self._t, state), span(name), span(self._t.reason(row.reason), "quiet"))
 
         return show
 
     async def _answer(self) -> None:
         client = self._ctx.client
         key = self._domain.key
-        found = await self._ctx.call(client.get, "access_domain", key)
-        why = self._t("created with Get started in the console")
-        await self._ctx.write(client.patch, "access_domain", key, {"enabled": True}, why=why, expected=found.revision)
+        fetched = await self._ctx.call(client.get, "access_domain", key)
+        reason = self._t("created with Get started in the console")
+        await self._ctx.write(
+            client.patch, "access_domain", key, {"enabled": True}, why=reason, expected=fetched.revision
+        )
         self._enable.set_enabled(False)
         await self._probe()
 
@@ -182,18 +194,18 @@ class _Enabling:
             with draw_table((t("Line"), t("Client"), t("Answer"), t("Reason"))):
                 for row in rows:
                     answer = Cell(", ".join(row.answer), "answer")
-                    why = Cell(t.reason(row.reason), "quiet")
-                    draw_row(t.line(row.line), Cell(row.asker, "mono"), answer, why)
+                    reason = Cell(t.reason(row.reason), "quiet")
+                    draw_row(t.line(row.line), Cell(row.asker, "mono"), answer, reason)
             with ui.element("p"):
                 ui.link(t("Open {name}", name=self._domain.name), object_path("access_domain", self._domain.key))
 
 
 def _step(title: str, *, is_first: bool = False) -> ui.element:
-    """The page scrolls to each further step, and the keyboard focus moves there."""
+    """Draws a step. The page scrolls to each step but the first, and moves the keyboard focus to its title."""
     with ui.element("section").classes("panel step") as section:
         heading = Text("h2", title).props("tabindex=-1")
     if not is_first:
-        ui.run_javascript(COME_TO % heading.id)
+        ui.run_javascript(SCROLL_AND_FOCUS % heading.id)
     return section
 
 
@@ -205,18 +217,20 @@ def _field(t: Translator, inputs: Fields, name: str, schema: Schema) -> Callable
     """Draws the input for a parameter and returns a function that reads it. Empty means the default."""
     title = _title(t, name)
     default = schema.default
-    drawn: ui.select | ui.input
+    control: ui.select | ui.input
     if schema.enum:
-        drawn = ui.select([*schema.enum], label=title, value=default)
+        control = ui.select([*schema.enum], label=title, value=default)
     elif schema.items:
-        between = "; " if schema.items.items else ", "
-        example = between.join(", ".join(map(str, one)) if isinstance(one, list) else str(one) for one in default or ())
-        drawn = ui.input(title, placeholder=example)
+        if schema.items.items:
+            example = "; ".join(", ".join(map(str, group)) for group in default or ())
+        else:
+            example = ", ".join(map(str, default or ()))
+        control = ui.input(title, placeholder=example)
     else:
         shown = "" if name == "name" or default is None else str(default)
-        drawn = ui.input(title, value=shown, placeholder=str(default or ""))
-    inputs.add(name, drawn.props("stack-label"), t(schema.description))
-    return lambda: drawn.value if schema.enum else _read(schema, drawn.value or "")
+        control = ui.input(title, value=shown, placeholder=str(default or ""))
+    inputs.add(name, control.props("stack-label"), t(schema.description))
+    return lambda: control.value if schema.enum else _read(schema, control.value or "")
 
 
 def _read(schema: Schema, text: str) -> Json:

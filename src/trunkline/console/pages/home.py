@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import lru_cache, partial
+from typing import NamedTuple
 from urllib.parse import quote, unquote
 
 from nicegui import ui
@@ -47,16 +48,16 @@ from trunkline.results.logs import LoggedMoment
 from trunkline.results.status import DomainStatus, LineStatus, StatusCount
 from trunkline.results.traffic import rate_text
 
-LINES = 6
+MAX_LISTED_LINES = 6
 """Lines that are listed for each access domain; its own page has all of them."""
 
-ROWS = 15
+ROWS_PER_PAGE = 15
 """Access domains per page. Each has several answers, and the page should load fast."""
 
-EVERY = 2.0
+UPDATE_INTERVAL = 2.0
 """Seconds between two updates of query rates and recent changes."""
 
-INCIDENTS = 3
+MAX_COLLAPSED_INCIDENTS = 3
 """Incidents that are shown at first: few enough to leave room for the access domains on the first screen."""
 
 INCIDENT_STATES = {
@@ -86,12 +87,12 @@ async def build(ctx: PageContext) -> None:
         return ctx.feed.meter.read(), ctx.feed.recent.read(ctx.state.read_at, ctx.state.revision)
 
     async def update() -> None:
-        rates, found = await ctx.call(read)
+        rates, activity = await ctx.call(read)
         figures.rate.set_text("–" if rates.all is None else rate_text(rates.all))
         domains.show_rates(rates)
-        show_changes(found)
+        show_changes(activity)
 
-    ctx.run_every(EVERY, update)
+    ctx.run_every(UPDATE_INTERVAL, update)
 
 
 def _draw_welcome(ctx: PageContext) -> None:
@@ -100,30 +101,31 @@ def _draw_welcome(ctx: PageContext) -> None:
         if not ctx.may_change("access_domain"):
             Text("p", t("Your token is read-only. Log in with an operator token to set something up."))
             return
-        Text(
-            "p", t("Set up the first one in a few steps: choose a scenario, then enter a domain name and your servers.")
-        )
+        advice = t("Set up the first one in a few steps: choose a scenario, then enter a domain name and your servers.")
+        Text("p", advice)
         ui.button(t("Get started"), icon="rocket_launch", on_click=lambda: ui.navigate.to("/begin")).props("unelevated")
 
 
 async def _draw_drafts(ctx: PageContext) -> None:
     """Links to the pages with drafts of this user, if the documents still exist."""
-    if paths := [path for path in draft_paths(ctx) if await _exists(ctx, path)]:
+    paths = [path for path in draft_paths(ctx) if await _exists(ctx, path)]
+    if paths:
         with ui.element("p").classes("row"):
             Text("span", ctx.t("Your drafts:"))
             for path in paths:
-                ui.link(unquote(path).split("/", 2)[2], path)
+                _, _, key = unquote(path).split("/", 2)
+                ui.link(key, path)
 
 
 async def _exists(ctx: PageContext, path: str) -> bool:
-    if found := formatting.document_at(path):
+    if id := formatting.document_at(path):
         with suppress(TrunklineError):
-            await ctx.call(ctx.client.get, *found)
+            await ctx.call(ctx.client.get, *id)
             return True
     return False
 
 
-NOT_AVAILABLE = f"?state={UNAVAILABLE}"
+UNAVAILABLE_QUERY = f"?state={UNAVAILABLE}"
 
 
 class _Figures(RefreshTask):
@@ -149,10 +151,11 @@ class _Figures(RefreshTask):
         self._revision.set_text(str(state.revision))
         for section, figure in self._counts.items():
             count = summary.status.get(section, StatusCount(0, 0, 0))
-            is_well = count.available == count.enabled
+            is_all_up = count.available == count.enabled
             figure.set_text(f"{count.available} / {count.enabled}")
-            figure.classes(add="all-up" if is_well else "some-down", remove="some-down" if is_well else "all-up")
-            figure.props["href"] = figure.props["href"].partition("?")[0] + ("" if is_well else NOT_AVAILABLE)
+            figure.classes(replace="all-up" if is_all_up else "some-down")
+            list_path, _, _ = figure.props["href"].partition("?")
+            figure.props["href"] = list_path if is_all_up else list_path + UNAVAILABLE_QUERY
 
 
 def _figure(title: str, path: str = "") -> Text:
@@ -183,7 +186,7 @@ class _Domains:
             titles = t("Access domain"), t("State"), t("Answers by line"), t("Queries/s")
             body = draw_table(titles, "domains", numbers=titles[-1:])
             self._rows = Rows[str, DomainStatus](body, self._draw_row, t("No access domains found."))
-            self.pages = StatusPager(ctx, DomainStatus, self._show, self._filters, ROWS)
+            self.pages = StatusPager(ctx, DomainStatus, self._show, self._filters, ROWS_PER_PAGE)
 
     def _filters(self) -> Mapping[str, Json]:
         return search_filter(self._search.value)
@@ -198,9 +201,8 @@ class _Domains:
 
     def _draw_row(self, key: str) -> Callable[[DomainStatus], None]:
         t = self._t
-        link = html_tag(
-            "a", {"class": "name", "href": formatting.object_path("access_domain", key)}, key.rpartition("/")[0]
-        )
+        domain_name, _, _ = key.rpartition("/")
+        link = html_tag("a", {"class": "name", "href": formatting.object_path("access_domain", key)}, domain_name)
         shown: DomainStatus | None = None
         with ui.element("tr"):
             name = MarkupElement("td")
@@ -213,7 +215,7 @@ class _Domains:
             queries = self._rates.domains.get((row.name, row.type), 0.0)
             rate.set_text("–" if self._rates.all is None else rate_text(queries))
             if row != shown:
-                before = {one.line: one.answer for one in shown.answers} if shown else {}
+                before = {status.line: status.answer for status in shown.answers} if shown else {}
                 shown = row
                 name.show(link, span(f"{row.type} · {formatting.policy_name(t, row.policy)}", "quiet block"))
                 state.show(chip(t, state_of(row)), span(t.reason(row.reason), "quiet block why"))
@@ -223,20 +225,28 @@ class _Domains:
 
 
 def _answer_list(t: Translator, answers: Sequence[LineStatus], before: Mapping[str, Sequence[str]]) -> Markup:
-    """Answers that changed since the last update are highlighted."""
-    pairs = [_answer(t, one, moved=before.get(one.line, one.answer) != one.answer) for one in answers[:LINES]]
-    if len(answers) > LINES:
-        pairs.append(item(span(t("and {count} more lines", count=len(answers) - LINES)), classes="quiet"))
-    return html_tag("ul", {"class": "answers"}, *(pairs or [item(span(t("the zone's own records")), classes="quiet")]))
+    """The answers by line. Answers that changed since the last update are highlighted."""
+    items = []
+    for status in answers[:MAX_LISTED_LINES]:
+        has_changed = status.line in before and before[status.line] != status.answer
+        items.append(_answer(t, status, has_changed=has_changed))
+    if left_out := len(answers) - len(items):
+        items.append(item(span(t("and {count} more lines", count=left_out)), classes="quiet"))
+    if not items:
+        items.append(item(span(t("the zone's own records")), classes="quiet"))
+    return html_tag("ul", {"class": "answers"}, *items)
 
 
-def _answer(t: Translator, one: LineStatus, *, moved: bool) -> Markup:
-    state = line_state(one)
-    because = t.reason(one.reason)
-    mark = () if state is NORMAL else (span(icon(state.icon), f"not-normal state-{state.code}"),)
-    title = because if state is NORMAL else f"{t(state.label)}: {because}"
-    texts = span(t.line(one.line), "line"), span(formatting.shorten_list(one.answer) or t("no records"), "answer")
-    return html_tag("li", {"class": "pair updated" if moved else "pair", "title": title}, *mark, *texts)
+def _answer(t: Translator, status: LineStatus, *, has_changed: bool) -> Markup:
+    state = line_state(status)
+    title = t.reason(status.reason)
+    mark = ""
+    if state is not NORMAL:
+        title = f"{t(state.label)}: {title}"
+        mark = span(icon(state.icon), f"not-normal state-{state.code}")
+    line = span(t.line(status.line), "line")
+    answer = span(formatting.shorten_list(status.answer) or t("no records"), "answer")
+    return html_tag("li", {"class": "pair updated" if has_changed else "pair", "title": title}, mark, line, answer)
 
 
 def _draw_changes(ctx: PageContext) -> Callable[[RecentActivity], None]:
@@ -247,37 +257,49 @@ def _draw_changes(ctx: PageContext) -> Callable[[RecentActivity], None]:
         listed = MarkupElement("ol", classes="recent")
     shown: RecentActivity | None = None
 
-    def show(found: RecentActivity) -> None:
+    def show(activity: RecentActivity) -> None:
         nonlocal shown
-        if found is not shown:
-            shown = found
-            listed.show(*_recent_rows(ctx.t, found, int(time.time())))
+        if activity is not shown:
+            shown = activity
+            listed.show(*_recent_rows(ctx.t, activity, int(time.time())))
 
     return show
 
 
+class _Change(NamedTuple):
+    """An entry of the recent changes. `at` is Unix time."""
+
+    at: float
+    text: str
+    reason: str
+
+
 @lru_cache(CACHED_STATES)
-def _recent_rows(t: Translator, found: RecentActivity, now: int) -> tuple[Markup, ...]:
-    """Cached for all pages that are updated in the same second."""
-    rows = [*_switches(t, found.switches), *map(partial(_write, t), found.writes)]
-    newest = sorted(rows, reverse=True)[:MAX_ENTRIES]
-    events = tuple(_event(ago(t, at, now), what, because) for at, what, because in newest)
-    return events or (item(t("No events yet."), classes="quiet"),)
+def _recent_rows(t: Translator, activity: RecentActivity, now: int) -> tuple[Markup, ...]:
+    """The rows of the list, cached for all pages that are updated in the same second."""
+    changes = [*_switches(t, activity.switches), *(_write(t, write) for write in activity.writes)]
+    newest = sorted(changes, reverse=True)[:MAX_ENTRIES]
+    rows = tuple(_recent_row(t, change, now) for change in newest)
+    return rows or (item(t("No events yet."), classes="quiet"),)
 
 
-def _event(when: Markup, what: str, because: str) -> Markup:
-    return item(span(when, "quiet"), html_tag("div", {}, what), span(because, "quiet because", title=because))
+def _recent_row(t: Translator, change: _Change, now: int) -> Markup:
+    reason = span(change.reason, "quiet because", title=change.reason)
+    return item(span(ago(t, change.at, now), "quiet"), html_tag("div", {}, change.text), reason)
 
 
-def _switches(t: Translator, moments: Sequence[LoggedMoment]) -> list[tuple[float, str, str]]:
-    found = ((moment, one) for moment in moments for one in moment.changes[:MAX_ENTRIES])
-    return [(moment.at, changed_answers(t, one, moment), t.reason(one.reason)) for moment, one in found]
+def _switches(t: Translator, moments: Sequence[LoggedMoment]) -> list[_Change]:
+    return [
+        _Change(moment.at, changed_answers(t, answers, moment), t.reason(answers.reason))
+        for moment in moments
+        for answers in moment.changes[:MAX_ENTRIES]
+    ]
 
 
-def _write(t: Translator, row: HistoryEntry) -> tuple[float, str, str]:
-    changed = ", ".join(formatting.document_title(t, one.kind, one.key) for one in row.changes)
-    more = f" +{row.left_out}" if row.left_out else ""
-    return row.at, f"{row.by}: {changed}{more}", t.change_reason(row.why)
+def _write(t: Translator, write: HistoryEntry) -> _Change:
+    titles = ", ".join(formatting.document_title(t, change.kind, change.key) for change in write.changes)
+    more = f" +{write.left_out}" if write.left_out else ""
+    return _Change(write.at, f"{write.by}: {titles}{more}", t.change_reason(write.why))
 
 
 class IncidentSection(RefreshTask):
@@ -297,15 +319,15 @@ class IncidentSection(RefreshTask):
 
     async def _read(self) -> None:
         state = self._ctx.state
-        found = await self._ctx.call(self._ctx.feed.reader.result, state.read_at, Client.incidents)
-        incidents = found.incidents[: None if self._shows_all else INCIDENTS]
+        report = await self._ctx.call(self._ctx.feed.reader.result, state.read_at, Client.incidents)
+        incidents = report.incidents if self._shows_all else report.incidents[:MAX_COLLAPSED_INCIDENTS]
         self._section.set_visibility(state.has_domains or bool(incidents))
         for element in (self._title, self._list):
             element.set_visibility(bool(incidents))
         self._fine.set_visibility(not incidents)
-        rest = found.count - len(incidents)
+        rest = report.count - len(incidents)
         self._more.set_text(self._t("Show {count} more", count=rest)).set_visibility(rest > 0 and not self._shows_all)
-        self._rows.show({(one.kind, one.name): one for one in incidents})
+        self._rows.show({DocumentId(incident.kind, incident.name): incident for incident in incidents})
 
     def _show_all(self) -> None:
         self._shows_all = True
@@ -314,12 +336,9 @@ class IncidentSection(RefreshTask):
 
 def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], None]:
     t = ctx.t
-    (kind, name) = id
-    link = html_tag(
-        "a",
-        {"class": "name", "href": formatting.object_path(*id)},
-        name if kind == "address" else formatting.document_title(t, *id),
-    )
+    kind, name = id
+    title = name if kind == "address" else formatting.document_title(t, kind, name)
+    link = html_tag("a", {"class": "name", "href": formatting.object_path(kind, name)}, title)
     with ui.element("li"):
         cause = MarkupElement("p", classes="incident-cause")
         effect = MarkupElement("div", classes="incident-effect")
@@ -335,15 +354,15 @@ def _draw_incident(ctx: PageContext, id: DocumentId) -> Callable[[Incident], Non
     def show(row: Incident) -> None:
         endpoint = f" ({row.endpoint})" if row.endpoint else ""
         since = (duration(t, row.since), t(": ")) if row.since else ()
-        why = html_tag("span", {}, *since, t.reason(row.reason))
+        reason = html_tag("span", {}, *since, t.reason(row.reason))
         state = DOWN_FOR_SOME if row.state == "down" and row.lines else INCIDENT_STATES.get(row.state, DOWN)
-        cause.show(link, span(endpoint, "quiet"), chip(t, state), why)
+        cause.show(link, span(endpoint, "quiet"), chip(t, state), reason)
         effect.show(span(t.reason(row.effect_reason)), _details(t, row))
-        may = ctx.may_change("override")
+        may_override = ctx.may_change("override")
         is_overridden = not row.reason.codes.isdisjoint(("set_by_hand", "forced"))
-        drain.set_visibility(may and row.state in ("down", "held", "degraded") and not is_overridden)
-        back.set_visibility(may and row.state in ("drain", "forced_down") and is_overridden)
-        edit.set_visibility(may and row.state == "degraded" and not is_overridden)
+        drain.set_visibility(may_override and row.state in ("down", "held", "degraded") and not is_overridden)
+        back.set_visibility(may_override and row.state in ("drain", "forced_down") and is_overridden)
+        edit.set_visibility(may_override and row.state == "degraded" and not is_overridden)
         canvas.set_visibility(bool(row.examples))
         if row.examples:
             canvas.props(f'href="{formatting.object_path("access_domain", row.examples[0])}"')
@@ -355,7 +374,7 @@ def _details(t: Translator, row: Incident) -> Markup:
     """An element that opens; empty if the incident has no effect."""
     if not row.access_domains:
         return Markup()
-    changes = [item(_change(t, one)) for one in row.changes]
+    changes = [item(_change(t, effect)) for effect in row.changes]
     names = [item(html_tag("a", {"href": formatting.object_path("access_domain", key)}, key)) for key in row.examples]
     if rest := row.access_domains - len(names):
         names.append(item(t("and {count} more access domains", count=rest), classes="quiet"))
@@ -363,10 +382,12 @@ def _details(t: Translator, row: Incident) -> Markup:
     return html_tag("details", {}, title, html_tag("ul", {}, *changes), html_tag("ul", {}, *names))
 
 
-def _change(t: Translator, one: AnswerEffect) -> Markup:
-    lines = ", ".join(map(t.line, one.lines))
-    answers = f"{formatting.shorten_list(one.before)} → {formatting.shorten_list(one.after)}"
-    return html_tag("span", {}, span(f"{lines}: "), span(answers, "answer"), span(f" × {one.access_domains}", "quiet"))
+def _change(t: Translator, effect: AnswerEffect) -> Markup:
+    lines = ", ".join(map(t.line, effect.lines))
+    answers = f"{formatting.shorten_list(effect.before)} → {formatting.shorten_list(effect.after)}"
+    return html_tag(
+        "span", {}, span(f"{lines}: "), span(answers, "answer"), span(f" × {effect.access_domains}", "quiet")
+    )
 
 
 PAGE = Page("/", "Home", "home", build, position=0)

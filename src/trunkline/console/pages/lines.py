@@ -28,7 +28,7 @@ from trunkline.results.line_table import ClientLines, LineCoverage, TableCoverag
 
 
 async def build(ctx: PageContext) -> None:
-    """The most frequent task comes first. `?address=` finds the lines of that address, `?line=` shows that line."""
+    """Builds the page. `?address=` finds the lines of that address, `?line=` shows that line."""
     lookup = LineLookup(ctx)
     if "address" in ctx.query:
         await lookup.search()
@@ -44,7 +44,7 @@ class _Table:
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
         self._versions: set[str] = set()
-        """Of the table, in the state before the last read and in its result: the state can be the older one."""
+        """The table's versions in the state before the last read, and in the read's result. The state can be older."""
         self._drawn: tuple[TableStatus, TableCoverage] | None = None
         self._refresh = RefreshTask(self.read)
         self._content = ui.element("div")
@@ -61,22 +61,23 @@ class _Table:
         versions = {ctx.state.status.line_table} if ctx.state.status else set()
         self._versions = set()  # a state that comes meanwhile, or after an error, leads to another read
         try:
-            drawn = await ctx.call(client.line_table), await ctx.call(client.coverage)
+            table = await ctx.call(client.line_table)
+            coverage = await ctx.call(client.coverage)
         except TrunklineError as error:
             self._drawn = None
             with self._content.clear():
                 Text("p", ctx.t.refusal(error), "refused")
             return
-        self._versions = {*versions, drawn[0].version}
-        if drawn != self._drawn:
-            self._drawn = drawn
+        self._versions = {*versions, table.version}
+        if (table, coverage) != self._drawn:
+            self._drawn = table, coverage
             with self._content.clear():
-                LineTablePanel(ctx, drawn[0], self._refresh.request)
-                Coverage(ctx.t, drawn[1], ctx.query.get("line", ""))
+                LineTablePanel(ctx, table, self._refresh.request)
+                Coverage(ctx.t, coverage, ctx.query.get("line", ""))
 
 
 class LineLookup:
-    """An input and its result. The parameter `address` of the page's URL is the first input."""
+    """Finds the lines of an IP address. The input starts with the parameter `address` of the page's URL."""
 
     def __init__(self, ctx: PageContext) -> None:
         self._ctx = ctx
@@ -89,33 +90,33 @@ class LineLookup:
                 self._address.props("outlined dense autocomplete=off spellcheck=false").classes("search mono")
                 self._address.on("keydown.enter", self.search)
                 ui.button(t("Look up"), icon="search", on_click=self.search).props("unelevated")
-            self._found = ui.element("div").classes("found").props("aria-live=polite")
+            self._result = ui.element("div").classes("found").props("aria-live=polite")
 
     async def search(self) -> None:
         """Finds the address in the input."""
         self._address.error = None
         try:
-            found = await self._ctx.call(self._ctx.client.lines_of, (self._address.value or "").strip())
+            client = await self._ctx.call(self._ctx.client.lines_of, (self._address.value or "").strip())
         except DocumentError as error:
-            self._found.clear()
+            self._result.clear()
             self._address.error = "; ".join(map(self._t.problem, error.problems))
             return
-        with self._found.clear():
-            draw_found(self._t, found)
+        with self._result.clear():
+            draw_client_lines(self._t, client)
 
 
-def draw_found(t: Translator, found: ClientLines) -> None:
+def draw_client_lines(t: Translator, client: ClientLines) -> None:
     """Draws the lines and the layers, each with the highest priority first."""
-    Text("h3", t("Lines of {address}, the most specific first", address=found.address))
-    MarkupElement("ol", *(item(line_title(t, line)) for line in found.lines), classes="lines-found")
-    Text("p", t("The same lines apply from {first} to {last}.", first=found.first, last=found.last), "quiet")
-    if not found.layers:
+    Text("h3", t("Lines of {address}, the most specific first", address=client.address))
+    MarkupElement("ol", *(item(line_title(t, line)) for line in client.lines), classes="lines-found")
+    Text("p", t("The same lines apply from {first} to {last}.", first=client.first, last=client.last), "quiet")
+    if not client.layers:
         Text("p", t("No layer contains this address."), "quiet")
         return
     title = t("Layers that contain it, by priority")
     titles = t("Layer"), t("Data"), t("Source text"), t("Used for"), t("Range")
     with draw_table(titles, name=title, caption=title):
-        for layer in found.layers:
+        for layer in client.layers:
             used = [span(field_name(t, field), "chip state-ok") for field in layer.holds]
             draw_row(
                 Cell(layer.layer, "mono", "th"),
@@ -126,43 +127,44 @@ def draw_found(t: Translator, found: ClientLines) -> None:
             )
 
 
-def facts_text(t: Translator, says: Mapping[str, str]) -> str:
+def facts_text(t: Translator, facts: Mapping[str, str]) -> str:
     """{"carrier": "mobile", "province": "BJ"} as `carrier mobile, province BJ`."""
-    return ", ".join(f"{field_name(t, field)} {value}" for field, value in says.items())
+    return ", ".join(f"{field_name(t, field)} {value}" for field, value in facts.items())
 
 
 class Coverage:
-    """The coverage of each line, the largest first. Bars are shares of the public IPv4 space. The page scrolls here if
-    there is a first `search_text`."""
+    """The coverage of each line, the largest first. Bars are shares of the public IPv4 space. With a `search_text`, the
+    page scrolls to this panel."""
 
-    def __init__(self, t: Translator, found: TableCoverage, search_text: str = "") -> None:
+    def __init__(self, t: Translator, coverage: TableCoverage, search_text: str = "") -> None:
         self._t = t
-        self._found = found
+        self._coverage = coverage
         with panel(t("Coverage")):
-            unknown = share(found.unknown_v4, found.v4)
+            unknown = share(coverage.unknown_v4, coverage.v4)
             Text("p", t("{share} of the public IPv4 addresses are only on the default line.", share=unknown), "quiet")
-            self._search = search_input(t("Search lines"), self._seek, search_text)
+            self._search = search_input(t("Search lines"), self._apply_search, search_text)
             titles = t("Line"), t("Share of IPv4"), t("IPv4 addresses"), t("IPv6 /48 networks")
             self._body = draw_table(titles, name=t("Coverage"), numbers=titles[-2:])
-            self._none = Text("p", t("No lines found."), "quiet")
+            self._empty_note = Text("p", t("No lines found."), "quiet")
             self._pager = ListPager(t, self._draw)
-        self._seek()
+        self._apply_search()
         if search_text:
             self._search.run_method("$el.scrollIntoView")
 
-    def _seek(self) -> None:
+    def _apply_search(self) -> None:
         typed = self._search.value or ""
-        rows = [row for row in self._found.lines if has_words(" ".join(names_of_line(row.line)), typed)]
-        self._none.set_visibility(not rows)
+        rows = [row for row in self._coverage.lines if has_words(" ".join(names_of_line(row.line)), typed)]
+        self._empty_note.set_visibility(not rows)
         self._pager.show(rows, restart=True)
 
     def _draw(self, rows: Sequence[LineCoverage]) -> None:
         with self._body.clear():
             for row in rows:
-                width = {"class": "share-bar", "style": f"width: {100 * row.v4 / self._found.v4:.2f}%"}
-                part = join_markup(span(share(row.v4, self._found.v4), "number"), html_tag("span", width))
+                total = self._coverage.v4
+                bar = html_tag("span", {"class": "share-bar", "style": f"width: {100 * row.v4 / total:.2f}%"})
+                share_cell = Cell(join_markup(span(share(row.v4, total), "number"), bar), "share-cell")
                 counts = (Cell(f"{count:,}", "number") for count in (row.v4, row.v6))
-                draw_row(line_title(self._t, row.line), Cell(part, "share-cell"), *counts)
+                draw_row(line_title(self._t, row.line), share_cell, *counts)
 
 
 def share(part: float, whole: float) -> str:
@@ -170,21 +172,24 @@ def share(part: float, whole: float) -> str:
     if not part:
         return "0 %"
     per_cent = 100 * part / whole
-    return f"{per_cent:.1f} %" if per_cent >= 1 else f"{per_cent:.2g} %" if per_cent >= 0.001 else "< 0.001 %"
+    if per_cent >= 1:
+        return f"{per_cent:.1f} %"
+    return f"{per_cent:.2g} %" if per_cent >= 0.001 else "< 0.001 %"
 
 
 def draw_custom_lines(ctx: PageContext) -> None:
     """The list of custom lines; operators can edit it."""
     t = ctx.t
-    may = ctx.may_change(CustomLine.kind)
+    may_write = ctx.may_change(CustomLine.kind)
     warning = t("Its clients are then on the lines that the line table gives them.")
 
     def cells(line: CustomLine) -> tuple[str | Cell, ...]:
-        networks, asns = (Cell(shorten_list(one), "mono") for one in (line.networks, line.asns))
+        networks = Cell(shorten_list(line.networks), "mono")
+        asns = Cell(shorten_list(line.asns), "mono")
         return Cell(line.name, "mono", "th"), line.title, networks, asns
 
     def draw_actions(code: str) -> None:
-        if may:
+        if may_write:
             with ui.element("td").classes("row-actions"):
                 row_button(t("Edit {name}", name=code), partial(_edit_line, ctx, code), icon="edit")
                 delete = partial(delete_document, ctx, CustomLine.kind, code, warning)
@@ -192,11 +197,13 @@ def draw_custom_lines(ctx: PageContext) -> None:
 
     with ui.element("section").classes("panel"):
         with title_row(t("Custom lines")):
-            if may:
+            if may_write:
                 ui.button(t("New line"), icon="add", on_click=lambda: _edit_line(ctx)).props("unelevated")
         Text("p", t("Custom lines take precedence over the line table."), "quiet")
-        titles = t("Code"), t("Display name"), t("Networks"), t("AS numbers"), ""
-        rows = DataTable(titles[: 5 if may else 4], cells, t("No custom lines yet."), draw_actions)
+        titles = [t("Code"), t("Display name"), t("Networks"), t("AS numbers")]
+        if may_write:
+            titles.append("")
+        rows = DataTable(titles, cells, t("No custom lines yet."), draw_actions)
     ctx.on_update(lambda state: rows.show(state.of_kind(CustomLine)))
 
 
@@ -209,22 +216,22 @@ async def _edit_line(ctx: PageContext, code: str = "") -> None:
         if not code:
             hint = t("Pools refer to the line by this code, for example office.")
             typed["name"] = fields.text("name", t("Code"), hint=hint).props("autofocus")
-        networks, asns = ("\n".join(map(str, one)) for one in (line.networks, line.asns))
+        networks = "\n".join(map(str, line.networks))
+        asns = "\n".join(map(str, line.asns))
         typed["networks"] = fields.lines("networks", t("Networks"), value=networks, hint="192.0.2.0/24, 2001:db8::/32")
         typed["asns"] = fields.lines("asns", t("AS numbers"), value=asns, hint="64500")
-        return lambda: document_of({"name": code, **{field: one.value or "" for field, one in typed.items()}})
+        return lambda: document_of({"name": code, **{field: control.value or "" for field, control in typed.items()}})
 
     await edit_document(ctx, CustomLine, code, t("New line"), draw, t("Review and apply"), "form-dialog")
 
 
 def document_of(typed: Mapping[str, str]) -> dict[str, Any]:
     """The document for the inputs: one network or AS number per line, or several separated by commas."""
-    networks, asns = (items_of(typed[field]) for field in ("networks", "asns"))
     return {
         "name": typed["name"].strip(),
         "title": typed["title"].strip(),
-        "networks": networks,
-        "asns": [int(one) if one.isascii() and one.isdigit() else one for one in asns],
+        "networks": items_of(typed["networks"]),
+        "asns": [int(asn) if asn.isascii() and asn.isdigit() else asn for asn in items_of(typed["asns"])],
     }
 
 

@@ -20,11 +20,11 @@ from trunkline.console.parts.widgets import Text, row_button
 from trunkline.console.previews.confirm import confirm_by_name
 from trunkline.results.nodes import Member
 
-INTERVAL = 2.0
+UPDATE_INTERVAL = 2.0
 """Seconds between two reads: contact with a node may end while no document changes."""
 
 UNREACHABLE = State("down", "cancel", "Unreachable")
-HELD = State("down", "cancel", "Held back")
+HELD_BACK = State("down", "cancel", "Held back")
 DIFFERS = State("down", "cancel", "Answers differ")
 BEHIND = State("partly", "error", "Behind")
 
@@ -35,7 +35,7 @@ async def build(ctx: PageContext) -> None:
     """Admins can promote a replica, and remove a node that is gone."""
     refresh = RefreshTask(_Nodes(ctx).read)
     ctx.on_update(lambda state: refresh.request())
-    ctx.run_every(INTERVAL, refresh.now)
+    ctx.run_every(UPDATE_INTERVAL, refresh.now)
 
 
 class _Nodes:
@@ -53,20 +53,21 @@ class _Nodes:
 
     async def read(self) -> None:
         """Shows the present state."""
-        rows = await self._ctx.call(self._ctx.client.nodes)
-        self._states = states = node_states(rows)
-        self._table.show({one.name: one for one in sorted(rows, key=lambda one: (urgency(states[one.name]), one.name))})
+        nodes = await self._ctx.call(self._ctx.client.nodes)
+        self._states = node_states(nodes)
+        by_urgency = sorted(nodes, key=lambda node: (urgency(self._states[node.name]), node.name))
+        self._table.show({node.name: node for node in by_urgency})
 
     def _cells(self, node: Member) -> tuple[str | Cell, ...]:
         t = self._t
         state = self._states[node.name]
-        newest = max(one.published for one in self._table.current.values())
+        newest = max(other.published for other in self._table.current.values())
         return (
             Cell(node.name, "name"),
             with_note(chip(t, state), explain(t, node, state, newest)),
             t(ROLES[node.role]),
             str(node.published),
-            t("Different") if state is DIFFERS else t("Same") if state is UP and node.digest else "–",
+            _answers_text(t, node, state),
             node.version or "–",
             t("none yet") if node.heard is None else ago(t, node.heard),
         )
@@ -86,7 +87,9 @@ class _Nodes:
 
     async def _promote(self, name: str) -> None:
         t = self._t
-        primary = next((one for one in self._table.current.values() if one.role == "primary" and one.reachable), None)
+        primary = next(
+            (node for node in self._table.current.values() if node.role == "primary" and node.reachable), None
+        )
         if primary:
             warning = t("It takes over from {primary}, which then follows it. No change is lost.", primary=primary.name)
         else:
@@ -102,23 +105,29 @@ class _Nodes:
 
 
 def node_states(rows: Sequence[Member]) -> dict[str, State]:
-    """The state of each node. Of those at the newest revision, the ones that answer otherwise than most differ; the
-    primary decides if there are as many."""
-    newest = max((one.published for one in rows), default=0)
-    by_role = sorted(rows, key=lambda one: one.role != "primary")
-    digests = Counter(one.digest for one in by_role if one.published == newest and one.digest)
+    """The state of each node. A node at the newest revision differs if it answers unlike the majority of such nodes.
+    In a tie, the primary decides."""
+    newest = max((node.published for node in rows), default=0)
+    by_role = sorted(rows, key=lambda node: node.role != "primary")
+    digests = Counter(node.digest for node in by_role if node.published == newest and node.digest)
     usual = digests.most_common(1)[0][0] if digests else ""
 
     def state(row: Member) -> State:
         if not row.reachable:
             return UNREACHABLE
         if row.rollout == "held":
-            return HELD
+            return HELD_BACK
         if row.published < newest:
             return BEHIND
         return DIFFERS if row.digest not in ("", usual) else UP
 
-    return {one.name: state(one) for one in rows}
+    return {node.name: state(node) for node in rows}
+
+
+def _answers_text(t: Translator, node: Member, state: State) -> str:
+    if state is DIFFERS:
+        return t("Different")
+    return t("Same") if state is UP and node.digest else "–"
 
 
 def explain(t: Translator, node: Member, state: State, newest: int) -> str:
@@ -131,7 +140,8 @@ def explain(t: Translator, node: Member, state: State, newest: int) -> str:
 
 
 def _has_others(state: ConsoleState) -> bool:
-    return sum(one.node for one in state.locations) > 1
+    node_locations = [location for location in state.locations if location.node]
+    return len(node_locations) > 1
 
 
 PAGE = Page("/nodes", "Nodes", "hub", build, position=40, group=Group.ADMINISTRATION, is_useful=_has_others)

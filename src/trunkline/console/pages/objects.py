@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from functools import partial
+from typing import NamedTuple
 
 from nicegui import ui
 
 from trunkline.client import Json, StatusPage
-from trunkline.console.canvas.operations import OperationButtons, draw_out_and_back
+from trunkline.console.canvas.operations import OperationButtons, draw_drain_buttons
 from trunkline.console.console_state import STATUS_TYPES, ConsoleState, DocumentId, ObjectStatus
 from trunkline.console.diagnostics.query_form import page_url, set_page_url
 from trunkline.console.drafts.draft import USER_KINDS
@@ -33,36 +34,43 @@ from trunkline.console.unsaved_input import leave_page
 from trunkline.results.status import NO_REFERRERS, AddressStatus, DomainStatus, MonitorStatus, OverrideStatus
 from trunkline.results.traffic import Load
 
-EVERY = 2.0
+LATENCIES_INTERVAL = 2.0
 """Seconds between two updates of the latencies."""
 
 
 UNAVAILABLE = "unavailable"
 """Filter for what is enabled and not available, whatever the reason. The others are codes of states."""
 
-MONITOR_STATES: Mapping[str, tuple[str, Mapping[str, Json]]] = {
-    "": ("All states", {}),
-    "down": ("Down", {"health": "exceptional"}),
-    "partly": ("Degraded", {"health": "ok_alert"}),
-    "ok": ("Up", {"health": "ok"}),
-}
-"""Code → label, and filters of the API."""
 
-POOL_STATES: Mapping[str, tuple[str, Mapping[str, Json]]] = {
-    "": ("All states", {}),
-    UNAVAILABLE: ("Not available", {"enabled": True, "available": False}),
-    "down": ("Down", {"enabled": True, "health": "exceptional"}),
-    "partly": ("Degraded", {"enabled": True, "health": "ok_alert"}),
-    "ok": ("Up", {"enabled": True, "health": "ok"}),
-    "off": ("Disabled", {"enabled": False}),
+class StateFilter(NamedTuple):
+    """A choice of the filter by state: its label, and its parameters for the API."""
+
+    label: str
+    parameters: Mapping[str, Json]
+
+
+MONITOR_STATES = {
+    "": StateFilter("All states", {}),
+    "down": StateFilter("Down", {"health": "exceptional"}),
+    "partly": StateFilter("Degraded", {"health": "ok_alert"}),
+    "ok": StateFilter("Up", {"health": "ok"}),
 }
 
-ADDRESS_STATES: Mapping[str, tuple[str, Mapping[str, Json]]] = {
+POOL_STATES = {
+    "": StateFilter("All states", {}),
+    UNAVAILABLE: StateFilter("Not available", {"enabled": True, "available": False}),
+    "down": StateFilter("Down", {"enabled": True, "health": "exceptional"}),
+    "partly": StateFilter("Degraded", {"enabled": True, "health": "ok_alert"}),
+    "ok": StateFilter("Up", {"enabled": True, "health": "ok"}),
+    "off": StateFilter("Disabled", {"enabled": False}),
+}
+
+ADDRESS_STATES = {
     **POOL_STATES,
-    "unmonitored": ("Not monitored", {"enabled": True, "health": "ok_no_monitor"}),
-    "forced-up": ("Forced up", {"override": "up"}),
-    "forced-down": ("Forced down", {"override": "down"}),
-    "drained": ("Draining", {"override": "drain"}),
+    "unmonitored": StateFilter("Not monitored", {"enabled": True, "health": "ok_no_monitor"}),
+    "forced-up": StateFilter("Forced up", {"override": "up"}),
+    "forced-down": StateFilter("Forced down", {"override": "down"}),
+    "drained": StateFilter("Draining", {"override": "drain"}),
 }
 
 STATES = {"monitor": MONITOR_STATES, "pool": POOL_STATES, "address": ADDRESS_STATES}
@@ -86,7 +94,7 @@ class ObjectPage:
     def __init__(self, ctx: PageContext, kind: str) -> None:
         self._ctx = ctx
         self._t = ctx.t
-        self._id = (kind, ctx.path["name"])
+        self._id = DocumentId(kind, ctx.path["name"])
         self._missing = Text("p", ctx.t("There is no object of this name."), "notices")
         self.session = DraftSession(ctx, self._id, self._redraw)
         self._content = ui.element("div")
@@ -97,19 +105,21 @@ class ObjectPage:
         exists = self._id in state.rows and self._id in state.documents
         self._missing.set_visibility(not exists)
         self._content.set_visibility(exists)
-        if exists and not self._sections:
+        if not exists:
+            return
+        if not self._sections:
             with self._content:
                 self._draw()
-        for show in self._sections if exists else ():
+        for show in self._sections:
             show(state)
 
     def _draw(self) -> None:
         with ui.element("section").classes("panel"):
             self._sections.append(self._draw_state())
-            if self._ctx.may_change(self._id[0]):
+            if self._ctx.may_change(self._id.kind):
                 self._sections.append(self._draw_buttons())
         with ui.element("div").classes("object-page"):
-            for draw in SECTIONS[self._id[0]]:
+            for draw in SECTIONS[self._id.kind]:
                 with ui.element("section").classes("panel"):
                     if show := draw(self.session, self._id):
                         self._sections.append(show)
@@ -118,14 +128,15 @@ class ObjectPage:
         t = self._t
         Text("h2", t("State"), "visually-hidden")
         label = MarkupElement("span")
-        because = Text("p", classes="object-reason")
+        reason = Text("p", classes="object-reason")
         note = MarkupElement("p", classes="override-note")
 
         def show(state: ConsoleState) -> None:
             row = state.rows[self._id]
             label.show(chip(t, state_of(row)))
-            because.set_text(reason_text(t, row))
-            note.show(*_override_note(t, row.override if isinstance(row, AddressStatus) else None))
+            reason.set_text(reason_text(t, row))
+            override = row.override if isinstance(row, AddressStatus) else None
+            note.show(*_override_note(t, override))
             note.set_visibility(bool(note.markup))
 
         return show
@@ -138,9 +149,9 @@ class ObjectPage:
             with ui.element("div").classes("row row-actions"):
                 ui.button(t("Edit …"), icon="edit", on_click=lambda: open_form(ctx, *id)).props("dense")
                 ui.button(t("Rename …"), on_click=lambda: rename_object(ctx, id)).props("outline dense")
-                if id[0] in ("pool", "address"):
+                if id.kind in ("pool", "address"):
                     users = ui.button(t("Its access domains")).props("outline dense")
-                    users.props["href"] = page_url("/domains", dict([id]))
+                    users.props["href"] = page_url("/domains", id.as_filter())
             return OperationButtons(self.session).draw(self._id)
 
 
@@ -148,7 +159,7 @@ def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[M
     """When an operator's override of an address ends, and when the clients of a drained address have left."""
     if override and override.state == "drain":
         if override.drained_at is None:
-            names = shorten_list([display_name("access_domain", one) for one in override.still_answered])
+            names = shorten_list([display_name("access_domain", key) for key in override.still_answered])
             text = span(t("still in the answers of {names}, because nothing else is available", names=names))
         else:
             before = t("leaves caches in {count} s", count="{count}")
@@ -161,18 +172,19 @@ def _override_note(t: Translator, override: OverrideStatus | None) -> Iterator[M
 async def rename_object(ctx: PageContext, id: DocumentId) -> None:
     """Renames a pool, an address or a monitor together with all references to it, and opens its new page."""
     t = ctx.t
-    (kind, name) = id
+    kind, name = id
 
     def draw(fields: Fields) -> Callable[[], Awaitable[str]]:
         Text("p", t("What refers to it follows, and answers stay the same. Use the new name in files, too."))
-        new = fields.text("name", t("New name"), value=name).props("autofocus")
-        why = fields.text("why", t("Reason (saved in the history)"))
+        name_input = fields.text("name", t("New name"), value=name).props("autofocus")
+        reason_input = fields.text("why", t("Reason (saved in the history)"))
 
         async def rename() -> str:
-            await ctx.write(ctx.client.rename, kind, name, new.value.strip(), why=why.value.strip())
-            return str(new.value.strip())
+            new_name: str = name_input.value.strip()
+            await ctx.write(ctx.client.rename, kind, name, new_name, why=reason_input.value.strip())
+            return new_name
 
-        new.on("keydown.enter", fields.submit)
+        name_input.on("keydown.enter", fields.submit)
         return rename
 
     if renamed := await fill_in(ctx, t("Rename {name}", name=name), t("Rename"), draw):
@@ -180,30 +192,30 @@ async def rename_object(ctx: PageContext, id: DocumentId) -> None:
 
 
 class ObjectTable:
-    """Only the rows of the current page are read. The parameters `state` and `search` of the page's URL are the first
-    filters."""
+    """The list of a kind. Only the rows of the current page are read. The filters start with the parameters `state` and
+    `search` of the page's URL."""
 
     def __init__(self, ctx: PageContext, kind: str) -> None:
         self._ctx = ctx
         self._t = ctx.t
         self._kind = kind
-        self._found: Sequence[ObjectStatus] = ()
+        self._page_rows: Sequence[ObjectStatus] = ()
         self._locations: tuple[str, ...] | None = None
         self._latencies: Mapping[tuple[str, str], float] = {}
         self._loads: Mapping[str, Load] | None = None
         self._draw_filters()
         self._table = ui.element("div")
-        self._none = Text("p", "", "quiet")
+        self._empty_note = Text("p", "", "quiet")
         self.pages = StatusPager(ctx, STATUS_TYPES[kind], self._show, self._filters)
         if kind == "address":
-            ctx.run_every(EVERY, self._measure)
+            ctx.run_every(LATENCIES_INTERVAL, self._measure)
         if kind != "monitor":
             ctx.run_every(LOADS_INTERVAL, self._count)
 
     def _draw_filters(self) -> None:
         t = self._t
         query = self._ctx.query
-        states = {code: t(label) for code, (label, _) in STATES[self._kind].items()}
+        states = {code: t(state.label) for code, state in STATES[self._kind].items()}
         chosen = query.get("state", "")
         with ui.element("div").classes("object-filters").props("role=search"):
             self._text = search_input(t("Search"), self._apply_filters, query.get("search", ""))
@@ -224,55 +236,66 @@ class ObjectTable:
         self.pages.restart()
 
     def _filters(self) -> Mapping[str, Json]:
-        return {**search_filter(self._text.value), **STATES[self._kind][self._code.value][1]}
+        state_filter = STATES[self._kind][self._code.value]
+        return {**search_filter(self._text.value), **state_filter.parameters}
 
     def _show(self, page: StatusPage[ObjectStatus]) -> None:
-        self._found = page.rows
-        self._none.set_visibility(not page.rows)
+        self._page_rows = page.rows
+        self._empty_note.set_visibility(not page.rows)
         is_filtered = any(value != "" for value in self._filters().values())
-        self._none.set_text(self._t("Nothing has that name and state.") if is_filtered else self._t("None yet."))
+        self._empty_note.set_text(self._t("Nothing has that name and state.") if is_filtered else self._t("None yet."))
         self._draw()
 
     async def _measure(self) -> None:
         """Reads the latencies of the addresses on the current page."""
-        if self._found:
-            names = [row.name for row in self._found]
+        if self._page_rows:
+            names = [row.name for row in self._page_rows]
             self._latencies = latencies(await self._ctx.call(self._ctx.client.checks, names, last=1))
             self._draw()
 
     async def _count(self) -> None:
         """Reads the queries per second."""
-        found = await self._ctx.call(self._ctx.client.loads)
-        self._loads = {one.name: one for one in (found.pools if self._kind == "pool" else found.addresses)}
+        loads = await self._ctx.call(self._ctx.client.loads)
+        of_this_kind = loads.pools if self._kind == "pool" else loads.addresses
+        self._loads = {load.name: load for load in of_this_kind}
         self._draw()
 
     def _draw(self) -> None:
-        t = self._t
-        addresses = [row for row in self._found if isinstance(row, AddressStatus)]
+        addresses = [row for row in self._page_rows if isinstance(row, AddressStatus)]
         locations = location_names(self._ctx.state.locations, addresses) if self._kind == "address" else ()
         if locations != self._locations:
             self._locations = locations
-            self._table.clear()
-            checked = [t("From {location}", location=one) for one in locations]
-            checked += [t("Queries/s")] * (self._kind != "monitor")
-            may_drain = self._kind == "address" and self._ctx.may_change("override")
-            buttons = partial(draw_out_and_back, self._ctx) if may_drain else lambda name: None
-            with self._table:
-                body = draw_table((t("Name"), t("State"), *checked, t("Used by"), *[""] * may_drain), "objects")
-                self._rows = TableRows[str, ObjectStatus](body, self._cells, draw=buttons)
-        self._rows.show({row.name: row for row in self._found})
+            self._draw_table(locations)
+        self._rows.show({row.name: row for row in self._page_rows})
 
-    def _cells(self, row: ObjectStatus) -> tuple[str | Cell, ...]:
+    def _draw_table(self, locations: Sequence[str]) -> None:
+        t = self._t
+        titles = [t("Name"), t("State")]
+        titles += [t("From {location}", location=location) for location in locations]
+        if self._kind != "monitor":
+            titles.append(t("Queries/s"))
+        titles.append(t("Used by"))
+        may_drain = self._kind == "address" and self._ctx.may_change("override")
+        if may_drain:
+            titles.append("")
+        draw_buttons = partial(draw_drain_buttons, self._ctx) if may_drain else lambda name: None
+        with self._table.clear():
+            self._rows = TableRows[str, ObjectStatus](draw_table(titles, "objects"), self._cells, draw=draw_buttons)
+
+    def _cells(self, row: ObjectStatus) -> list[str | Cell]:
         t = self._t
         state = state_of(row)
         link = html_tag("a", {"class": "name", "href": object_path(self._kind, row.name)}, row.name)
-        return (
+        reason = "" if state is DISABLED else reason_text(t, row)
+        cells: list[str | Cell] = [
             Cell(with_note(link, summary(t, row)), tag="th"),
-            join_markup(chip(t, state), span("" if state is DISABLED else reason_text(t, row), "quiet block why")),
-            *(Cell(self._check(row, location), title=location) for location in self._locations or ()),
-            *[self._rate(row.name)] * (self._kind != "monitor"),
-            Cell(join_markup(*_users(self._kind, row)), title=t("Used by")),
-        )
+            join_markup(chip(t, state), span(reason, "quiet block why")),
+        ]
+        cells += [Cell(self._check(row, location), title=location) for location in self._locations or ()]
+        if self._kind != "monitor":
+            cells.append(self._rate(row.name))
+        cells.append(Cell(_users(self._kind, row), title=t("Used by")))
+        return cells
 
     def _rate(self, name: str) -> Markup:
         return Markup() if self._loads is None else rate_markup(self._t, self._loads.get(name) or Load(name, 0))
@@ -287,15 +310,17 @@ class ObjectTable:
         return join_markup(chip(self._t, worst.state), latency, since)
 
 
-def _users(kind: str, row: ObjectStatus) -> tuple[Markup, ...]:
-    """Some documents that use it, as links, and the number of the others."""
-    user = USER_KINDS[kind]
-    found = NO_REFERRERS if isinstance(row, DomainStatus) else row.referrers
-    links = [
-        html_tag("a", {"class": "item", "href": object_path(user, key)}, display_name(user, key)) for key in found.some
+def _users(kind: str, row: ObjectStatus) -> Markup:
+    """Links to some documents that use the object, and the number of the others."""
+    user_kind = USER_KINDS[kind]
+    referrers = NO_REFERRERS if isinstance(row, DomainStatus) else row.referrers
+    parts = [
+        html_tag("a", {"class": "item", "href": object_path(user_kind, key)}, display_name(user_kind, key))
+        for key in referrers.some
     ]
-    more = found.count - len(links)
-    return (*links, *([span(f"+{more}", "quiet item")] if more else [])) or (span("–", "quiet"),)
+    if left_out := referrers.count - len(parts):
+        parts.append(span(f"+{left_out}", "quiet item"))
+    return join_markup(*parts) or span("–", "quiet")
 
 
 def summary(t: Translator, row: ObjectStatus) -> str:
@@ -308,12 +333,12 @@ def summary(t: Translator, row: ObjectStatus) -> str:
     return f"{row.type} · {policy_name(t, row.policy)}"
 
 
-def _pages(kind: str, title: str, one: str, icon: str, position: int) -> tuple[Page, Page]:
+def _pages(kind: str, list_title: str, object_title: str, icon: str, position: int) -> tuple[Page, Page]:
     """The list of a kind, and the page of one of its objects."""
     path = OBJECT_PATHS[kind]
     return (
-        Page(path, title, icon, partial(build_list, kind=kind), position=position, group=Group.OBJECTS),
-        Page(f"{path}/{{name}}", one, icon, partial(build_object, kind=kind)),
+        Page(path, list_title, icon, partial(build_list, kind=kind), position=position, group=Group.OBJECTS),
+        Page(f"{path}/{{name}}", object_title, icon, partial(build_object, kind=kind)),
     )
 
 

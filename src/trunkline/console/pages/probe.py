@@ -8,6 +8,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from nicegui import ui
 
@@ -23,14 +24,18 @@ from trunkline.documents.line_names import names_of_line
 from trunkline.documents.words import has_words
 from trunkline.results.diagnostics import ProbeRow
 
-EVERY = 3.0
+REPEAT_INTERVAL = 3.0
 """Seconds between two runs while "Repeat" is on."""
 
-ROWS = 50
+ROWS_PER_PAGE = 50
 """Rows per page: enough for all lines of a usual probe."""
 
-SameAnswer = tuple[Sequence[ProbeRow], str | None]
-"""Lines with the same answer, and their previous answer if it changed."""
+
+class SameAnswer(NamedTuple):
+    """Lines with the same answer, and their previous answer if it changed."""
+
+    rows: Sequence[ProbeRow]
+    previous: str | None
 
 
 async def build(ctx: PageContext) -> None:
@@ -45,25 +50,25 @@ class _Probe:
         t = ctx.t
         self._before = ProbeRun()
         self._compared: tuple[str, str] | None = None
-        """What `_before` has the answers to; None if the next run starts a new comparison."""
+        """The name and type that `_before` has the answers to; None if the next run starts a new comparison."""
         with ui.element("div").classes("panel"):
             with ui.element("div").classes("row query-row"):
                 self._question = QueryForm(ctx, question, self._start)
                 ui.button(t("Query again"), icon="refresh", on_click=self._start)
-                repeated = ui.switch(t("Repeat every {count} s", count=int(EVERY)))
+                repeated = ui.switch(t("Repeat every {count} s", count=int(REPEAT_INTERVAL)))
             self._status = Text("p", t("Querying …"), "quiet message").props("role=status")
             self._inquiry = Inquiry(ctx, self._ask)
-            repeated.bind_value_to(ui.timer(EVERY, self._inquiry.request, active=False), "active")
+            repeated.bind_value_to(ui.timer(REPEAT_INTERVAL, self._inquiry.request, active=False), "active")
         with ui.tabs().props("align=left no-caps") as tabs:
             by_line = ui.tab("lines", t("By line"), icon="table_rows")
-            by_place = ui.tab("places", t("By region"), icon="grid_on")
+            by_region = ui.tab("places", t("By region"), icon="grid_on")
         first = "places" if ctx.query.get("view") == "places" else "lines"
         with ui.tab_panels(tabs, value=first).classes("panel views").props("keep-alive") as self._views:
             with ui.tab_panel(by_line):
                 search_field = ui.input(t("Find a line")).props("outlined dense clearable type=search")
                 self._table = LineTable(t)
                 search_field.classes("find-line").on_value_change(lambda event: self._table.search(event.value or ""))
-            with ui.tab_panel(by_place):
+            with ui.tab_panel(by_region):
                 self._region_grid = RegionGrid(ctx)
         tabs.on_value_change(self._request)
 
@@ -78,7 +83,8 @@ class _Probe:
         self._inquiry.request()
 
     async def _ask(self) -> None:
-        name, type = question = self._question.name, self._question.type
+        name = self._question.name
+        type = self._question.type
         if not name:
             self._status.set_text(self._t("No access domains yet: enter a domain name."))
             return
@@ -87,14 +93,14 @@ class _Probe:
         revision = self._ctx.state.revision
         rows = await self._ctx.call(self._ctx.client.probe, name, type)
         run = ProbeRun({row.line: row for row in rows}, revision, time.time())
-        if question != self._compared:
+        if (name, type) != self._compared:
             self._before = run
-            self._compared = question
+            self._compared = name, type
         self._show(run)
 
     def _show(self, now: ProbeRun) -> None:
         t = self._t
-        changed = sum(self._before.previous_answer(row, now.revision) is not None for row in now.rows.values())
+        changed = len([row for row in now.rows.values() if self._before.previous_answer(row, now.revision) is not None])
         since = format_time(t, self._before.at, "%H:%M:%S")
         lines = t("{count} lines queried through the DNS port", count=len(now.rows))
         changes = (
@@ -117,11 +123,11 @@ class LineTable:
         self._search_text = ""
         with ui.element("div").classes("scroll"), ui.element("table").classes("plain probe"):
             Text("caption", t("Answers by line"), "visually-hidden")
-            named = t("Line"), t("Client"), t("Answer"), t("Reason"), t("TTL"), t("ECS scope"), t("ms")
-            draw_titles(named, numbers=named[-3:])
+            titles = t("Line"), t("Client"), t("Answer"), t("Reason"), t("TTL"), t("ECS scope"), t("ms")
+            draw_titles(titles, numbers=titles[-3:])
             self._rows = TableRows[object, SameAnswer](ui.element("tbody"), self._cells, draw=_follow_change)
-        self._pager = ListPager[SameAnswer](t, self._show_page, ROWS)
-        self._none = Text("p", t("No matching lines."), "quiet").set_visibility(False)
+        self._pager = ListPager[SameAnswer](t, self._show_page, ROWS_PER_PAGE)
+        self._empty_note = Text("p", t("No matching lines."), "quiet").set_visibility(False)
 
     def show(self, now: ProbeRun, before: ProbeRun) -> None:
         """Shows the results and highlights answers that differ from `before`."""
@@ -135,12 +141,12 @@ class LineTable:
         self._draw(restart=True)
 
     def _draw(self, *, restart: bool = False) -> None:
-        found = [row for row in self._now.rows.values() if has_words(self._row_text(row), self._search_text)]
-        before = {row.line: self._before.previous_answer(row, self._now.revision) for row in found}
+        matches = [row for row in self._now.rows.values() if has_words(self._row_text(row), self._search_text)]
+        before = {row.line: self._before.previous_answer(row, self._now.revision) for row in matches}
         # The default line says more about a group than any other, so it is the first.
-        groups = [sorted(group, key=lambda row: row.line != "default") for group in same_answers(found, before)]
-        self._pager.show([(group, before[group[0].line]) for group in groups], restart=restart)
-        self._none.set_visibility(bool(self._now.rows) and not found)
+        groups = [sorted(group, key=lambda row: row.line != "default") for group in same_answers(matches, before)]
+        self._pager.show([SameAnswer(group, before[group[0].line]) for group in groups], restart=restart)
+        self._empty_note.set_visibility(bool(self._now.rows) and not matches)
 
     def _row_text(self, row: ProbeRow) -> str:
         words = (
@@ -153,18 +159,18 @@ class LineTable:
         return " ".join(words).casefold()
 
     def _show_page(self, groups: Sequence[SameAnswer]) -> None:
-        self._rows.show({tuple(row.line for row in group[0]): group for group in groups})
+        self._rows.show({tuple(row.line for row in group.rows): group for group in groups})
 
     def _cells(self, group: SameAnswer) -> tuple[Cell, ...]:
         t = self._t
-        (rows, before) = group
+        rows, before = group
         row = rows[0]
-        scopes = {one.scope for one in rows}
-        was = "" if before is None else t("was {answer}", answer=before or t("no records"))
-        answer = join_markup(span(answer_text(row) or t("no records"), "answer"), span(was, "previous"))
-        longest = max((one.milliseconds for one in rows if one.milliseconds is not None), default=None)
+        scopes = {member.scope for member in rows}
+        previous = "" if before is None else t("was {answer}", answer=before or t("no records"))
+        answer = join_markup(span(answer_text(row) or t("no records"), "answer"), span(previous, "previous"))
+        longest = max((member.milliseconds for member in rows if member.milliseconds is not None), default=None)
         return (
-            Cell(_line_names(t, [one.line for one in rows]), tag="th"),
+            Cell(_line_names(t, [member.line for member in rows]), tag="th"),
             Cell("" if len(rows) > 1 else row.asker, "mono", title=t("Client")),
             Cell(answer, "answer-cell"),
             Cell(t.reason(row.reason), "because"),
@@ -175,7 +181,7 @@ class LineTable:
 
 
 def _line_names(t: Translator, lines: Sequence[str]) -> Markup:
-    (title, *others) = map(t.line, lines)
+    title, *others = map(t.line, lines)
     codes = span(", ".join(lines), "code quiet mono")
     if not others:
         return join_markup(span(title), span(codes))
@@ -186,7 +192,7 @@ def _line_names(t: Translator, lines: Sequence[str]) -> Markup:
 def _follow_change(key: object) -> Callable[[SameAnswer], object]:
     """Highlights the current row while its answer differs from the previous one."""
     row = ui.context.slot.parent
-    return lambda group: row.classes(replace="" if group[1] is None else "updated")
+    return lambda group: row.classes(replace="" if group.previous is None else "updated")
 
 
 @dataclass(frozen=True, slots=True)

@@ -39,10 +39,10 @@ NO_AGENT = State("unknown", "pending", "No agent")
 
 NO_CHECKS = State("unknown", "pending", "No checks")
 
-EXAMPLE = "https://ns1.example.com:8443"
-"""In place of a URL that only leads to the node on its own machine."""
+EXAMPLE_URL = "https://ns1.example.com:8443"
+"""Stands in for a URL that leads to the node only on the node's own machine."""
 
-LOCAL = "local"
+LOCAL_TOKEN = "local"
 """The token in the state folder. It cannot be revoked here, because the node would create it again."""
 
 
@@ -78,16 +78,16 @@ async def build(ctx: PageContext) -> None:
 
 async def _draw_token(ctx: PageContext) -> None:
     t = ctx.t
-    me = await ctx.call(ctx.client.me)
+    user = await ctx.call(ctx.client.me)
     with widgets.panel(t("My token")):
         shown = {
-            t("Name"): me.name,
-            t("Role"): t(me.role),
-            t("Expires"): t("Never") if me.expires is None else format_time(t, me.expires),
+            t("Name"): user.name,
+            t("Role"): t(user.role),
+            t("Expires"): t("Never") if user.expires is None else format_time(t, user.expires),
             t("Time zone"): time_zone_name(t),
         }
         MarkupElement("dl", facts(shown), classes="facts")
-        widgets.Text("p", t(ROLES.get(me.role, me.role)), "quiet")
+        widgets.Text("p", t(ROLE_DESCRIPTIONS.get(user.role, user.role)), "quiet")
 
 
 def _draw_choices(t: Translator) -> None:
@@ -129,7 +129,7 @@ def _draw_locations(ctx: PageContext) -> None:
         widgets.Text("p", note, "quiet")
         titles = (t("Name"), t("State"), t("Checks"), t("Last report"), "")
         rows = DataTable(titles, partial(_location_cells, t), t("No locations yet."), draw_actions)
-    ctx.on_update(lambda state: rows.show({one.name: one for one in state.locations}))
+    ctx.on_update(lambda state: rows.show({location.name: location for location in state.locations}))
 
 
 def _location_cells(t: Translator, location: LocationStatus) -> tuple[str | Cell, ...]:
@@ -159,10 +159,12 @@ async def edit_location(ctx: PageContext, name: str = "") -> None:
         }
         hint = t("Codes or names, one per line. Empty: the lines of its own address.")
         lines = fields.lines("lines", t("Lines"), value=input_text(location.lines), hint=hint)
-        return lambda: {
-            **{field: (one.value or "").strip() for field, one in typed.items()},
-            "lines": read_lines(re.sub("[，、]", "\n", lines.value or "")),
-        }
+
+        def read() -> Json:
+            texts = {field: (text_input.value or "").strip() for field, text_input in typed.items()}
+            return {**texts, "lines": read_lines(re.sub("[，、]", "\n", lines.value or ""))}
+
+        return read
 
     await edit_document(ctx, Location, name, t("New location"), draw)
 
@@ -171,18 +173,15 @@ async def show_start(ctx: PageContext, name: str) -> None:
     """Shows the two commands that start an agent."""
     t = ctx.t
     title = t("Start an agent for {name}", name=name)
-    make, start = commands(name, EXAMPLE if is_local(ctx.client.url) else ctx.client.url)
+    create_token, start_agent = commands(name, EXAMPLE_URL if is_local(ctx.client.url) else ctx.client.url)
     with widgets.titled_dialog(title, "plan") as dialog:
         widgets.Text("p", t("1. On the node, create a token for the agent. It is shown only once."))
-        widgets.Text("pre", make, "command mono").props("tabindex=0")
-        widgets.Text(
-            "p",
-            t(
-                "2. On the agent's machine, start the agent. Use a URL that reaches the node from that machine over "
-                "TLS."
-            ),
+        widgets.Text("pre", create_token, "command mono").props("tabindex=0")
+        second_step = t(
+            "2. On the agent's machine, start the agent. Use a URL that reaches the node from that machine over TLS."
         )
-        widgets.Text("pre", start, "command mono").props("tabindex=0")
+        widgets.Text("p", second_step)
+        widgets.Text("pre", start_agent, "command mono").props("tabindex=0")
         with ui.row().classes("actions"):
             ui.button(t("Close"), on_click=dialog.close).props("autofocus")
     await widgets.dialog_result(dialog)
@@ -226,7 +225,7 @@ def _draw_about(ctx: PageContext) -> None:
             t("Revision"): str(state.revision),
             t("DNS addresses"): ", ".join(status.dns) if status else "",
             t("API URL"): ctx.client.url,
-            t("Location"): ", ".join(one.name for one in state.locations if one.here),
+            t("Location"): ", ".join(location.name for location in state.locations if location.here),
             t("Line table"): status.line_table if status else "",
             t("Console version"): __version__,
         }
@@ -243,37 +242,38 @@ class Tokens:
         self._t = ctx.t
         self._refresh = RefreshTask(self._read)
         t = ctx.t
-        self._may = ctx.may_use("POST /tokens")
+        self._may_manage = ctx.may_use("POST /tokens")
         with ui.element("section").classes("panel"):
             with widgets.title_row(t("Tokens")):
-                if self._may:
+                if self._may_manage:
                     ui.button(t("New token"), icon="add", on_click=self._create).props("unelevated")
             widgets.Text("p", t("Tokens give access to the API, the command line and this console."), "quiet")
             titles = t("Name"), t("Role"), t("Created"), t("Expires"), t("Last used"), ""
             self._rows = DataTable(titles, self._cells, t("No tokens yet."), self._draw_actions)
-        if not self._may:
+        if not self._may_manage:
             widgets.Text("p", t("Only admins can create and revoke tokens."), "quiet")
         with widgets.panel(t("Roles")):
-            MarkupElement("dl", facts({t(role): t(text) for role, text in ROLES.items()}), classes="facts")
+            MarkupElement("dl", facts({t(role): t(text) for role, text in ROLE_DESCRIPTIONS.items()}), classes="facts")
         ctx.on_update(lambda state: self._refresh.request_for(state.revision))
 
     async def _read(self) -> None:
-        self._rows.show({one.name: one for one in await self._ctx.call(self._ctx.client.tokens)})
+        tokens = await self._ctx.call(self._ctx.client.tokens)
+        self._rows.show({token.name: token for token in tokens})
 
-    def _cells(self, one: TokenInfo) -> tuple[str | Cell, ...]:
+    def _cells(self, token: TokenInfo) -> tuple[str | Cell, ...]:
         t = self._t
         return (
-            with_note(span(one.name, "name"), t("in use by you") if one.name == self._ctx.user.name else ""),
-            with_note(t(one.role), t("only for {location}", location=one.place) if one.place else ""),
-            format_time(t, one.created),
-            span(expiry_text(t, one), "refused" if one.expired else ""),
-            with_note(ago(t, one.last_used) if one.last_used else t("Never used"), one.last_address),
+            with_note(span(token.name, "name"), t("in use by you") if token.name == self._ctx.user.name else ""),
+            with_note(t(token.role), t("only for {location}", location=token.place) if token.place else ""),
+            format_time(t, token.created),
+            span(expiry_text(t, token), "refused" if token.expired else ""),
+            with_note(ago(t, token.last_used) if token.last_used else t("Never used"), token.last_address),
         )
 
     def _draw_actions(self, name: str) -> None:
         label = self._t("Revoke {name}", name=name)
         with ui.element("td").classes("number"):
-            if self._may and name != LOCAL:
+            if self._may_manage and name != LOCAL_TOKEN:
                 widgets.row_button(label, partial(self._revoke, name), self._t("Revoke"))
 
     async def _revoke(self, name: str) -> None:
@@ -286,10 +286,10 @@ class Tokens:
             self._refresh.request()
 
     async def _create(self) -> None:
-        made = await ask_new_token(self._ctx)
-        if made is not None:
+        token = await ask_new_token(self._ctx)
+        if token is not None:
             self._refresh.request()
-            await show_secret(self._t, made)
+            await show_secret(self._t, token)
 
 
 async def ask_new_token(ctx: PageContext) -> MadeToken | None:
@@ -301,20 +301,24 @@ async def ask_new_token(ctx: PageContext) -> MadeToken | None:
         name = fields.text("name", t("Name"), hint=t("Who or what uses it. The history shows this name."))
         name.props("autofocus").on("keydown.enter", fields.submit)
         widgets.Text("h3", t("Role"))
-        role = ui.radio({one: f"{t(one)}: {t(text)}" for one, text in ROLES.items()}, value="viewer")
+        role = ui.radio({code: f"{t(code)}: {t(text)}" for code, text in ROLE_DESCRIPTIONS.items()}, value="viewer")
         widgets.named(role, t("Role")).classes("choices")
-        names = {one.name: one.name for one in ctx.state.locations if not one.here}
+        names = {location.name: location.name for location in ctx.state.locations if not location.here}
         location = ui.select({"": t("All locations"), **names}, label=t("Location"), value="").classes("wide")
         fields.add("place", location.bind_visibility_from(role, "value", value="agent"))
-        periods = {0: t("Never"), **{one: t("In {count} days", count=one) for one in (1, 7, 30, 90, 365)}}
+        periods = {0: t("Never"), **{count: t("In {count} days", count=count) for count in (1, 7, 30, 90, 365)}}
         days = fields.add("expires", ui.select(periods, label=t("Expires"), value=90).classes("wide"))
 
         async def create() -> MadeToken:
-            ends = time.time() + days.value * DAY if days.value else None
-            place = location.value if role.value == "agent" else None
+            expires_at = time.time() + days.value * DAY if days.value else None
+            only_location = location.value if role.value == "agent" else None
             try:
                 return await ctx.call(
-                    ctx.client.create_token, name.value.strip(), expires=ends, role=role.value, location=place
+                    ctx.client.create_token,
+                    name.value.strip(),
+                    expires=expires_at,
+                    role=role.value,
+                    location=only_location,
                 )
             except Conflict as error:
                 raise DocumentError([Problem("", "name", reason_of(error))]) from None
@@ -324,12 +328,12 @@ async def ask_new_token(ctx: PageContext) -> MadeToken | None:
     return await fill_in(ctx, t("New token"), t("Create"), draw)
 
 
-async def show_secret(t: Translator, made: MadeToken) -> None:
+async def show_secret(t: Translator, token: MadeToken) -> None:
     """Shows the secret until the user confirms that it is saved. Escape and clicks outside do not close the dialog."""
-    with widgets.titled_dialog(t("The secret of {name}", name=made.name)) as dialog:
+    with widgets.titled_dialog(t("The secret of {name}", name=token.name)) as dialog:
         dialog.props("persistent")
         widgets.Text("p", t("Copy it now: it is shown only once, because the node stores only its hash."))
-        secret = ui.input(t("Secret"), value=made.secret).props("readonly autofocus").classes("wide mono")
+        secret = ui.input(t("Secret"), value=token.secret).props("readonly autofocus").classes("wide mono")
         copied = widgets.Text("p", "", "quiet").props("role=status")
 
         with ui.row().classes("actions"):
@@ -346,14 +350,13 @@ def expiry_text(t: Translator, token: TokenInfo) -> str:
     return t("Expired {when}", when=when) if token.expired else when
 
 
-ROLES = {
+ROLE_DESCRIPTIONS = {
     "viewer": "Can view everything except contact groups. Cannot change anything.",
     "operator": "Can also change everything except contact groups, tokens and node settings, and roll back.",
     "admin": "Full access, including tokens, contact groups and node settings.",
     "agent": "Only for health check agents: they receive checks and report results.",
     "replica": "Only for another node, which copies the whole configuration with its secrets.",
 }
-"""Role → description."""
 
 
 PAGE = Page("/settings", "Settings", "settings", build, position=41, group=Group.ADMINISTRATION)

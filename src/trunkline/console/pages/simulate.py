@@ -17,7 +17,7 @@ from trunkline.console.i18n import Translator
 from trunkline.console.page import Group, Page, PageContext
 from trunkline.console.parts.chips import Chips
 from trunkline.console.parts.data_table import ListPager
-from trunkline.console.parts.fields import OFFERED
+from trunkline.console.parts.fields import MAX_OFFERED_NAMES
 from trunkline.console.parts.markup import MarkupElement, html_tag, item, span
 from trunkline.console.parts.widgets import Text, panel
 from trunkline.console.previews.confirm import draw_answer_rows, draw_answer_table
@@ -27,7 +27,7 @@ from trunkline.results.answers import AnswerChange
 from trunkline.results.diagnostics import Simulation
 from trunkline.results.status import AddressStatus
 
-DRAWN = 60
+MAX_DRAWN_ANSWERS = 60
 """Answers in the diagram; the table beside it has all of them."""
 
 
@@ -37,13 +37,14 @@ async def build(ctx: PageContext) -> None:
 
 
 class _Choice:
-    """Chosen addresses, pools or lines. The parameter `field` of the page's URL has the first `value`."""
+    """The chosen addresses, pools or lines. `value` starts as the parameter `field` of the page's URL."""
 
     def __init__(self, ctx: PageContext, field: str, label: str, on_change: Callable[[], None]) -> None:
         self._ctx = ctx
         self._kind = field.removeprefix("cut_")
         self._on_change = on_change
-        self.value = [*dict.fromkeys(one for one in ctx.query.get(field, "").split(",") if one)]
+        names = filter(None, ctx.query.get(field, "").split(","))
+        self.value = list(dict.fromkeys(names))
         with ui.element("div").classes("chosen"):
             Text("span", label, "quiet").props("aria-hidden=true")
             Picker(ctx.t, label, self._suggest, self._add, ctx.t("Search"))
@@ -53,16 +54,19 @@ class _Choice:
     async def _suggest(self, typed: str) -> Sequence[Option]:
         if self._kind == "line":
             return LineNames(self._ctx.t).options(typed)
-        rows = (await self._ctx.statuses(STATUS_TYPES[self._kind], OFFERED, order="key", contains=typed)).rows
-        found = [(row.name, row.endpoint if isinstance(row, AddressStatus) else "") for row in rows]
-        options = [Option(name, name, ip, bool(typed) and typed in (name, ip)) for name, ip in found]
-        return sorted(options, key=lambda one: not one.is_exact)
+        page = await self._ctx.statuses(STATUS_TYPES[self._kind], MAX_OFFERED_NAMES, order="key", contains=typed)
+        options = []
+        for row in page.rows:
+            endpoint = row.endpoint if isinstance(row, AddressStatus) else ""
+            is_exact = bool(typed) and typed in (row.name, endpoint)
+            options.append(Option(row.name, row.name, endpoint, is_exact))
+        return sorted(options, key=lambda option: not option.is_exact)
 
     async def _add(self, name: str) -> None:
         self._set([*dict.fromkeys((*self.value, name))])
 
     def _remove(self, name: str) -> None:
-        self._set([one for one in self.value if one != name])
+        self._set([chosen for chosen in self.value if chosen != name])
 
     def _set(self, value: list[str]) -> None:
         self.value = value
@@ -104,77 +108,88 @@ class _Simulate:
         return _Choice(self._ctx, field, label, self._start)
 
     def _start(self) -> None:
-        set_page_url("/simulate", {field: ",".join(drawn.value) for field, drawn in self._fields.items()})
+        set_page_url("/simulate", {field: ",".join(choice.value) for field, choice in self._fields.items()})
         self._inquiry.request()
 
     async def _ask(self) -> None:
         addresses, pools, lines = (self._fields[field].value for field in ("address", "pool", "line"))
-        cuts = [f"{one}:{line}" for one in self._fields["cut_address"].value for line in self._fields["cut_line"].value]
+        cut_addresses = self._fields["cut_address"].value
+        cut_lines = self._fields["cut_line"].value
+        cuts = [f"{address}:{line}" for address in cut_addresses for line in cut_lines]
         if not (addresses or pools or lines or cuts):
-            is_half = self._fields["cut_address"].value or self._fields["cut_line"].value
-            self._clear(self._t("Choose both an address and a line that loses it." if is_half else "Nothing selected."))
+            is_incomplete = cut_addresses or cut_lines
+            self._clear(
+                self._t("Choose both an address and a line that loses it." if is_incomplete else "Nothing selected.")
+            )
             return
         try:
-            found = await self._ctx.call(self._ctx.client.simulate, addresses, pools, lines, cuts)
+            simulation = await self._ctx.call(self._ctx.client.simulate, addresses, pools, lines, cuts)
         except TrunklineError:
-            self._clear("")  # the last result is that of another selection
+            self._clear("")  # the last result belongs to another selection
             raise
-        groups = group_answers(found.answers).groups
-        self._show(found, groups, await read_names(self._ctx, (one.access_domains[0] for one in groups[:DRAWN])))
+        groups = group_answers(simulation.answers).groups
+        names = await read_names(self._ctx, (group.access_domains[0] for group in groups[:MAX_DRAWN_ANSWERS]))
+        self._show(simulation, groups, names)
 
     def _clear(self, status: str) -> None:
         self._status.set_text(status)
         for section in (self._traffic, self._answers, self._effects):
             section.set_visibility(False)
 
-    def _show(self, found: Simulation, groups: tuple[AnswerGroup[AnswerChange], ...], names: ConsoleState) -> None:
+    def _show(self, simulation: Simulation, groups: tuple[AnswerGroup[AnswerChange], ...], names: ConsoleState) -> None:
         t = self._t
-        count = len(found.answers)
-        few = t("No answers would change."), t("1 answer would change")
-        self._status.set_text(few[count] if count < len(few) else t("{count} answers would change", count=count))
+        count = len(simulation.answers)
+        if count > 1:
+            self._status.set_text(t("{count} answers would change", count=count))
+        else:
+            self._status.set_text(t("1 answer would change" if count else "No answers would change."))
         self._answers.set_visibility(True)
         self._effects.set_visibility(True)
         self._pager.show(groups, restart=True)
-        drawn = [_named(t, group, names) for group in groups[:DRAWN]]
+        drawn = [_named(t, group, names) for group in groups[:MAX_DRAWN_ANSWERS]]
         self._chart.set_visibility(bool(count)).show(flow_chart(t, drawn))
-        self._show_effects(found)
-        self._loads.show(loads_markup(t, found.traffic))
-        self._traffic.set_visibility(bool(found.traffic.addresses or found.traffic.pools))
+        self._show_effects(simulation)
+        self._loads.show(loads_markup(t, simulation.traffic))
+        self._traffic.set_visibility(bool(simulation.traffic.addresses or simulation.traffic.pools))
 
     def _draw_rows(self, groups: Sequence[AnswerGroup[AnswerChange]]) -> None:
         with self._rows.clear():
             draw_answer_rows(self._t, groups)
 
-    def _show_effects(self, found: Simulation) -> None:
+    def _show_effects(self, simulation: Simulation) -> None:
         t = self._t
-        lost = group_answers(found.own_lines_lost).groups
-        fallen_back = group_answers(found.fallen_back).groups
+        lost = group_answers(simulation.own_lines_lost).groups
+        fallen_back = group_answers(simulation.fallen_back).groups
         effects = {
-            t("Addresses down"): found.addresses_out,
+            t("Addresses down"): simulation.addresses_out,
             t("Down for some lines"): [
-                f"{name} ({', '.join(map(t.line, lines))})" for name, lines in found.down_for.items()
+                f"{name} ({', '.join(map(t.line, lines))})" for name, lines in simulation.down_for.items()
             ],
-            t("Still answered, because too few locations would notice"): found.ignored_cuts,
-            t("Pools down"): found.pools_out,
-            t("Forced up by an override"): found.kept_by_hand,
-            t("Not monitored, so the failure would go unnoticed"): found.unnoticed,
+            t("Still answered, because too few locations would notice"): simulation.ignored_cuts,
+            t("Pools down"): simulation.pools_out,
+            t("Forced up by an override"): simulation.kept_by_hand,
+            t("Not monitored, so the failure would go unnoticed"): simulation.unnoticed,
             t("Lines that lose their own pools"): [
-                f"{_names(one.access_domains)} · {t.line(one.row.line)}" for one in lost
+                f"{_names(group.access_domains)} · {t.line(group.row.line)}" for group in lost
             ],
             t("All down, with a fallback answer"): [
-                f"{_names(one.access_domains)} ({t.reason(one.row.reason)})" for one in fallen_back
+                f"{_names(group.access_domains)} ({t.reason(group.row.reason)})" for group in fallen_back
             ],
-            t("Held back by the brake"): [t.reason(found.brake_reason)] if found.brake_reason else [],
+            t("Held back by the brake"): [t.reason(simulation.brake_reason)] if simulation.brake_reason else [],
         }
-        found_effects = {title: ", ".join(names) for title, names in effects.items() if names}
-        items = [item(html_tag("strong", {}, title + t(": ")), span(text)) for title, text in found_effects.items()]
-        self._list.show(*items or [item("–")])
+        items = [
+            item(html_tag("strong", {}, title + t(": ")), span(", ".join(names)))
+            for title, names in effects.items()
+            if names
+        ]
+        self._list.show(*(items or [item("–")]))
 
 
 def _named(t: Translator, group: AnswerGroup[AnswerChange], state: ConsoleState) -> AnswerChange:
     """The answer of a group, with names instead of codes of lines and IP addresses."""
     names = names_by_endpoint(state, *group.access_domains[0].split("/"))
-    before, after = (tuple(names.get(one, one) for one in side) for side in (group.row.before, group.row.after))
+    before = tuple(names.get(endpoint, endpoint) for endpoint in group.row.before)
+    after = tuple(names.get(endpoint, endpoint) for endpoint in group.row.after)
     line = t.line(group.row.line)
     return replace(group.row, access_domain=_names(group.access_domains), line=line, before=before, after=after)
 

@@ -8,9 +8,9 @@ from dataclasses import replace
 from nicegui import events, ui
 
 from trunkline.client import Fetched, Json
-from trunkline.console.console_state import ConsoleState
+from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.drafts.bar import DraftActions, DraftBar, DraftStatus
-from trunkline.console.drafts.storage import KeptDraft
+from trunkline.console.drafts.storage import StoredDraft
 from trunkline.console.drafts.zone import SIGNED, RecordInput, ZoneDraft
 from trunkline.console.page import Page, PageContext
 from trunkline.console.parts.fields import Fields
@@ -38,16 +38,16 @@ async def build(ctx: PageContext) -> None:
 
 
 class _ZonePage:
-    def __init__(self, ctx: PageContext, found: Fetched[Zone]) -> None:
+    def __init__(self, ctx: PageContext, fetched: Fetched[Zone]) -> None:
         self._ctx = ctx
         self._t = ctx.t
-        self._stored = KeptDraft(ctx, object_path("zone", found.body.name), self._take_saved)
-        self._draft, conflicts = ZoneDraft.of(found.body, found.revision).with_saved_changes(self._stored.read())
-        self._access_domains = frozenset[tuple[str, str]]()
+        self._stored = StoredDraft(ctx, object_path("zone", fetched.body.name), self._take_saved)
+        self._draft, conflicts = ZoneDraft.of(fetched.body, fetched.revision).with_saved_changes(self._stored.read())
+        self._access_domains: frozenset[tuple[str, str]] = frozenset()
         self._marks = DocumentUpdates(ctx, self._possible_access_domains, self._show_access_domains)
         self._check = RefreshTask(self._read_current, ctx.state.revision)
         self._may_write = ctx.may_change(Zone.kind)
-        self._is_secondary = bool(found.body.primaries)
+        self._is_secondary = bool(fetched.body.primaries)
         self._may_edit = self._may_write and not self._is_secondary
         self._draw_head()
         with ui.element("section").classes("panel"):
@@ -92,13 +92,13 @@ class _ZonePage:
         await self._signing.now()
         self._ctx.on_update(self._update)
 
-    def _possible_access_domains(self) -> Iterable[tuple[str, str]]:
-        return [("access_domain", f"{name}/{type}") for name in self._table.names for type in ANSWERS_WITH]
+    def _possible_access_domains(self) -> Iterable[DocumentId]:
+        return [DocumentId("access_domain", f"{name}/{type}") for name in self._table.names for type in ANSWERS_WITH]
 
     def _show_access_domains(self, state: ConsoleState) -> None:
-        found = frozenset((one.name, one.type) for one in state.of_kind(AccessDomain).values())
-        if found != self._access_domains:
-            self._access_domains = found
+        access_domains = frozenset((domain.name, domain.type) for domain in state.of_kind(AccessDomain).values())
+        if access_domains != self._access_domains:
+            self._access_domains = access_domains
             self._show()
 
     def _update(self, state: ConsoleState) -> None:
@@ -110,32 +110,32 @@ class _ZonePage:
     async def _read_current(self) -> None:
         """Shows changes of others at once if there is no draft, else a notice."""
         try:
-            found = await self._ctx.get(Zone, self._draft.name)
+            fetched = await self._ctx.get(Zone, self._draft.name)
         except NotFound:
             self._conflict = self._t("Another user has deleted this zone.")
             self._show_bar()
             return
-        if found.revision < self._draft.revision or found.body == self._draft.zone:
+        if fetched.revision < self._draft.revision or fetched.body == self._draft.zone:
             return  # an older version does not contain what was written here
-        if is_only_updated(self._draft.zone, found.body):  # by a tool, which does not concern the draft
-            self._draft = replace(self._draft, zone=found.body, revision=found.revision)
-            self._dynamic.show(found.body)
+        if is_only_updated(self._draft.zone, fetched.body):  # by a tool, which does not concern the draft
+            self._draft = replace(self._draft, zone=fetched.body, revision=fetched.revision)
+            self._dynamic.show(fetched.body)
         elif self._draft.changes or self._table.editing:
             self._conflict = self._t("Another user has changed this zone. Your draft is based on the older version.")
             self._is_outdated = True
             self._show_bar()
         else:
-            self._show_version(found)
+            self._show_version(fetched)
 
     async def _reload(self, saved_draft: Json | None = None) -> None:
         """Reads the zone again, and applies a saved draft to it."""
         self._show_version(await self._ctx.get(Zone, self._draft.name), saved_draft)
 
-    def _show_version(self, found: Fetched[Zone], saved_draft: Json | None = None) -> None:
-        if bool(found.body.primaries) != self._is_secondary:
+    def _show_version(self, fetched: Fetched[Zone], saved_draft: Json | None = None) -> None:
+        if bool(fetched.body.primaries) != self._is_secondary:
             ui.navigate.reload()  # other parts of the page can be edited
             return
-        draft, conflicts = ZoneDraft.of(found.body, found.revision).with_saved_changes(saved_draft)
+        draft, conflicts = ZoneDraft.of(fetched.body, fetched.revision).with_saved_changes(saved_draft)
         self._conflict = self._conflict_text(conflicts)
         self._is_outdated = False
         self._table.forget()
@@ -160,8 +160,8 @@ class _ZonePage:
                 if self._may_edit:
                     upload_button(self._t, self._t("Import zone file"), self._import)
                 if self._may_write:
-                    drop = ui.button(self._t("Delete zone"), icon="delete", on_click=self._delete, color=None)
-                    drop.props("flat").classes("danger")
+                    delete = ui.button(self._t("Delete zone"), icon="delete", on_click=self._delete, color=None)
+                    delete.props("flat").classes("danger")
             self._fields = Fields(self._t)
             labels = {
                 "ttl": self._t("Default TTL (seconds)"),
@@ -179,9 +179,9 @@ class _ZonePage:
             self._unconfirmed = draw_unconfirmed(self._ctx, self._draft.name)
 
     def _draw_field(self, field: str, label: str) -> ui.input:
-        drawn = self._fields.text(field, label, value=self._draft.fields[field])
-        drawn.on_value_change(lambda event: self._change_field(field, event.value or ""))
-        return drawn if self._may_write else drawn.props("readonly")
+        text_input = self._fields.text(field, label, value=self._draft.fields[field])
+        text_input.on_value_change(lambda event: self._change_field(field, event.value or ""))
+        return text_input if self._may_write else text_input.props("readonly")
 
     def _show(self) -> None:
         self._table.show(self._draft, self._access_domains)
@@ -196,8 +196,8 @@ class _ZonePage:
         self._draft = draft
         self._stored.save(draft.to_json())
         self._fields.clear_errors()
-        for field, drawn in self._inputs.items():
-            drawn.set_value(draft.fields[field])
+        for field, text_input in self._inputs.items():
+            text_input.set_value(draft.fields[field])
         self._signing.switch.set_value(self._is_signed)
         self._dynamic.show(draft.zone)
         self._show()
@@ -225,8 +225,8 @@ class _ZonePage:
         self._replace_draft(self._draft.with_row_reset(number))
 
     async def _save_row(self, number: int, typed: RecordInput) -> TrunklineError | None:
-        """Lets the node check the row together with those that it could conflict with. Only errors in this row keep it
-        open."""
+        """Lets the node check the row together with the rows that it could conflict with. Returns only errors in this
+        row, which then stays open."""
         draft = self._draft.with_row(number, typed).with_related_rows(number)
         try:
             await self._plan(draft)
@@ -267,13 +267,15 @@ class _ZonePage:
         file = event.file
         text = decode_text(await file.read(), keep_bytes=True)
         is_whole = await ask_whether_whole(self._t, file.name)
-        if is_whole is None or not (is_whole or await self._table.save()):
+        if is_whole is None:
             return
-        found = await self._ctx.call(read_zone_file, text, self._draft.name, file.name, is_whole=is_whole)
-        imported = await self._ctx.call(self._draft.with_imported, found.zone, is_whole=is_whole)
+        if not is_whole and not await self._table.save():  # the open rows stay, so they must be valid
+            return
+        zone_file = await self._ctx.call(read_zone_file, text, self._draft.name, file.name, is_whole=is_whole)
+        imported = await self._ctx.call(self._draft.with_imported, zone_file.zone, is_whole=is_whole)
         self._table.forget()
         self._replace_draft(imported)
-        await self._apply(found.warnings)
+        await self._apply(zone_file.warnings)
 
     async def _delete(self) -> None:
         t = self._t

@@ -67,9 +67,10 @@ async def _new_zone(ctx: PageContext) -> None:
             else:
                 document = first_document(name.value, server.value, address.value)
             zone = read_document(Zone, document, lambda path: "")
-            missing = [] if address.value.strip() else [*nameserver_problems(zone.contents)]
-            if missing:
-                raise DocumentError([Problem("", "records.1", one.reason) for one in missing])
+            if not address.value.strip():
+                problems = [Problem("", "records.1", problem.reason) for problem in nameserver_problems(zone.contents)]
+                if problems:
+                    raise DocumentError(problems)
             await ctx.write(ctx.client.put, zone, why=t("new zone, created in the console"), expected=0)
             return zone.name
 

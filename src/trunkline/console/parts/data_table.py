@@ -21,41 +21,47 @@ R = TypeVar("R")
 
 T = TypeVar("T")
 
-ROWS = 25
+ROWS_PER_PAGE = 25
 """Rows per page."""
 
 
 class Rows(Generic[K, R]):
-    """The rows in an element. `draw` creates one by its key, and returns a function that fills it if it can change. A
-    row keeps its element, and what is open in it, as long as its key is shown. `none` is shown if there are no rows.
+    """The rows in an element. `draw` creates a row by its key, and returns a function that fills the row if it can
+    change. A row keeps its element, and what is open in it, as long as its key is shown. `empty_text` is shown if there
+    are no rows.
 
     Handlers of buttons in a row should run `on_page`: the row may be gone meanwhile.
     """
 
-    def __init__(self, parent: ui.element, draw: Callable[[K], Callable[[R], object] | None], none: str = "") -> None:
+    def __init__(
+        self, parent: ui.element, draw: Callable[[K], Callable[[R], object] | None], empty_text: str = ""
+    ) -> None:
         self._parent = parent
         self._draw = draw
         self.current: Mapping[K, R] = {}
-        self._none = Text("p", none, "quiet").set_visibility(False) if none else None  # unknown until the first rows
+        self._empty_note = Text("p", empty_text, "quiet").set_visibility(False) if empty_text else None
         self._shown: dict[K, tuple[ui.element, Callable[[R], object] | None]] = {}
 
     def show(self, rows: Mapping[K, R]) -> None:
         """Shows these rows in this order."""
         self.current = rows
-        if self._none:
-            self._none.set_visibility(not rows)
+        if self._empty_note:
+            self._empty_note.set_visibility(not rows)
         for key in self._shown.keys() - rows.keys():
-            self._shown.pop(key)[0].delete()
+            element, _ = self._shown.pop(key)
+            element.delete()
+        new_keys = [key for key in rows if key not in self._shown]
         with self._parent:
-            for key in [key for key in rows if key not in self._shown]:
+            for key in new_keys:
                 fill = self._draw(key)
                 self._shown[key] = self._parent.default_slot.children[-1], fill
-        if [*rows] != [*self._shown]:
+        if list(rows) != list(self._shown):
             self._shown = {key: self._shown[key] for key in rows}
             for index, (element, _) in enumerate(self._shown.values()):
                 element.move(target_index=index)
         for key, row in rows.items():
-            if fill := self._shown[key][1]:
+            _, fill = self._shown[key]
+            if fill:
                 fill(row)
 
 
@@ -79,9 +85,9 @@ def draw_table(
 def draw_titles(titles: Sequence[str], numbers: Sequence[str] = ()) -> None:
     """Draws the head of a table. Columns of buttons have an empty title. Phones show the titles in each row."""
     table = ui.context.slot.parent.classes("many-columns" if len(titles) > 3 else "")
-    table.style.update(
-        {f"--title-{at}": json.dumps(one, ensure_ascii=False) for at, one in enumerate(titles, 1) if one}
-    )
+    for number, title in enumerate(titles, start=1):
+        if title:
+            table.style[f"--title-{number}"] = json.dumps(title, ensure_ascii=False)
     with ui.element("thead"), ui.element("tr"):
         for title in titles:
             if title:
@@ -91,8 +97,8 @@ def draw_titles(titles: Sequence[str], numbers: Sequence[str] = ()) -> None:
 
 
 class Cell(NamedTuple):
-    """The text or markup of a cell and its classes. The tag `th` is for the title of a row. `title` is that of
-    the column, for phones, which show no head of the table."""
+    """The text or markup of a cell, and its classes. The tag `th` is for the title of a row. `title` is the title of
+    the column, for phones, which do not show the head of the table."""
 
     text: str
     classes: str = ""
@@ -110,9 +116,9 @@ def draw_row(*cells: str | Cell) -> ui.element:
 
 def _draw_cell(cell: str | Cell) -> MarkupElement:
     text, classes, tag, title = cell if isinstance(cell, Cell) else Cell(cell)
-    drawn = MarkupElement(tag, text, classes=classes).props("scope=row" if tag == "th" else "")
-    drawn.props.set_optional("data-title", title or None)
-    return drawn
+    element = MarkupElement(tag, text, classes=classes).props("scope=row" if tag == "th" else "")
+    element.props.set_optional("data-title", title or None)
+    return element
 
 
 class TableRows(Rows[K, R]):
@@ -127,20 +133,20 @@ class TableRows(Rows[K, R]):
         self,
         body: ui.element,
         cells: Callable[[R], Sequence[str | Cell]],
-        none: str = "",
+        empty_text: str = "",
         draw: Callable[[K], Callable[[R], object] | None] = lambda key: None,
     ) -> None:
-        super().__init__(body, self._draw_row, none)
+        super().__init__(body, self._draw_row, empty_text)
         self._cells = cells
         self._draw_others = draw
 
     def _draw_row(self, key: K) -> Callable[[R], object]:
         with ui.element("tr"):
-            drawn = [_draw_cell(cell) for cell in self._cells(self.current[key])]
+            elements = [_draw_cell(cell) for cell in self._cells(self.current[key])]
             fill_others = self._draw_others(key)
 
         def fill(row: R) -> None:
-            for element, cell in zip(drawn, self._cells(row), strict=True):
+            for element, cell in zip(elements, self._cells(row), strict=True):
                 element.show(cell.text if isinstance(cell, Cell) else cell)
             if fill_others:
                 fill_others(row)
@@ -155,14 +161,14 @@ class DataTable(TableRows[str, R]):
         self,
         titles: Sequence[str],
         cells: Callable[[R], Sequence[str | Cell]],
-        none: str,
+        empty_text: str,
         draw: Callable[[str], Callable[[R], object] | None],
     ) -> None:
         scroll = ui.element("div").classes("scroll").props("tabindex=0")  # scrolls by keyboard too
         with scroll, ui.element("table").classes("plain listed") as self._table:
             draw_titles(titles)
             body = ui.element("tbody")
-        super().__init__(body, cells, none, draw)
+        super().__init__(body, cells, empty_text, draw)
 
     def show(self, rows: Mapping[str, R]) -> None:
         """Shows these rows in this order."""
@@ -174,7 +180,7 @@ class Pager:
     """Buttons for the previous and next page; hidden if there is only one. `on_change` is called with each change of
     the page."""
 
-    def __init__(self, t: Translator, on_change: Callable[[], None], rows: int = ROWS) -> None:
+    def __init__(self, t: Translator, on_change: Callable[[], None], rows: int = ROWS_PER_PAGE) -> None:
         self._t = t
         self._on_change = on_change
         self._rows = rows
@@ -212,9 +218,10 @@ class Pager:
 class ListPager(Generic[T]):
     """Pages of a list that is known as a whole. `draw` is called with the rows of the current page."""
 
-    def __init__(self, t: Translator, draw: Callable[[Sequence[T]], None], rows: int = ROWS) -> None:
+    def __init__(self, t: Translator, draw: Callable[[Sequence[T]], None], rows: int = ROWS_PER_PAGE) -> None:
         self.all: Sequence[T] = ()
-        self._draw, self._pager = draw, Pager(t, lambda: self.show(self.all), rows)
+        self._draw = draw
+        self._pager = Pager(t, lambda: self.show(self.all), rows)
 
     def show(self, rows: Sequence[T], *, restart: bool = False) -> None:
         """Replaces the list. With `restart` it returns to the first page, for example after a new search."""
@@ -226,7 +233,7 @@ class ListPager(Generic[T]):
 
 class StatusPager(RefreshTask, Generic[T]):
     """Reads the current page of the list with rows of the type `shape`, and calls `show` with it. `filters` returns
-    those of the API. Unless it `is_shared` with other pages, it is read anew even if the node reports no change."""
+    the filters for the API. Unless the result `is_shared` with other pages, it is read anew even without a change."""
 
     def __init__(
         self,
@@ -234,7 +241,7 @@ class StatusPager(RefreshTask, Generic[T]):
         shape: type[T],
         show: Callable[[StatusPage[T]], None],
         filters: Callable[[], Mapping[str, Json]] = dict,
-        rows: int = ROWS,
+        rows: int = ROWS_PER_PAGE,
         *,
         is_shared: bool = True,
     ) -> None:
@@ -259,8 +266,8 @@ class StatusPager(RefreshTask, Generic[T]):
             ctx = self._ctx
             query = {"skip": first, **self._filters()}
             if self._is_shared:
-                found = await ctx.statuses(self._shape, self._rows, **query)
+                page = await ctx.statuses(self._shape, self._rows, **query)
             else:
-                found = await ctx.call(partial(ctx.client.status_page, self._shape, limit=self._rows, **query))
-            self._pager.show(found.count)
-        self._show(found)
+                page = await ctx.call(partial(ctx.client.status_page, self._shape, limit=self._rows, **query))
+            self._pager.show(page.count)
+        self._show(page)

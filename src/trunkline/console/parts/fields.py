@@ -20,7 +20,7 @@ from trunkline.console.parts.widgets import dialog_buttons, dialog_result, title
 from trunkline.documents.words import items_of
 from trunkline.errors import DocumentError, TrunklineError
 
-OFFERED = 50
+MAX_OFFERED_NAMES = 50
 """Names that are offered at a time. The node searches them, because there can be too many to send to the browser."""
 
 
@@ -47,19 +47,19 @@ class Fields:
 
     def text(self, field: str, label: str, *, value: str = "", hint: str = "") -> ui.input:
         """An input for one line of text."""
-        drawn = ui.input(label, value=value).props("autocomplete=off").classes("wide")
-        return self.add(field, drawn, hint)
+        control = ui.input(label, value=value).props("autocomplete=off").classes("wide")
+        return self.add(field, control, hint)
 
     def lines(self, field: str, label: str, *, value: str = "", hint: str = "") -> ui.textarea:
         """An input for several lines of text."""
         return self.add(field, ui.textarea(label, value=value).props("autogrow").classes("wide mono"), hint)
 
-    def add(self, field: str, drawn: V, hint: str = "") -> V:
+    def add(self, field: str, control: V, hint: str = "") -> V:
         """Adds any input that can show an error, with a hint below it."""
-        self._fields[field] = drawn
-        if hint and isinstance(drawn, ui.element):
-            drawn.props["hint"] = hint
-        return drawn
+        self._fields[field] = control
+        if hint and isinstance(control, ui.element):
+            control.props["hint"] = hint
+        return control
 
     async def attempt(self, work: Awaitable[T]) -> T | None:
         """The result of `work`. If it fails, shows the error and returns None."""
@@ -78,10 +78,11 @@ class Fields:
         other_errors = [] if problems else [self._t.refusal_with_advice(error)]
         for problem in problems:
             text = self._t.problem(problem)
-            if (drawn := self._nearest(problem.field)) is None:
+            control = self._nearest(problem.field)
+            if control is None:
                 other_errors.append(self._t.located_problem(problem))
             else:
-                drawn.error = f"{drawn.error}; {text}" if drawn.error else text
+                control.error = f"{control.error}; {text}" if control.error else text
         self._other_errors.show(*(html_tag("p", {}, sentence) for sentence in other_errors))
 
     def has_error(self, *fields: str) -> bool:
@@ -90,8 +91,8 @@ class Fields:
 
     def clear_errors(self) -> None:
         """Removes all errors."""
-        for drawn in self._fields.values():
-            drawn.error = None
+        for control in self._fields.values():
+            control.error = None
         self._other_errors.show()
 
     def _nearest(self, field: str) -> ShowsError | None:
@@ -117,10 +118,12 @@ def read_lines(text: str) -> list[str]:
 def input_text(value: Json) -> str:
     """A value in an input: a list with one item per line, a mapping with one `name: value` per line."""
     if isinstance(value, Mapping):
-        return "\n".join(f"{name}: {one}" for name, one in value.items())
+        return "\n".join(f"{name}: {entry}" for name, entry in value.items())
     if isinstance(value, list | tuple):
         return "\n".join(map(str, value))
-    return "" if value is None else f"{value:.10g}" if isinstance(value, float) else str(value)
+    if isinstance(value, float):
+        return f"{value:.10g}"
+    return "" if value is None else str(value)
 
 
 class Schema(BaseModel, frozen=True):
@@ -135,7 +138,7 @@ class Schema(BaseModel, frozen=True):
 
     @classmethod
     def of(cls, schema: Json) -> Schema:
-        """Without references, and without unions with null."""
+        """The schema with its references resolved, and without null in unions."""
         return cls.model_validate(_resolved(schema, schema.get("$defs", {})))
 
     def read(self, text: str) -> Json:
@@ -148,14 +151,15 @@ class Schema(BaseModel, frozen=True):
         return text.strip() if self.type == "string" else read_number(text)
 
 
-def _resolved(schema: Json, parts: Mapping[str, Json]) -> Json:
+def _resolved(schema: Json, definitions: Mapping[str, Json]) -> Json:
     match schema:
-        case {"$ref": reference, **own}:
-            return _resolved(parts[reference.rpartition("/")[2]] | own, parts)
-        case {"anyOf": choices, **own}:
-            return _resolved(next(one for one in choices if one != {"type": "null"}) | own, parts)
+        case {"$ref": reference, **other_keys}:
+            return _resolved(definitions[reference.rpartition("/")[2]] | other_keys, definitions)
+        case {"anyOf": choices, **other_keys}:
+            not_null = next(choice for choice in choices if choice != {"type": "null"})
+            return _resolved(not_null | other_keys, definitions)
         case {"properties": fields}:
-            return schema | {"properties": {name: _resolved(one, parts) for name, one in fields.items()}}
+            return schema | {"properties": {name: _resolved(field, definitions) for name, field in fields.items()}}
     return schema
 
 
@@ -175,7 +179,8 @@ async def fill_in(
         async def submit() -> None:
             if not working.locked():  # a second click has no effect meanwhile
                 async with working:
-                    if (result := await fields.attempt(work())) is not None:
+                    result = await fields.attempt(work())
+                    if result is not None:
                         dialog.submit(result)
 
         fields.submit = submit
@@ -201,8 +206,8 @@ ENTER_TAKES_SUGGESTION = """<script>
     best.click();
   }, true);
 </script>"""
-"""For the framework's lists of choices that can be searched. The end of a domain name is a name of its own, so Enter
-does not replace example.com by www.example.com."""
+"""Makes Enter take the best option of a select that can be searched. The end of a domain name is a name of its own, so
+Enter does not replace example.com with www.example.com."""
 
 
 def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:
@@ -210,9 +215,10 @@ def search_select(ctx: PageContext, select: ui.select, kind: str) -> None:
     keep their positions."""
 
     async def update(typed: str) -> None:
-        found = await ctx.statuses(STATUS_TYPES[kind], OFFERED, order="key", contains=typed.strip())
-        selected = [*select.value] if isinstance(select.value, list) else [select.value] if select.value else []
-        options = [*dict.fromkeys((*selected, *(row.name for row in found.rows)))]
+        page = await ctx.statuses(STATUS_TYPES[kind], MAX_OFFERED_NAMES, order="key", contains=typed.strip())
+        values = select.value if isinstance(select.value, list) else [select.value]
+        selected = [value for value in values if value]
+        options = list(dict.fromkeys([*selected, *(row.name for row in page.rows)]))
         if options != select.options:
             select.set_options(options)
 

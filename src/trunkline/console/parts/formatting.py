@@ -9,6 +9,7 @@ from trunkline.console.i18n import KINDS, Translator
 from trunkline.console.parts.markup import Markup, html_tag, item, span
 
 MAX_LISTED = 4
+"""Items of a shortened list."""
 
 
 OTHER_KINDS: Mapping[str, str] = {
@@ -72,8 +73,11 @@ def object_path(kind: str, key: str) -> str:
 
 def document_at(path: str) -> tuple[str, str] | None:
     """Kind and key of the document whose page has this path, which `object_path` returned."""
-    start, _, rest = path.removeprefix("/").partition("/")
-    return next(((kind, unquote(rest)) for kind, one in _PATHS.items() if one == f"/{start}" and rest), None)
+    section, _, quoted_key = path.removeprefix("/").partition("/")
+    for kind, list_path in _PATHS.items():
+        if list_path == f"/{section}" and quoted_key:
+            return kind, unquote(quoted_key)
+    return None
 
 
 def display_name(kind: str, key: str) -> str:
@@ -86,8 +90,8 @@ MAX_NAMES = 500
 
 
 def domain_list(t: Translator, names: Sequence[str], suffix: str = "", count: int = 0) -> Markup:
-    """A single name as text. `suffix` follows the name or the number, for example the line. `count` is that of all,
-    if `names` are only the first."""
+    """A list of access domains that can be opened, or a single name as text. `suffix` follows the name or the number,
+    for example the line. `count` is the total, if `names` are only the first ones."""
     count = count or len(names)
     if count == 1:
         return span(names[0] + suffix)
@@ -105,7 +109,8 @@ ACRONYMS = ("ttl", "ip", "tls", "rcode")
 
 def field_label(t: Translator, name: str) -> str:
     """The translated name of a field; "Sequence mode" for `sequence_mode` without a translation."""
-    if (translated := t(name)) != name:
+    translated = t(name)
+    if translated != name:
         return translated
     first, *others = (part.upper() if part in ACRONYMS else part for part in name.split("_"))
     return " ".join((first[0].upper() + first[1:], *others))
@@ -122,4 +127,6 @@ LINE_FIELDS = ("carrier", "province", "country", "cloud", "search")
 
 def field_name(t: Translator, field: str) -> str:
     """The name of a layer's field, in Chinese 运营商 for `carrier`."""
-    return t("search engine") if field == "search" else t(field) if field in (*LINE_FIELDS, "line") else field
+    if field == "search":
+        return t("search engine")
+    return t(field) if field in (*LINE_FIELDS, "line") else field

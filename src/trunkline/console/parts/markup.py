@@ -37,15 +37,15 @@ def item(*parts: str | Markup, classes: str = "") -> Markup:
 
 def icon(name: str) -> Markup:
     """An icon, which screen readers ignore."""
-    named = {"class": "q-icon notranslate material-icons", "aria-hidden": "true", "role": "presentation"}
-    return html_tag("i", named, name)
+    attributes = {"class": "q-icon notranslate material-icons", "aria-hidden": "true", "role": "presentation"}
+    return html_tag("i", attributes, name)
 
 
 def html_tag(tag: str, attributes: Mapping[str, str], *parts: str | Markup) -> Markup:
     """Any HTML element with texts and markup. Empty attributes are left out."""
-    written = {name: _shown(value) if name == "title" else escape(value) for name, value in attributes.items()}
-    given = "".join(f' {name}="{value}"' for name, value in written.items() if value)
-    return Markup(f"<{tag}{given}>{join_markup(*parts)}</{tag}>")
+    escaped = {name: _shown(value) if name == "title" else escape(value) for name, value in attributes.items()}
+    attribute_text = "".join(f' {name}="{value}"' for name, value in escaped.items() if value)
+    return Markup(f"<{tag}{attribute_text}>{join_markup(*parts)}</{tag}>")
 
 
 def join_markup(*parts: str | Markup) -> Markup:
@@ -77,7 +77,7 @@ class MarkupElement(ui.element):
         self.classes(classes).show(*parts)
 
     def show(self, *parts: str | Markup) -> None:
-        """Updates the page only if the content changed, apart from relative times that went on."""
+        """Updates the page only if the content changed in more than its relative times."""
         markup = join_markup(*parts)
         if markup != self.markup and _LIVE_TIME.sub(r"\1", markup) != _LIVE_TIME.sub(r"\1", self.markup):
             self.markup = self.props["innerHTML"] = markup

@@ -6,7 +6,7 @@ from collections.abc import Awaitable, Callable, Iterable
 
 from nicegui import background_tasks, context
 
-from trunkline.console.console_state import ConsoleState
+from trunkline.console.console_state import ConsoleState, DocumentId
 from trunkline.console.page import PageContext
 from trunkline.errors import TrunklineError
 
@@ -22,17 +22,18 @@ class RefreshTask:
         self._work = work
         self._version = version
         self._client = context.client
-        self._requested = self._running = False
+        self._requested = False
+        self._running = False
 
     def request(self) -> None:
-        """Must be called in the event loop."""
+        """Starts the work in the background. Must be called in the event loop."""
         self._requested = True
         if not self._running:
             self._running = True
             background_tasks.create(self._run())
 
     def request_for(self, version: object) -> None:
-        """The same if `version`, such as a revision, is another one than before, or if the last run failed."""
+        """Starts the work if `version`, such as a revision, has changed, or if the last run failed."""
         if version != self._version:
             self._version = version
             self.request()
@@ -65,7 +66,7 @@ class DocumentUpdates(RefreshTask):
     call `request` when it returns others."""
 
     def __init__(
-        self, ctx: PageContext, ids: Callable[[], Iterable[tuple[str, str]]], show: Callable[[ConsoleState], None]
+        self, ctx: PageContext, ids: Callable[[], Iterable[DocumentId]], show: Callable[[ConsoleState], None]
     ) -> None:
         super().__init__(self._read)
         self._ctx = ctx
@@ -78,7 +79,8 @@ class DocumentUpdates(RefreshTask):
         ids = frozenset(self._ids())
         if self._shown is None:  # what other pages have read can be seconds old, and a draft of it would conflict
             reader.forget_documents(ids)
-        found = await self._ctx.call(reader.documents, self._ctx.state, ids)
-        if found is not self._shown and (self._shown is None or found.read_at >= self._shown.read_at):
-            self._shown = found
-            self._show(found)
+        state = await self._ctx.call(reader.documents, self._ctx.state, ids)
+        is_outdated = self._shown is not None and state.read_at < self._shown.read_at
+        if state is not self._shown and not is_outdated:
+            self._shown = state
+            self._show(state)

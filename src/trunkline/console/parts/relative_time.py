@@ -52,7 +52,7 @@ def duration(t: Translator, since: float, now: float | None = None) -> Markup:
 
 
 def countdown(before: str, until: float, later: str) -> Markup:
-    """Until that time `before` with the number of seconds left in place of `{count}`, then `later`."""
+    """Shows `before` until that time, with the seconds left in place of `{count}`. Afterwards it shows `later`."""
     left = math.ceil(until - time.time())
     text = before.replace("{count}", str(left)) if left > 0 else later
     attributes = {"data-until": f"{until:.0f}", "data-before": before, "data-later": later, "aria-live": "off"}
@@ -60,7 +60,8 @@ def countdown(before: str, until: float, later: str) -> Markup:
 
 
 def _relative(t: Translator, at: float, form: str, forms: tuple[str, ...], later: str, now: float | None) -> Markup:
-    passed = max(0.0, (time.time() if now is None else now) - at)
+    now = time.time() if now is None else now
+    passed = max(0.0, now - at)
     text = later
     for form_text, unit, end in zip(forms, (1, MINUTE, HOUR), (MINUTE, HOUR, DAY), strict=True):
         if passed < end:
@@ -73,7 +74,7 @@ def _relative(t: Translator, at: float, form: str, forms: tuple[str, ...], later
 
 def keep_current(t: Translator) -> str:
     """The script that updates relative times, for the head of each page."""
-    forms = {name: [t(one) for one in form_text] for name, form_text in (("ago", AGO), ("lasting", LASTING))}
+    forms = {"ago": [t(text) for text in AGO], "lasting": [t(text) for text in LASTING]}
     return KEEP_CURRENT % (json.dumps(forms), time.time(), CLOCK_ERROR)
 
 
@@ -93,12 +94,14 @@ def utc_time(at: float) -> str:
 
 
 def local_time(t: Translator, text: str) -> str:
-    """The value of an input for a time in a URL. A time without a zone is in that of the user."""
+    """The value of an input for a time in a URL. A time without a zone is in the user's time zone."""
     try:
-        found = datetime.fromisoformat(text)
+        moment = datetime.fromisoformat(text)
     except ValueError:
         return ""
-    return f"{found.astimezone(t.zone) if found.tzinfo else found:%Y-%m-%dT%H:%M:%S}"
+    if moment.tzinfo:
+        moment = moment.astimezone(t.zone)
+    return f"{moment:%Y-%m-%dT%H:%M:%S}"
 
 
 def time_zone_name(t: Translator) -> str:

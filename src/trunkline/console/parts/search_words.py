@@ -30,11 +30,13 @@ _TEXTS = {
 
 def search_filter(typed: str | None) -> Mapping[str, Json]:
     """The filter of the API for the text of a search in a list of statuses, in either language."""
-    return {"mentions": tuple(map(_alternatives, words_of((typed or "")[:MAX_LENGTH])[:MAX_WORDS])) or ""}
+    words = words_of((typed or "")[:MAX_LENGTH])[:MAX_WORDS]
+    return {"mentions": tuple(map(_alternatives, words)) or ""}
 
 
 @lru_cache(256)
 def _alternatives(word: str) -> str:
+    """The word and the codes of everything that pages show with this word, separated by spaces."""
     ttl = [f"ttl:{word}"] if word.isdecimal() else []
     sought = f" {word}" if word.isascii() else word  # from the beginning of a word: "test" does not mean "Fastest"
     return " ".join([word, *ttl, *(code for code, text in _TEXTS.items() if sought in text)])

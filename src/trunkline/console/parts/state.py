@@ -64,7 +64,7 @@ _BY_HEALTH = {"ok": UP, "ok_alert": DEGRADED, "ok_no_monitor": NOT_MONITORED, "e
 _BY_RESULT = {"ok": UP, "alert": DOWN}
 _BY_OVERRIDE = {"up": FORCED_UP, "down": FORCED_DOWN, "drain": DRAINING}
 BY_CODE = {**_BY_HEALTH, **_BY_OVERRIDE, "disabled": DISABLED}
-"""By the codes with which the API searches."""
+"""Code with which the API searches → state."""
 
 _WORST_FIRST = {"down": 0, "partly": 1, "forced": 2, "drained": 3}
 
@@ -113,14 +113,14 @@ def line_state(row: LineStatus) -> State:
     steps = [*_steps(row.reason)]
     if row.rule_name in ALL_DOWN_RULES or "nothing_for_line" in steps:
         return ALL_DOWN
-    instead = {step for before, step in pairwise(steps) if before in SKIPPED and step not in SKIPPED}
-    if row.rule_name in FAILOVER_RULES or instead.difference(SHARED):
+    replacements = {step for before, step in pairwise(steps) if before in SKIPPED and step not in SKIPPED}
+    if row.rule_name in FAILOVER_RULES or replacements.difference(SHARED):
         return FAILED_OVER
-    return DEGRADED if instead else NORMAL
+    return DEGRADED if replacements else NORMAL
 
 
 def _steps(reason: Reason) -> Iterator[str]:
-    """The codes of the reasons that it combines, in order, without their causes."""
+    """The codes of the reasons that a reason combines, in order, without their causes."""
     if reason.code not in ("steps", "several"):
         yield reason.code
         return

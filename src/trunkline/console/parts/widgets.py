@@ -43,7 +43,7 @@ def named(element: E, name: str) -> E:
 
 
 def focus(element: ui.element) -> None:
-    """Moves the keyboard focus there."""
+    """Moves the keyboard focus to the element."""
     element.client.run_javascript(f"getHtmlElement({element.id})?.focus()")
 
 
@@ -52,17 +52,17 @@ def on_page(action: Callable[P, Awaitable[object]]) -> Callable[P, Awaitable[Non
     content = ui.context.client.content
 
     @wraps(action)
-    async def run(*given: P.args, **others: P.kwargs) -> None:
+    async def run(*args: P.args, **kwargs: P.kwargs) -> None:
         with content:
-            await action(*given, **others)
+            await action(*args, **kwargs)
 
     return run
 
 
 def search_input(label: str, on_change: Callable[[], None], value: str = "") -> ui.input:
     """An input that filters a list while the user types."""
-    drawn = ui.input(label, value=value, on_change=on_change).classes("search")
-    return drawn.props("clearable debounce=100 type=search")
+    text_input = ui.input(label, value=value, on_change=on_change).classes("search")
+    return text_input.props("clearable debounce=100 type=search")
 
 
 def panel(title: str, classes: str = "") -> ui.element:
@@ -108,10 +108,11 @@ def dialog_buttons(
 
 
 async def dialog_result(dialog: ui.dialog) -> Any:
-    """Opens the dialog, returns what it is submitted with (None after Escape), and deletes it. It does not open above
-    one of its kind, as it would after a double click."""
-    others = (one for one in dialog.client.layout if isinstance(one, ui.dialog) and one.value)
-    result = None if _kind(dialog) in map(_kind, others) else await dialog
+    """Opens the dialog, returns what it is submitted with (None after Escape), and deletes it. It does not open while
+    an equal dialog is open, as it would after a double click."""
+    open_dialogs = [element for element in dialog.client.layout if isinstance(element, ui.dialog) and element.value]
+    is_duplicate = any(_kind(other) == _kind(dialog) for other in open_dialogs)
+    result = None if is_duplicate else await dialog
     if not dialog.is_deleted:  # it is deleted already if the page was closed meanwhile
         dialog.delete()
     return result

@@ -17,17 +17,9 @@ MAX_ZONES = 20
 
 
 def draw_records(t: Translator, zones: Sequence[ZoneChange]) -> None:
-    """For each zone the numbers of its changed record sets, these sets, and what else changes its answers."""
+    """Draws the changed record sets of each zone, and what else changes its answers."""
     for zone in zones[:MAX_ZONES]:
-        if count := zone.deleted + zone.added + zone.changed:
-            numbers = span(_numbers(t, zone), "refused" if zone.deleted else "")
-            of_zone = span(t("record sets of {zone}", zone=zone.zone), "quiet block")
-            MarkupElement("p", html_tag("strong", {}, numbers), of_zone, classes="record-counts")
-            rows = [_record(t, one) for one in zone.records]
-            if rest := count - len(rows):
-                rows.append(item(t("… and {count} more", count=rest), classes="quiet"))
-            listed = MarkupElement("ul", *rows, classes="record-changes").props("tabindex=0")  # scrolls by keyboard
-            named(listed, t("record sets of {zone}", zone=zone.zone))
+        _draw_record_sets(t, zone)
         if zone.dnssec is not None:
             text = t(
                 "All answers of {zone} change: its record sets ({count}) and access domains get signatures."
@@ -43,27 +35,43 @@ def draw_records(t: Translator, zones: Sequence[ZoneChange]) -> None:
         Text("p", t("Records also change in {count} more zones.", count=len(zones) - MAX_ZONES), "quiet")
 
 
+def _draw_record_sets(t: Translator, zone: ZoneChange) -> None:
+    count = zone.deleted + zone.added + zone.changed
+    if not count:
+        return
+    title = t("record sets of {zone}", zone=zone.zone)
+    numbers = span(_numbers(t, zone), "refused" if zone.deleted else "")
+    MarkupElement("p", html_tag("strong", {}, numbers), span(title, "quiet block"), classes="record-counts")
+    rows = [_record(t, record) for record in zone.records]
+    if left_out := count - len(rows):
+        rows.append(item(t("… and {count} more", count=left_out), classes="quiet"))
+    record_list = MarkupElement("ul", *rows, classes="record-changes").props("tabindex=0")  # scrolls by keyboard
+    named(record_list, title)
+
+
 def _numbers(t: Translator, zone: ZoneChange) -> str:
     """`64 deleted, 3 added, 1 changed`, without zeros."""
-    texts = (
-        zone.deleted and t("{count} deleted", count=zone.deleted),
-        zone.added and t("{count} added", count=zone.added),
-        zone.changed and t("{count} changed", count=zone.changed),
-    )
-    return t(", ").join(text for text in texts if text)
+    texts = []
+    if zone.deleted:
+        texts.append(t("{count} deleted", count=zone.deleted))
+    if zone.added:
+        texts.append(t("{count} added", count=zone.added))
+    if zone.changed:
+        texts.append(t("{count} changed", count=zone.changed))
+    return t(", ").join(texts)
 
 
-def _record(t: Translator, one: RecordChange) -> Markup:
-    mark = t({"created": "New", "changed": "Changed", "deleted": "Will be deleted"}[one.what])
-    sides = (one.before, one.ttl_before), (one.after, one.ttl_after)
-    has_other_ttl = one.ttl_before != one.ttl_after
+def _record(t: Translator, change: RecordChange) -> Markup:
+    mark = t({"created": "New", "changed": "Changed", "deleted": "Will be deleted"}[change.what])
+    sides = (change.before, change.ttl_before), (change.after, change.ttl_after)
+    has_other_ttl = change.ttl_before != change.ttl_after
     values = [", ".join(data) + (f" (TTL {ttl} s)" if has_other_ttl else "") for data, ttl in sides if data]
     parts = [
-        span(mark, f"mark {one.what}"),
-        span(f"{one.name} {one.type}", "mono name"),
+        span(mark, f"mark {change.what}"),
+        span(f"{change.name} {change.type}", "mono name"),
         span(" → ".join(values), "answer"),
     ]
-    if one.steered:
+    if change.steered:
         parts.append(span(t("Clients do not get it: an access domain answers for this name."), "quiet"))
     return item(*(join_markup(part, " ") for part in parts))
 
@@ -72,18 +80,18 @@ def draw_documents(t: Translator, plan: Plan) -> None:
     """The changed documents with their fields. Access domains that change in the same way are one entry."""
     groups: dict[tuple[str, str, ChangeKind, Reason | None, tuple[str, ...]], list[str]] = {}
     with_records = {zone.zone for zone in plan.zones[:MAX_ZONES] if zone.records}
-    for one in plan.documents:
-        if one.what != ChangeKind.UNCHANGED:
-            lines = _lines(t, one, has_records=one.kind == "zone" and one.key in with_records)
-            own = "" if one.kind == "access_domain" else one.key
-            groups.setdefault((one.kind, own, one.what, one.timing, lines), []).append(one.key)
+    for change in plan.documents:
+        if change.what != ChangeKind.UNCHANGED:
+            lines = _lines(t, change, has_records=change.kind == "zone" and change.key in with_records)
+            separate_key = "" if change.kind == "access_domain" else change.key
+            groups.setdefault((change.kind, separate_key, change.what, change.timing, lines), []).append(change.key)
     if not groups:
         Text("p", t("Nothing changes: the node already has this configuration."))
-    for (kind, _, what, timing, lines), keys in groups.items():
+    for (kind, _, change_kind, timing, lines), keys in groups.items():
         if len(keys) == 1:
-            Text("h3", f"{document_title(t, kind, keys[0])} · {t(what)}")
+            Text("h3", f"{document_title(t, kind, keys[0])} · {t(change_kind)}")
         else:
-            MarkupElement("div", domain_list(t, keys, f" · {t(what)}"), classes="plan-group")
+            MarkupElement("div", domain_list(t, keys, f" · {t(change_kind)}"), classes="plan-group")
         if timing:
             Text("p", t.reason(timing), "quiet")
         if lines:
@@ -91,8 +99,10 @@ def draw_documents(t: Translator, plan: Plan) -> None:
 
 
 def _lines(t: Translator, change: DocumentChange, *, has_records: bool) -> tuple[str, ...]:
-    """Without the record sets, if `draw_records` lists them. Only their names contain a space."""
+    """The changed fields as text. With `has_records`, record sets are left out: only their names contain a space."""
     if not (change.differences or has_records):
         return tuple(field_title(t, change.kind, name) for name in change.fields)
-    shown = (one for one in change.differences if not (has_records and " " in one.field))
-    return tuple(change_line(t, change.kind, one) for one in shown)
+    field_changes = (
+        field_change for field_change in change.differences if not (has_records and " " in field_change.field)
+    )
+    return tuple(change_line(t, change.kind, field_change) for field_change in field_changes)

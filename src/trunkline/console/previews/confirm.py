@@ -34,33 +34,38 @@ async def confirm_plan(t: Translator, plan: Plan, write: Callable[[str], Awaitab
     """Shows a plan and asks for a reason, with `reason` as its default. Returns what `write` returns for it, or None
     for "Back". If `write` raises, the next preview of these documents has the typed reason."""
     storage = ui.context.client.storage
-    ids = {(one.kind, one.key) for one in plan.documents}
-    refused, typed = storage.get(REFUSED, ((), ""))
+    ids = {(change.kind, change.key) for change in plan.documents}
+    refused_ids, refused_reason = storage.get(REFUSED, ((), ""))
+    suggested = reason if ids.isdisjoint(refused_ids) else refused_reason
     with titled_dialog(t("Preview changes"), "plan") as dialog:
         draw_plan(t, plan)
-        why = ui.input(t("Reason (saved in the history)"), value=reason if ids.isdisjoint(refused) else typed)
-        why.props("autofocus autocomplete=off").classes("why")
-        back, _ = dialog_buttons(dialog, t("Back"), t("Apply"), lambda: dialog.submit(why.value))
-        why.move(next(back.ancestors()), 0)  # it stays in view with the buttons
-        why.on("keydown.enter", lambda: dialog.submit(why.value))
-    if (typed := await dialog_result(dialog)) is None:
+        reason_input = ui.input(t("Reason (saved in the history)"), value=suggested)
+        reason_input.props("autofocus autocomplete=off").classes("why")
+        back, _ = dialog_buttons(dialog, t("Back"), t("Apply"), lambda: dialog.submit(reason_input.value))
+        reason_input.move(next(back.ancestors()), 0)  # it stays in view with the buttons
+        reason_input.on("keydown.enter", lambda: dialog.submit(reason_input.value))
+    typed = await dialog_result(dialog)
+    if typed is None:
         return None
-    storage[REFUSED] = ids if typed != reason else (), typed
+    remembered_ids = ids if typed != reason else set()
+    storage[REFUSED] = remembered_ids, typed
     result = await write(typed)
     storage.pop(REFUSED, None)
     return result
 
 
 async def confirm_write(
-    ctx: PageContext, plan: Plan, write: Callable[..., Written], *given: object, reason: str = "", **named: object
+    ctx: PageContext, plan: Plan, write: Callable[..., Written], *args: object, reason: str = "", **kwargs: object
 ) -> bool:
     """Shows a plan and calls `write` with the reason if the user agrees. Returns whether they did. Raises
     TrunklineError."""
-    if refused := [one for one in plan.documents if one.what != ChangeKind.UNCHANGED and not ctx.may_change(one.kind)]:
-        names = shorten_list([document_title(ctx.t, one.kind, one.key) for one in refused])
+    changes = [change for change in plan.documents if change.what != ChangeKind.UNCHANGED]
+    if forbidden := [change for change in changes if not ctx.may_change(change.kind)]:
+        names = shorten_list([document_title(ctx.t, change.kind, change.key) for change in forbidden])
         ctx.show_error_text(ctx.t("This also changes {names}, which only admins may do. Ask an admin.", names=names))
         return False
-    return await confirm_plan(ctx.t, plan, lambda why: ctx.write(write, *given, why=why, **named), reason) is not None
+    result = await confirm_plan(ctx.t, plan, lambda typed: ctx.write(write, *args, why=typed, **kwargs), reason)
+    return result is not None
 
 
 async def confirm_action(t: Translator, title: str, warning: str, action: str) -> bool:
@@ -105,13 +110,15 @@ def draw_consequences(t: Translator, plan: Plan) -> None:
 
 
 def _draw_problems(t: Translator, problems: Sequence[Problem]) -> None:
-    """The same problem of several access domains is one entry."""
-    groups: dict[str, list[str]] = {}
-    for one in problems:
-        kind, _, key = one.place.partition(" ")
-        is_domain = kind == AccessDomain.kind
-        groups.setdefault(t.problem(one) if is_domain else t.located_problem(one), []).extend([key] * is_domain)
-    for text, keys in groups.items():
+    """Draws the problems. A problem that several access domains have is one entry."""
+    domains_by_text: dict[str, list[str]] = {}
+    for problem in problems:
+        kind, _, key = problem.place.partition(" ")
+        if kind == AccessDomain.kind:
+            domains_by_text.setdefault(t.problem(problem), []).append(key)
+        else:
+            domains_by_text.setdefault(t.located_problem(problem), [])
+    for text, keys in domains_by_text.items():
         if keys:
             MarkupElement("div", icon("warning"), domain_list(t, keys, t(": ") + text), classes="warned")
         else:
@@ -150,7 +157,8 @@ def draw_answer_table(t: Translator, name: str = "") -> ui.element:
 def draw_answer_rows(t: Translator, groups: Sequence[AnswerGroup[AnswerChange]]) -> None:
     """Draws a row for each group of changed answers."""
     for group in groups:
-        before, after = (answer_text(group.row, after=side) or t("no records") for side in (False, True))
+        before = answer_text(group.row, after=False) or t("no records")
+        after = answer_text(group.row, after=True) or t("no records")
         domains = domain_list(t, group.access_domains)
         line = t.line(group.row.line)
         draw_row(domains, line, Cell(before, "answer"), Cell(after, "answer"), t.reason(group.row.reason))

@@ -40,21 +40,21 @@ class SigningSection(RefreshTask):
                 self._step = Text("p")
 
     async def _read(self) -> None:
-        found = None
+        status = None
         with suppress(NotFound):  # the zone is deleted
-            found = await self._ctx.call(self._ctx.client.dnssec, self._zone)
-        if found != self._shown:
-            self._shown = found
+            status = await self._ctx.call(self._ctx.client.dnssec, self._zone)
+        if status != self._shown:
+            self._shown = status
             with self._body.clear():
-                self._draw(found)
+                self._draw(status)
 
-    def _draw(self, found: ZoneSigningStatus | None) -> None:
-        if not found or not found.signed:
+    def _draw(self, status: ZoneSigningStatus | None) -> None:
+        if not status or not status.signed:
             self._parent.set_text("")
             self._step.set_text("")
             return
-        Text("p", self._t.reason(found.reason))
-        keys = found.keys
+        Text("p", self._t.reason(status.reason))
+        keys = status.keys
         for key in keys:
             self._draw_key(key, is_old=key is not keys[-1])
         with ui.row().classes("actions"):
@@ -77,10 +77,10 @@ class SigningSection(RefreshTask):
         self._parent.set_text(self._t("Asking the parent …"))
         step = ""
         try:
-            found = await self._ctx.call(self._ctx.client.parent_ds, self._zone)
-            text = self._t.reason(found.reason)
-            if found.next_reason:
-                step = self._t("Next: {step}", step=self._t.reason(found.next_reason))
+            parent = await self._ctx.call(self._ctx.client.parent_ds, self._zone)
+            text = self._t.reason(parent.reason)
+            if parent.next_reason:
+                step = self._t("Next: {step}", step=self._t.reason(parent.next_reason))
         except TrunklineError as error:
             text = self._t.refusal(error)
         self._parent.set_text(text)
@@ -96,25 +96,27 @@ class SigningSection(RefreshTask):
 
 
 def draw_unconfirmed(ctx: PageContext, zone: str) -> RefreshTask:
-    """The secondary servers of a zone that have not confirmed its latest serial."""
+    """Draws the secondary servers of a zone that have not confirmed its latest serial. Returns the task that reads
+    them."""
     t = ctx.t
     text = Text("p", classes="quiet").props("role=status")
 
     async def read() -> None:
         rows = await ctx.call(lambda: ctx.client.statuses(ZoneStatus, contains=zone))
-        lines = (
-            t("{server} has not confirmed the latest serial: {reason}", server=one.server, reason=t.reason(one.reason))
-            for row in rows
-            for one in row.unconfirmed
-            if row.name == zone
-        )
+        unconfirmed = [secondary for row in rows if row.name == zone for secondary in row.unconfirmed]
+        lines = []
+        for secondary in unconfirmed:
+            reason = t.reason(secondary.reason)
+            lines.append(
+                t("{server} has not confirmed the latest serial: {reason}", server=secondary.server, reason=reason)
+            )
         text.set_text("\n".join(lines))
 
     return RefreshTask(read)
 
 
 class DynamicRecords:
-    """A section of the zone's page. It is hidden if there are neither such records nor keys for updates."""
+    """The records from dynamic updates. The section is hidden without such records and without keys for updates."""
 
     def __init__(self, ctx: PageContext, zone: Zone) -> None:
         self._ctx = ctx
@@ -128,15 +130,15 @@ class DynamicRecords:
 
     def show(self, zone: Zone) -> None:
         """Shows the records of the node's version of the zone."""
-        found = [RecordInput.of(one, self._zone) for one in zone.dynamic_records]
-        keys = ", ".join(dict.fromkeys(one.key.name for one in zone.updates))
+        records = [RecordInput.of(record, self._zone) for record in zone.dynamic_records]
+        keys = ", ".join(dict.fromkeys(permission.key.name for permission in zone.updates))
         self._keys.set_text(self._t("Tools write them with these keys: {keys}", keys=keys) if keys else "")
-        self._table.show({f"{one.name} {one.type}": one for one in found})
-        self._section.set_visibility(bool(found or keys))
+        self._table.show({f"{record.name} {record.type}": record for record in records})
+        self._section.set_visibility(bool(records or keys))
 
-    def _cells(self, one: RecordInput) -> tuple[str | Cell, ...]:
-        texts = one.name, one.type, one.ttl or self._t("default")
-        return *(Cell(text, "mono") for text in texts), Cell(one.data, "mono value")
+    def _cells(self, record: RecordInput) -> tuple[str | Cell, ...]:
+        texts = record.name, record.type, record.ttl or self._t("default")
+        return *(Cell(text, "mono") for text in texts), Cell(record.data, "mono value")
 
     def _draw_actions(self, key: str) -> None:
         name, _, type_ = key.rpartition(" ")
@@ -153,5 +155,5 @@ class DynamicRecords:
 
 
 def is_only_updated(before: Zone, after: Zone) -> bool:
-    """Whether two versions of a zone differ only in these records."""
+    """Whether two versions of a zone differ only in their records from dynamic updates."""
     return before.model_copy(update={"dynamic_records": after.dynamic_records}) == after

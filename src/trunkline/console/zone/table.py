@@ -28,7 +28,7 @@ class RowActions:
 
 
 class RecordRowView:
-    """`access_domains` are those of the row's name, by name and type."""
+    """A row of the table, as text or with inputs. `access_domains` with the row's name are given by name and type."""
 
     def __init__(
         self,
@@ -45,7 +45,7 @@ class RecordRowView:
         self._may_write = may_write
         self._fields: Fields | None = None
         self._inputs: dict[str, ui.input | ui.textarea] = {}
-        self._first: Text | None = None
+        self._first_button: Text | None = None
         self._tr = ui.element("tr")
         self.show(row)
 
@@ -82,9 +82,10 @@ class RecordRowView:
                 self._fields = Fields(self._t)
                 self._draw_field("name", ui.input(value=shown.name), self._t("Host"))
             with ui.element("td"):
-                self._draw_field("type", type_ := ui.input(value=shown.type), self._t("Record type"))
-                options = (html_tag("option", {"value": one}) for one in TYPES)
-                MarkupElement("datalist", *options).props(f"id={type_.html_id}-datalist")  # the input refers to it
+                type_input = ui.input(value=shown.type)
+                self._draw_field("type", type_input, self._t("Record type"))
+                options = (html_tag("option", {"value": type_}) for type_ in TYPES)
+                MarkupElement("datalist", *options).props(f"id={type_input.html_id}-datalist")  # the input refers to it
             with ui.element("td"):
                 self._draw_field("ttl", ui.input(value=shown.ttl), self._t("TTL"))
             with ui.element("td"):
@@ -110,7 +111,7 @@ class RecordRowView:
         return not error
 
     def _leave(self) -> None:
-        if self.row.mark == "new" and self.row.now == RecordInput():
+        if self.row.mark == "new" and self.row.after == RecordInput():
             self._actions.delete(self.row.number)
         else:
             self._close()
@@ -121,8 +122,8 @@ class RecordRowView:
             return
         if self.editing:
             self.show(self.row)
-        if self._first and not self._first.is_deleted:
-            focus(self._first)
+        if self._first_button and not self._first_button.is_deleted:
+            focus(self._first_button)
 
     def _draw_field(self, name: str, field: ui.input | ui.textarea, label: str) -> None:
         assert self._fields is not None
@@ -143,12 +144,12 @@ class RecordRowView:
     def _draw_buttons(self) -> None:
         number = self.row.number
         name = f"{self.row.shown.name} {self.row.shown.type}"
-        self._first = None
+        self._first_button = None
         if self.row.mark != "deleted":
-            self._first = self._button("edit", self._t("Edit {name}", name=name), self.edit)
+            self._first_button = self._button("edit", self._t("Edit {name}", name=name), self.edit)
         if self.row.mark:
             undo = self._button("undo", self._t("Undo {name}", name=name), partial(self._actions.undo, number))
-            self._first = self._first or undo
+            self._first_button = self._first_button or undo
         if self.row.mark != "deleted":
             self._button("delete", self._t("Delete {name}", name=name), partial(self._actions.delete, number))
 
@@ -165,19 +166,19 @@ TYPES = ("A", "AAAA", "CNAME", "MX", "TXT", "NS", "SRV", "CAA", "PTR", "HTTPS", 
 class RecordTable:
     """Shows a draft, one page at a time; without buttons for users who cannot edit.
 
-    `access_domains` are given by name and type; `drawn` is called when `names` has changed. A row that is being edited
-    stays visible, whatever the search text is.
+    `access_domains` are given by name and type; `on_draw` is called when `names` has changed. A row that is being
+    edited stays visible, whatever the search text is.
     """
 
-    def __init__(self, t: Translator, actions: RowActions, drawn: Callable[[], None], *, may_write: bool) -> None:
+    def __init__(self, t: Translator, actions: RowActions, on_draw: Callable[[], None], *, may_write: bool) -> None:
         self._t = t
         self._actions = actions
-        self._on_draw = drawn
+        self._on_draw = on_draw
         self._may_write = may_write
         self._draft: ZoneDraft | None = None
         self._access_domains: Collection[tuple[str, str]] = frozenset()
-        self._drawn: dict[int, RecordRowView] = {}
-        self._search = search_input(t("Search records"), self._seek)
+        self._views: dict[int, RecordRowView] = {}
+        self._search = search_input(t("Search records"), self._apply_search)
         with ui.element("div").classes("scroll"), ui.element("table").classes("plain records"):
             with ui.element("thead"), ui.element("tr"):
                 for title in (t("Host"), t("Record type"), t("TTL"), t("Value")):
@@ -185,23 +186,23 @@ class RecordTable:
                 with ui.element("th").props("scope=col"):
                     Text("span", t("Actions"), "visually-hidden")
             self._rows = Rows[int, RecordRow](ui.element("tbody"), self._draw_row)
-        self._none = Text("p", t("No records found."), "quiet")
+        self._empty_note = Text("p", t("No records found."), "quiet")
         self._pager = Pager(t, self._draw)
 
     @property
     def editing(self) -> bool:
         """Whether a row has inputs that are not in the draft."""
-        return any(drawn.editing for drawn in self._drawn.values())
+        return any(view.editing for view in self._views.values())
 
     @property
     def names(self) -> set[str]:
         """The full names of the rows that are shown."""
         zone = self._draft.name if self._draft else ""
-        return {absolute(drawn.row.shown.name, zone) for drawn in self._drawn.values()}
+        return {absolute(view.row.shown.name, zone) for view in self._views.values()}
 
     def show(self, draft: ZoneDraft, access_domains: Collection[tuple[str, str]]) -> None:
-        """Redraws only the rows that changed. Rows that are being edited are not
-        redrawn, because text that the browser has not sent yet would be lost."""
+        """Redraws only the rows that changed. Rows that are being edited are not redrawn, because text that the browser
+        has not sent yet would be lost."""
         before = self._draft
         self._draft = draft
         access_domains_changed = access_domains != self._access_domains
@@ -212,65 +213,67 @@ class RecordTable:
             self._draw()
             return
         for row in draft.rows:
-            if drawn := self._drawn.get(row.number):
-                drawn.access_domains = self._access_domains_of(row)
-                if drawn.row != row or (access_domains_changed and not drawn.editing):
-                    drawn.show(row)
+            if view := self._views.get(row.number):
+                view.access_domains = self._access_domains_of(row)
+                if view.row != row or (access_domains_changed and not view.editing):
+                    view.show(row)
 
     def forget(self) -> None:
         """Forgets open inputs and the current page: a different draft follows."""
         self._draft = None
-        self._drawn = {}
+        self._views = {}
 
     def edit(self, number: int) -> None:
         """Opens a row for editing and moves the keyboard focus there. Clears the search, so that the row is visible."""
         self._search.set_value("")
-        self._seek()
-        self._drawn[number].edit()
+        self._apply_search()
+        self._views[number].edit()
 
     async def save(self) -> bool:
         """Saves all open rows to the draft. Returns whether all inputs were valid."""
-        return all([await drawn.save() for drawn in [*self._drawn.values()] if drawn.editing])
+        open_rows = [view for view in self._views.values() if view.editing]
+        results = [await view.save() for view in open_rows]
+        return all(results)
 
-    def _seek(self) -> None:
+    def _apply_search(self) -> None:
         self._pager.reset()
         self._draw()
 
     def _draw(self) -> None:
         if self._draft is None:
             return
-        editing = {number for number, drawn in self._drawn.items() if drawn.editing}
+        editing = {number for number, view in self._views.items() if view.editing}
         search_text = (self._search.value or "").strip().lower()
-        found = [row for row in self._draft.rows if search_text in _row_text(row)]
-        cut = self._pager.current_rows(found)
-        open_rows = [row for row in self._draft.rows if row.number in editing and row not in cut]
-        self._none.set_visibility(not found)
-        self._rows.show({row.number: row for row in (*open_rows, *cut)})
-        self._drawn = {number: self._drawn[number] for number in self._rows.current}
+        matches = [row for row in self._draft.rows if search_text in _row_text(row)]
+        page_rows = self._pager.current_rows(matches)
+        open_rows = [row for row in self._draft.rows if row.number in editing and row not in page_rows]
+        self._empty_note.set_visibility(not matches)
+        self._rows.show({row.number: row for row in (*open_rows, *page_rows)})
+        self._views = {number: self._views[number] for number in self._rows.current}
         self._on_draw()
 
     def _draw_row(self, number: int) -> Callable[[RecordRow], None]:
         row = self._rows.current[number]
-        drawn = RecordRowView(self._t, row, self._actions, self._access_domains_of(row), may_write=self._may_write)
-        self._drawn[number] = drawn
-        return partial(self._update_row, drawn)
+        view = RecordRowView(self._t, row, self._actions, self._access_domains_of(row), may_write=self._may_write)
+        self._views[number] = view
+        return partial(self._update_row, view)
 
-    def _update_row(self, drawn: RecordRowView, row: RecordRow) -> None:
+    def _update_row(self, view: RecordRowView, row: RecordRow) -> None:
         """Redraws the row only if it changed, so that no click on it is lost. Open inputs keep their text."""
         access_domains = self._access_domains_of(row)
-        if (drawn.row, drawn.access_domains) == (row, access_domains):
+        if (view.row, view.access_domains) == (row, access_domains):
             return
-        typed = drawn.typed() if drawn.editing else None
-        drawn.access_domains = access_domains
-        drawn.show(row)
+        typed = view.typed() if view.editing else None
+        view.access_domains = access_domains
+        view.show(row)
         if typed:
-            drawn.edit(typed)
+            view.edit(typed)
 
     def _access_domains_of(self, row: RecordRow) -> list[tuple[str, str]]:
         """The access domains of the row's name."""
         assert self._draft is not None
         name = absolute(row.shown.name, self._draft.name)
-        return [one for one in self._access_domains if one[0] == name]
+        return [(domain_name, type_) for domain_name, type_ in self._access_domains if domain_name == name]
 
 
 def _row_text(row: RecordRow) -> str:
