@@ -21,7 +21,7 @@ WORDS = {
     "{count} added": "新增 {count} 个",
     "{count} changed": "修改 {count} 个",
     "record sets of {zone}": "{zone} 的记录集",
-    "Clients do not get it: an access domain answers for this name.": "用户不会得到该记录：此名称由接入域名应答。",
+    "Clients do not get it: an access domain answers for this name.": "不会向用户返回该记录：此名称由接入域名应答。",
     "All answers of {zone} change: its record sets ({count}) and access domains get signatures.": "{zone} 的全部应答都会变化：其 {count} 个记录集和所有接入域名将带上签名。",
     "All answers of {zone} change: its record sets ({count}) and access domains lose signatures.": "{zone} 的全部应答都会变化：其 {count} 个记录集和所有接入域名将不再带有签名。",
     "The records of {zone} will be those of its primary servers.": "{zone} 的记录将以其主服务器为准。",

@@ -149,7 +149,7 @@ REASONS = {
     "effect": "影响 {count} 个接入域名[，其中 {unavailable} 个没有可用地址][：{changes:；}][；另有 {more} 种变化]",
     "effect_unavailable": "{count} 个接入域名没有可用地址[：{changes:；}][；另有 {more} 种变化]",
     "left_without_address": "{count} 个接入域名将没有可用地址：{name}[ 和另外 {more} 个]。"
-    "用户会得到兜底应答，默认是异常或已排空的地址",
+    "将向用户返回兜底应答，默认是异常或已排空的地址",
     "clients_now_get": "{lines:、}[和另外 {other_lines} 条]线路的用户现在解析到 {after:、}[ 和另外 {more} 个地址]"
     "[（其中 {count} 个）]",
     "clients_still_get": "{lines:、}[和另外 {other_lines} 条]线路的用户仍然解析到 {after:、}[ 和另外 {more} 个地址]"

@@ -79,7 +79,7 @@ ZONE_REASONS = {
     "parent_zone_with_other_ds": "{parent} 中的 DS 记录与该区域的密钥都不符，因此校验 DNSSEC 的递归解析器返回 SERVFAIL | 请替换为 {{name: {name}., type: DS, data: ['{ds}']}}",
     "parent_zone_without_ds": "该区域已签名，但 {parent} 中没有对应的 DS 记录，因此递归解析器不会校验 | 请在 {parent} 中添加 {{name: {name}., type: DS, data: ['{ds}']}}",
     # CNAME records of access domains that lead nowhere
-    "cname_to_missing_name": "区域 {zone} 中不存在 {name}，因此用户得到 NXDOMAIN | 请为其添加记录，或修正该地址",
+    "cname_to_missing_name": "区域 {zone} 中不存在 {name}，因此会返回 NXDOMAIN | 请为其添加记录，或修正该地址",
     "cname_to_name_without_address": "区域 {zone} 中 {name} 没有 {types: 或 } 记录，因此用户得不到 IP 地址 | 请添加记录，或修正该地址",
     "same_pool": "这正是要替换的地址池 | 请选择另一个",
     # The next step
