@@ -164,13 +164,14 @@ async def test_the_last_response_of_a_hanging_node_is_known(node: Node, monkeypa
     monkeypatch.setattr(feed, "TIMEOUT_CHECK_INTERVAL", 0.01)
     monkeypatch.setattr(feed, "POLL_MARGIN", 0.1 - feed.POLL_TIMEOUT)
     page = Page(Feeds("http://127.0.0.1:1", QUICK_PACING).of("mine"))
+    subscribed_at = time.time()
     page.feed.subscribe(page.update)
     await page.until(lambda world: world.status)
     began = time.time()
     node.responding.clear()
     world = await page.until(lambda world: world.error)
     assert world.status
-    assert began - 1 < world.last_response < began + 1
+    assert subscribed_at < world.last_response < time.time() - 0.09  # the deadline has passed since
     node.responding.set()
     assert (await page.until(lambda world: not world.error)).read_at > began  # though nothing changed
     page.feed.unsubscribe(page.update)
