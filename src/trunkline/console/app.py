@@ -95,7 +95,7 @@ class Feeds:
     def __init__(self, url: str, pacing: Pacing) -> None:
         self._url = url
         self._pacing = pacing
-        self._feeds = WeakValueDictionary[str, Feed]()
+        self._feeds: WeakValueDictionary[str, Feed] = WeakValueDictionary()
 
     def of(self, token: str) -> Feed:
         """The feed of that token; created if there is none."""

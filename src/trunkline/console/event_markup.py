@@ -128,7 +128,9 @@ def _change(t: Translator, change: RecordedChange) -> Markup:
     sign = html_tag("span", {"class": f"sign {kind}", "aria-hidden": "true"}, SIGNS[kind])
     fields = []
     for field, before, after in differences(change, t):
-        shown = f"{before or '–'} → {after or '–'}" if kind == "changed" else before or after
+        shown = before or after
+        if kind == "changed":
+            shown = f"{before or '–'} → {after or '–'}"
         fields.append(_line(join_markup(span(f"{field}: ", "quiet"), span(shown, "answer"))))
     if not fields:
         fields.append(_line(t("The history does not show its content."), "quiet"))

@@ -126,7 +126,8 @@ def _end_with_input() -> None:
 def _open_port(address: tuple[str, int], timeout: float) -> socket.socket:
     """Listens on the port, so that connections are accepted as soon as the log names the address. Tries again for
     `timeout` seconds, then raises AddressInUse."""
-    is_ipv6 = ":" in address[0]
+    host, _ = address
+    is_ipv6 = ":" in host
     deadline = time.monotonic() + timeout
     while True:
         try:

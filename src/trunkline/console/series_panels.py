@@ -117,14 +117,14 @@ def draw_traffic(session: DraftSession, id: DocumentId) -> None:
 
 def draw_present_traffic(ctx: PageContext, id: DocumentId) -> None:
     """The queries that an address gets now, or a pool and its addresses."""
-    shown = MarkupElement("div")
+    element = MarkupElement("div")
     kind, name = id
     addresses = [name] if kind == "address" else []
     pools = [name] if kind == "pool" else []
 
     async def update() -> None:
         loads = await ctx.call(ctx.client.loads, addresses, pools)
-        shown.show(present_markup(ctx.t, loads))
+        element.show(present_markup(ctx.t, loads))
 
     ctx.run_every(LOADS_INTERVAL, update)
 

@@ -108,7 +108,7 @@ class _Form:
 
 def _position(path: str) -> int:
     """The form has the order of LABELS; fields without a label come last."""
-    return [*LABELS].index(path) if path in LABELS else len(LABELS)
+    return list(LABELS).index(path) if path in LABELS else len(LABELS)
 
 
 def _panel(path: str) -> str:

@@ -172,7 +172,7 @@ def with_members(document: Document, wanted: Sequence[DocumentId]) -> Document:
 def move_onto(order: Sequence[T], name: T, onto: T) -> list[T]:
     """Moves `name` to the position of `onto`."""
     if name not in order or onto not in order:
-        return [*order]
+        return list(order)
     rest = [other for other in order if other != name]
     rest.insert(order.index(onto), name)
     return rest

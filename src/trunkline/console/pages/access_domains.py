@@ -152,10 +152,12 @@ class _DomainTable:
     def _selection(self) -> Selection:
         """The selection, without marked rows that have left the list, for example because their state changed."""
         shown = self._rows.current.keys()
-        listed = self._marked & shown if len(shown) == self._count else self._marked
+        shows_whole_list = len(shown) == self._count
+        listed = self._marked & shown if shows_whole_list else self._marked
         if self._is_all:
-            return Selection(max(self._count - len(listed), 0), None, [*self._marked], self._listed)
-        return Selection(len(listed), [*listed], filters=self._listed)
+            count = max(self._count - len(listed), 0)
+            return Selection(count, without=list(self._marked), filters=self._listed)
+        return Selection(len(listed), list(listed), filters=self._listed)
 
     def _show_selection(self) -> None:
         t = self._t
@@ -205,7 +207,8 @@ class _DomainTable:
             queries = row.queries_per_second
             rate.set_text("–" if queries is None else rate_text(queries))
             if box:
-                box.set_value(self._is_all != (key in self._marked))
+                is_marked = key in self._marked
+                box.set_value(not is_marked if self._is_all else is_marked)
 
         return show
 

@@ -219,7 +219,7 @@ def _field(t: Translator, inputs: Fields, name: str, schema: Schema) -> Callable
     default = schema.default
     control: ui.select | ui.input
     if schema.enum:
-        control = ui.select([*schema.enum], label=title, value=default)
+        control = ui.select(list(schema.enum), label=title, value=default)
     elif schema.items:
         if schema.items.items:
             example = "; ".join(", ".join(map(str, group)) for group in default or ())

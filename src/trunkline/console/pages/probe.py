@@ -222,7 +222,7 @@ def same_answers(rows: Iterable[ProbeRow], before: Mapping[str, str | None]) -> 
     groups: dict[Hashable, list[ProbeRow]] = {}
     for row in rows:
         groups.setdefault((answer_text(row), row.reason, row.ttl, before.get(row.line)), []).append(row)
-    return [*groups.values()]
+    return list(groups.values())
 
 
 PAGE = Page("/probe", "Probe", "travel_explore", build, position=21, group=Group.DIAGNOSTICS)

@@ -80,13 +80,13 @@ async def _draw_token(ctx: PageContext) -> None:
     t = ctx.t
     user = await ctx.call(ctx.client.me)
     with widgets.panel(t("My token")):
-        shown = {
+        texts = {
             t("Name"): user.name,
             t("Role"): t(user.role),
             t("Expires"): t("Never") if user.expires is None else format_time(t, user.expires),
             t("Time zone"): time_zone_name(t),
         }
-        MarkupElement("dl", facts(shown), classes="facts")
+        MarkupElement("dl", facts(texts), classes="facts")
         widgets.Text("p", t(ROLE_DESCRIPTIONS.get(user.role, user.role)), "quiet")
 
 
@@ -213,7 +213,7 @@ def _draw_about(ctx: PageContext) -> None:
     """Version, status and addresses of the node, and a link to the API reference."""
     t = ctx.t
     with widgets.panel(t("This node")):
-        shown = MarkupElement("dl", classes="facts")
+        fact_list = MarkupElement("dl", classes="facts")
         if ctx.client.url.startswith("http"):  # browsers cannot read from a Unix socket
             with ui.element("p"):
                 ui.link(t("API reference (OpenAPI)"), f"{ctx.client.url}/openapi.json")
@@ -229,7 +229,7 @@ def _draw_about(ctx: PageContext) -> None:
             t("Line table"): status.line_table if status else "",
             t("Console version"): __version__,
         }
-        shown.show(facts(texts))
+        fact_list.show(facts(texts))
 
     ctx.on_update(show)
 

@@ -146,8 +146,8 @@ class _Simulate:
         self._answers.set_visibility(True)
         self._effects.set_visibility(True)
         self._pager.show(groups, restart=True)
-        drawn = [_named(t, group, names) for group in groups[:MAX_DRAWN_ANSWERS]]
-        self._chart.set_visibility(bool(count)).show(flow_chart(t, drawn))
+        changes = [_named(t, group, names) for group in groups[:MAX_DRAWN_ANSWERS]]
+        self._chart.set_visibility(bool(count)).show(flow_chart(t, changes))
         self._show_effects(simulation)
         self._loads.show(loads_markup(t, simulation.traffic))
         self._traffic.set_visibility(bool(simulation.traffic.addresses or simulation.traffic.pools))
@@ -187,7 +187,8 @@ class _Simulate:
 
 def _named(t: Translator, group: AnswerGroup[AnswerChange], state: ConsoleState) -> AnswerChange:
     """The answer of a group, with names instead of codes of lines and IP addresses."""
-    names = names_by_endpoint(state, *group.access_domains[0].split("/"))
+    name, _, type_ = group.access_domains[0].rpartition("/")
+    names = names_by_endpoint(state, name, type_)
     before = tuple(names.get(endpoint, endpoint) for endpoint in group.row.before)
     after = tuple(names.get(endpoint, endpoint) for endpoint in group.row.after)
     line = t.line(group.row.line)

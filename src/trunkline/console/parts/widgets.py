@@ -119,7 +119,9 @@ async def dialog_result(dialog: ui.dialog) -> Any:
 
 
 def _kind(dialog: ui.dialog) -> tuple[str, list[str]]:
-    return dialog.props["aria-label"], [*dialog.default_slot.children[0].classes]
+    """The title of a dialog, and the classes of its card."""
+    card = dialog.default_slot.children[0]
+    return dialog.props["aria-label"], list(card.classes)
 
 
 def copy_button(t: Translator, field: ui.element, copied: Text) -> ui.button:
