@@ -152,3 +152,12 @@ def test_applied_documents_leave_the_draft_and_conflicts_remain() -> None:
     draft = draft.with_document(world(POOL, other), changed(other, policy="weight"))
     now = world(changed(POOL, policy="weight"), changed(other, remark="theirs"))
     assert draft.without_applied(now).conflicts(now) == {("pool", "Telecom"): ("remark",)}
+
+
+def test_changes_that_were_added_during_a_write_stay_in_the_draft() -> None:
+    other = changed(POOL, name="Telecom")
+    state = world(POOL, other)
+    written = Draft().with_document(state, changed(POOL, policy="weight"))
+    later = written.with_document(state, changed(other, remark="ours"))
+    assert written.without_changes_of(written) == Draft()
+    assert later.without_changes_of(written).documents() == [changed(other, remark="ours")]

@@ -104,6 +104,10 @@ class Draft:
         """This draft without the documents that the node already has in this form."""
         return Draft({id: change for id, change in self.changes.items() if state.documents.get(id) != change.after})
 
+    def without_changes_of(self, other: Draft) -> Draft:
+        """This draft without the changes that the other draft has in the same form."""
+        return Draft({id: change for id, change in self.changes.items() if other.changes.get(id) != change})
+
     def to_json(self) -> Json | None:
         """JSON for `from_json`; None for an empty draft."""
         saved = []

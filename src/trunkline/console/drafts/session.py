@@ -40,6 +40,8 @@ class DraftSession:
         self.draft = Draft.from_json(self._stored.read())
         self.applied: ApplyResult | None = None
         self._dialog = asyncio.Lock()
+        self._pending: set[str] = set()
+        """The names of the operations that run, or that wait for their turn."""
         self._is_writing = False
         """While the draft is written, the page does not show the new state yet: buttons would act on the old draft."""
         self._page = ui.context.client
@@ -108,39 +110,47 @@ class DraftSession:
 
     async def review(self) -> None:
         """Shows a preview and applies the draft if the user agrees."""
-        await self._run(self._review)
+        await self._run("review", self._review)
 
     async def undo(self) -> None:
         """Undoes the revision that was applied last on this page, after a preview."""
         if self.applied is not None:
-            await self._run(partial(self._undo, self.applied.revision))
+            await self._run("undo", partial(self._undo, self.applied.revision))
 
     async def delete(self, id: DocumentId) -> None:
         """Deletes the document after a preview."""
-        await self._run(partial(self._delete, id))
+        await self._run("delete", partial(self._delete, id))
 
-    async def _run(self, operation: Callable[[], Awaitable[object]]) -> None:
-        """Runs an operation with dialogs. A second click has no effect meanwhile."""
-        if not self._dialog.locked():
+    async def _run(self, name: str, operation: Callable[[], Awaitable[object]]) -> None:
+        """Runs operations with dialogs, one after the other. A second click on the same button has no effect.
+
+        Another operation waits instead of being dropped: the page shows the result of a write before the write ends.
+        """
+        if name in self._pending:
+            return
+        self._pending.add(name)
+        try:
             async with self._dialog:
-                try:
-                    with self._page:  # the card with the button may no longer exist
-                        await operation()
-                finally:
-                    self._bar.focus()
+                with self._page:  # the card with the button may no longer exist
+                    await operation()
+        finally:
+            self._pending.remove(name)
+            self._bar.focus()
 
     async def _review(self) -> None:
         plan = await self.ctx.call(self.ctx.client.plan, self.draft.documents())
         await confirm_plan(self.ctx.t, plan, self._write)
 
     async def _write(self, reason: str) -> None:
+        written = self.draft
         self._is_writing = True
         try:
-            applied = await apply_draft(self.ctx, self.draft, self.state, reason)
+            applied = await apply_draft(self.ctx, written, self.state, reason)
         finally:
             self._is_writing = False
             self._redraw()
-        self.replace_draft(Draft(), applied)
+        added_meanwhile = self.draft.without_changes_of(written)
+        self.replace_draft(added_meanwhile, None if added_meanwhile.changes else applied)
 
     async def _undo(self, revision: int) -> None:
         if await undo_revision(self.ctx, revision):
