@@ -62,7 +62,7 @@ def expected_of(config: Config, here: str, names: Iterable[str] | None = None) -
         name: ExpectedTask(
             failure_rate=monitor.failure_rate,
             places=frozenset(monitor.places) or everywhere,
-            here=runs_at(monitor, here),
+            runs_here=runs_at(monitor, here),
             request=monitor.check_key,
             keeps_tie=config.keeps_tie,
             by_line=line_rules(monitor, lines, config) if lines else None,
