@@ -15,7 +15,7 @@ import pytest
 
 from tests.support.in_process_node import NodeHarness, healthy
 from trunkline.health.recent import CheckCounts
-from trunkline.node.series import MOST, NEW, STEP, STEPS, SeriesTable
+from trunkline.node.series import MAX_NEW_SERIES, MAX_SERIES, STEP, STEPS, SeriesTable
 from trunkline.node.series_recorder import SERIES, check_sums, query_sums
 from trunkline.results.answers import DomainQueries, Traffic
 from trunkline.results.series import RANGES, SeriesKind
@@ -52,13 +52,13 @@ def test_a_series_ends_after_a_day_without_data() -> None:
 
 def test_the_largest_series_are_kept_and_come_first() -> None:
     table = SeriesTable()
-    table.add(NOON, {DOMAINS: {f"{number}.example.com/A": (number, 60) for number in range(MOST + 50)}})
+    table.add(NOON, {DOMAINS: {f"{number}.example.com/A": (number, 60) for number in range(MAX_SERIES + 50)}})
     table.add(NOON + STEP, {})
     found = table.read([DOMAINS]).series
-    assert [one.key for one in found] == [f"{number}.example.com/A" for number in range(MOST + 49, 49, -1)]
+    assert [one.key for one in found] == [f"{number}.example.com/A" for number in range(MAX_SERIES + 49, 49, -1)]
     assert [one.key for one in table.read([DOMAINS], ["60.example.com/A", "none"]).series] == ["60.example.com/A"]
-    assert len(table.read([DOMAINS], most=3).series) == 3
-    assert len(table.encode()) < MOST * (8 * STEPS + 60)
+    assert len(table.read([DOMAINS], limit=3).series) == 3
+    assert len(table.encode()) < MAX_SERIES * (8 * STEPS + 60)
 
 
 def traffic(at: float, others: int = 0, **domains: int) -> Traffic:
@@ -122,9 +122,11 @@ def test_the_lines_of_an_access_domain_are_found_by_its_key() -> None:
 
 def test_a_table_has_a_limit_also_within_a_long_step() -> None:
     table = SeriesTable(*RANGES["30d"])
-    table.add(NOON, {ADDRESSES: {str(number): (1, 1) for number in range(2 * MOST)}}, 1)
-    assert len(table.read([ADDRESSES], most=2 * MOST).series) == MOST + NEW
-    assert (MOST + NEW) * len(SeriesKind) * sum(8 * steps + 60 for _, steps in RANGES.values()) < 50_000_000
+    table.add(NOON, {ADDRESSES: {str(number): (1, 1) for number in range(2 * MAX_SERIES)}}, 1)
+    assert len(table.read([ADDRESSES], limit=2 * MAX_SERIES).series) == MAX_SERIES + MAX_NEW_SERIES
+    assert (MAX_SERIES + MAX_NEW_SERIES) * len(SeriesKind) * sum(
+        8 * steps + 60 for _, steps in RANGES.values()
+    ) < 50_000_000
 
 
 def test_the_file_of_an_earlier_version_is_read_and_fills_the_long_ranges(tmp_path: Path) -> None:

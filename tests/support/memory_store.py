@@ -9,7 +9,7 @@ from itertools import count, islice, takewhile
 from trunkline.errors import StoreUnreadable
 from trunkline.reasons.reason import Reason
 from trunkline.store.contract import (
-    LIMITED,
+    LIMITED_LOGS,
     STATUS,
     Contents,
     Edit,
@@ -220,10 +220,10 @@ class MemoryStore:
         self._refuse_if_closed()
         self._log.prune(log, before)
 
-    async def limit_logs(self, most: int) -> None:
+    async def limit_logs(self, max_bytes: int) -> None:
         """See Store.limit_logs."""
         self._refuse_if_closed()
-        self._log.limit(most)
+        self._log.limit(max_bytes)
 
     def cause_of_delay(self) -> Reason:
         return Reason("store_busy")
@@ -312,7 +312,7 @@ class MemoryLog:
     def limit(self, most: int) -> None:
         """See Store.limit_logs."""
         size = 0
-        old = {log: list[int]() for log in LIMITED}
+        old = {log: list[int]() for log in LIMITED_LOGS}
         for number, one in reversed(self._kept.items()):
             size += len(one.text) + len(one.words)
             if size > most and one.log in old:

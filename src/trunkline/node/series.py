@@ -1,6 +1,6 @@
 """Numbers over time in steps of equal length, for charts.
 
-Each value is a mean: a sum, such as queries or latencies, and what it is divided by, such as seconds or responses.
+Each value is a mean: an amount, such as queries or latencies, divided by a divisor, such as seconds or responses.
 """
 
 from __future__ import annotations
@@ -16,145 +16,199 @@ from trunkline.store.migration import series_keys
 
 STEP, STEPS = RANGES["24h"]
 
-MOST = 1000
-"""Series that are kept of each kind."""
+MAX_SERIES = 1000
+"""Series of each kind that are kept when a step ends."""
 
-NEW = 200
-"""Room for further series until the step ends. All ranges together take 50 MB at most, in memory and on disk."""
+MAX_NEW_SERIES = 200
+"""Further series of each kind until the step ends. All ranges together take 50 MB at most, in memory and on disk."""
 
-SPARSE = (SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, SeriesKind.ADDRESS_QUERIES, SeriesKind.POOL_QUERIES)
-"""Kinds whose keys are left out while they have no queries. They are divided by all seconds that were counted."""
+SPARSE_KINDS = (SeriesKind.ACCESS_DOMAIN_LINE_QUERIES, SeriesKind.ADDRESS_QUERIES, SeriesKind.POOL_QUERIES)
+"""Kinds whose keys are left out while they have no queries. Their divisor is the series SECONDS."""
 
 SECONDS = "seconds"
-"""The kind and the key of the series that has these seconds."""
+"""The kind and the key of the series that has, as its divisors, the seconds for which queries were counted."""
+
+FLOAT_BYTES = array("f").itemsize
 
 Sums = Mapping[str, tuple[float, float]]
-"""For each key an amount, and what to divide it by."""
+"""An amount and its divisor for each key."""
 
 
 class _Steps:
-    """The amounts of a series and what they are divided by, one of each for every step."""
+    """The amount and the divisor of each step of a series, the newest last."""
 
-    __slots__ = ("amounts", "parts")
+    __slots__ = ("amounts", "divisors")
 
-    def __init__(self, amounts: bytes, parts: bytes) -> None:
+    def __init__(self, amounts: bytes, divisors: bytes) -> None:
         self.amounts = array("f", amounts)
-        self.parts = array("f", parts)
+        self.divisors = array("f", divisors)
 
-    def move(self, steps: int) -> None:
-        for values in (self.amounts, self.parts):
-            passed = min(steps, len(values))
-            del values[:passed]
-            values.extend([0.0] * passed)
+    def advance(self, steps: int) -> None:
+        """Drops that many old steps, and appends as many empty ones."""
+        for values in (self.amounts, self.divisors):
+            dropped = min(steps, len(values))
+            del values[:dropped]
+            values.extend([0.0] * dropped)
 
 
 class SeriesTable:
-    """All series of one range: so many `steps` of `step` seconds. Thread-safe."""
+    """All series of one range, which has `steps` steps of `step` seconds. Thread-safe."""
 
     def __init__(self, step: int = STEP, steps: int = STEPS) -> None:
         self._lock = Lock()
-        self._step = step
-        self._steps = steps
-        self._last = 0
-        """The number of the newest step: seconds since the epoch divided by `step`."""
-        self._kinds: dict[str, dict[str, _Steps]] = {kind: {} for kind in (*SeriesKind, SECONDS)}
+        self._step_seconds = step
+        self._step_count = steps
+        self._last_step = 0
+        """The number of the newest step: seconds since the epoch, divided by the length of a step."""
+        self._series: dict[str, dict[str, _Steps]] = {kind: {} for kind in (*SeriesKind, SECONDS)}
+        """The series by kind and key."""
+
+    @property
+    def _first_step(self) -> int:
+        return self._last_step - self._step_count + 1
 
     def add(self, at: float, sums: Mapping[SeriesKind, Sums], seconds: float = 0.0) -> bool:
-        """Adds what was counted within `seconds` to the step of this time. Returns True if it is a new one."""
+        """Adds what was counted within `seconds` to the step of this time. Returns whether that step is new."""
         with self._lock:
-            is_new = self._move_to(int(at // self._step))
-            for kind, found in (*sums.items(), (SECONDS, {SECONDS: (0.0, seconds)})):
-                for key, (amount, part) in found.items():
-                    if steps := self._series(kind, key):
-                        steps.amounts[-1] += amount
-                        steps.parts[-1] += part
-            return is_new
+            is_new_step = self._move_to(int(at // self._step_seconds))
+            for kind, sums_of_kind in sums.items():
+                for key, (amount, divisor) in sums_of_kind.items():
+                    self._add_to_last_step(kind, key, amount, divisor)
+            self._add_to_last_step(SECONDS, SECONDS, 0.0, seconds)
+            return is_new_step
 
     def fill_from(self, finer: SeriesTable) -> None:
-        """Takes over the steps of which a table with shorter steps knows more, because it was saved later."""
+        """Copies the steps for which a table with shorter steps has more data, because it was saved later."""
         with self._lock, finer._lock:
-            ratio = self._step // finer._step
-            begins = finer._last - finer._steps + 1
-            self._move_to(max(self._last, finer._last // ratio))
-            numbers = range(max(begins // ratio, self._last - self._steps + 1), finer._last // ratio + 1)
-            spans = {
-                one - self._last - 1: slice(max(one * ratio - begins, 0), (one + 1) * ratio - begins) for one in numbers
-            }
-            for kind, known in finer._kinds.items():
-                for key, source in known.items():
-                    for index, span in spans.items():
-                        parts = sum(source.parts[span])
-                        if parts and (steps := self._series(kind, key)) and parts > steps.parts[index]:
-                            steps.amounts[index] = sum(source.amounts[span])
-                            steps.parts[index] = parts
+            spans = self._advance_and_align(finer)
+            for kind, series_by_key in finer._series.items():
+                for key, source in series_by_key.items():
+                    self._fill_series(kind, key, source, spans)
 
-    def read(self, kinds: Collection[SeriesKind], keys: Collection[str] = (), most: int = MOST) -> Day:
-        """The series with these keys. Without keys, the `most` with the largest sums of each kind, in that order."""
+    def read(self, kinds: Collection[SeriesKind], keys: Collection[str] = (), limit: int = MAX_SERIES) -> Day:
+        """The series with these keys. Without keys, up to `limit` series of each kind, the largest amounts first."""
         with self._lock:
-            found = tuple(
-                Series(kind, key, self._means(kind, key)) for kind in kinds for key in self._keys(kind, keys, most)
+            series = tuple(
+                Series(kind, key, self._means(kind, key)) for kind in kinds for key in self._keys(kind, keys, limit)
             )
-            return Day(float((self._last - self._steps + 1) * self._step), self._step, found)
-
-    def _series(self, kind: str, key: str) -> _Steps | None:
-        """None if it is new, and there is no room for it."""
-        known = self._kinds[kind]
-        if key not in known and len(known) < MOST + NEW:
-            known[key] = _Steps(bytes(4 * self._steps), bytes(4 * self._steps))
-        return known.get(key)
-
-    def _means(self, kind: SeriesKind, key: str) -> tuple[float | None, ...]:
-        steps = self._kinds[kind][key]
-        parts = (self._kinds[SECONDS].get(SECONDS, steps) if kind in SPARSE else steps).parts
-        return tuple(round(one / part, 5) if part else None for one, part in zip(steps.amounts, parts, strict=True))
-
-    def _keys(self, kind: str, keys: Collection[str], most: int) -> list[str]:
-        known = self._kinds[kind]
-        if keys and kind != SeriesKind.ACCESS_DOMAIN_LINE_QUERIES:
-            return [key for key in keys if key in known]
-        matching = (key for key in known if not keys or key in keys or key.rpartition("/")[0] in keys)
-        return sorted(matching, key=lambda key: (-sum(known[key].amounts), key))[:most]
-
-    def _move_to(self, step: int) -> bool:
-        """Begins a new step. If the clock was set back, all steps are taken to be as much earlier."""
-        passed = step - self._last
-        self._last = step
-        if passed > 0:
-            for kind, known in self._kinds.items():
-                for steps in known.values():
-                    steps.move(passed)
-                kept = self._keys(kind, (), MOST) if len(known) > MOST else known
-                self._kinds[kind] = {key: known[key] for key in kept if any(known[key].parts)}
-        return passed != 0
+            return Day(float(self._first_step * self._step_seconds), self._step_seconds, series)
 
     def encode(self) -> bytes:
-        """Everything as bytes: a checksum, a line of JSON with the names, and the numbers."""
+        """The contents of a file: a line with a checksum, a line of JSON with the keys, and the numbers."""
         with self._lock:
-            names = {kind: list(series) for kind, series in self._kinds.items()}
-            head = {"step": self._step, "steps": self._steps, "last": self._last, "names": names}
-            content = b"\n".join([json.dumps(head).encode(), b"".join(self._numbers())])
-        return b"%08x\n%b" % (zlib.crc32(content), content)
-
-    def _numbers(self) -> Iterator[bytes]:
-        for known in self._kinds.values():
-            for steps in known.values():
-                yield steps.amounts.tobytes()
-                yield steps.parts.tobytes()
+            names = {kind: list(series_by_key) for kind, series_by_key in self._series.items()}
+            header = {"step": self._step_seconds, "steps": self._step_count, "last": self._last_step, "names": names}
+            content = json.dumps(header).encode() + b"\n" + b"".join(self._encoded_arrays())
+        return _checksum(content) + b"\n" + content
 
     def load(self, encoded: bytes) -> None:
-        """Replaces everything by what `encode` returned. Raises ValueError if that is damaged or has other steps."""
+        """Replaces all series with those in a file. Raises ValueError if the file is damaged or has other steps."""
         checksum, _, content = encoded.partition(b"\n")
-        if checksum != b"%08x" % zlib.crc32(content):
+        if checksum != _checksum(content):
             raise ValueError("the checksum is wrong")
-        line, _, numbers = content.partition(b"\n")
-        head = json.loads(line)
-        if (head["step"], head["steps"]) != (self._step, self._steps):
+        header_line, _, numbers = content.partition(b"\n")
+        header = json.loads(header_line)
+        if (header["step"], header["steps"]) != (self._step_seconds, self._step_count):
             raise ValueError("it has steps of another length")
-        size = 4 * self._steps
-        parts = (numbers[first : first + size] for first in range(0, len(numbers), size))
-        kinds = {
-            kind: {key: _Steps(next(parts), next(parts)) for key in keys} for kind, keys in series_keys(head).items()
-        }
+        array_bytes = FLOAT_BYTES * self._step_count
+        arrays = (numbers[start : start + array_bytes] for start in range(0, len(numbers), array_bytes))
+        loaded = {}
+        for kind, keys in series_keys(header).items():
+            loaded[kind] = {key: _Steps(amounts=next(arrays), divisors=next(arrays)) for key in keys}
         with self._lock:
-            self._last = head["last"]
-            self._kinds = {kind: kinds.get(kind, {}) for kind in self._kinds}
+            self._last_step = header["last"]
+            self._series = {kind: loaded.get(kind, {}) for kind in self._series}
+
+    def _add_to_last_step(self, kind: str, key: str, amount: float, divisor: float) -> None:
+        if steps := self._get_or_create(kind, key):
+            steps.amounts[-1] += amount
+            steps.divisors[-1] += divisor
+
+    def _advance_and_align(self, finer: SeriesTable) -> Mapping[int, slice]:
+        """Moves on to the time of a finer table. Returns its steps that belong to each index of this table."""
+        ratio = self._step_seconds // finer._step_seconds
+        last_shared = finer._last_step // ratio
+        self._move_to(max(self._last_step, last_shared))
+        first_shared = max(finer._first_step // ratio, self._first_step)
+        spans = {}
+        for step in range(first_shared, last_shared + 1):
+            start = step * ratio - finer._first_step
+            spans[step - self._first_step] = slice(max(start, 0), start + ratio)
+        return spans
+
+    def _fill_series(self, kind: str, key: str, source: _Steps, spans: Mapping[int, slice]) -> None:
+        for index, span in spans.items():
+            divisor = sum(source.divisors[span])
+            if not divisor:
+                continue
+            target = self._get_or_create(kind, key)
+            if target and divisor > target.divisors[index]:
+                target.amounts[index] = sum(source.amounts[span])
+                target.divisors[index] = divisor
+
+    def _get_or_create(self, kind: str, key: str) -> _Steps | None:
+        """The series with that key; None if it is new, and the kind has too many."""
+        series_by_key = self._series[kind]
+        if key not in series_by_key and len(series_by_key) < MAX_SERIES + MAX_NEW_SERIES:
+            zeros = bytes(FLOAT_BYTES * self._step_count)
+            series_by_key[key] = _Steps(zeros, zeros)
+        return series_by_key.get(key)
+
+    def _means(self, kind: SeriesKind, key: str) -> tuple[float | None, ...]:
+        """The value of each step; None for a step without data."""
+        steps = self._series[kind][key]
+        divisors = steps.divisors
+        if kind in SPARSE_KINDS and SECONDS in self._series[SECONDS]:
+            divisors = self._series[SECONDS][SECONDS].divisors
+        pairs = zip(steps.amounts, divisors, strict=True)
+        return tuple(round(amount / divisor, 5) if divisor else None for amount, divisor in pairs)
+
+    def _keys(self, kind: str, wanted: Collection[str], limit: int) -> list[str]:
+        """The keys that `read` returns. The key of an access domain selects the series of all its lines."""
+        existing = self._series[kind]
+        if not wanted:
+            return self._largest(kind, existing, limit)
+        if kind != SeriesKind.ACCESS_DOMAIN_LINE_QUERIES:
+            return [key for key in wanted if key in existing]
+        matching = [key for key in existing if key in wanted or _without_line(key) in wanted]
+        return self._largest(kind, matching, limit)
+
+    def _largest(self, kind: str, keys: Collection[str], limit: int) -> list[str]:
+        """The keys of the series with the largest total amounts, in descending order."""
+        series_by_key = self._series[kind]
+        return sorted(keys, key=lambda key: (-sum(series_by_key[key].amounts), key))[:limit]
+
+    def _move_to(self, step: int) -> bool:
+        """Makes that step the newest, and returns whether it is new. If the clock was set back, all data moves too."""
+        elapsed_steps = step - self._last_step
+        self._last_step = step
+        if elapsed_steps > 0:
+            for kind in self._series:
+                self._advance(kind, elapsed_steps)
+        return elapsed_steps != 0
+
+    def _advance(self, kind: str, elapsed_steps: int) -> None:
+        """Advances all series of a kind. Drops the series without data, and the smallest if there are too many."""
+        series_by_key = self._series[kind]
+        for steps in series_by_key.values():
+            steps.advance(elapsed_steps)
+        keys = list(series_by_key)
+        if len(keys) > MAX_SERIES:
+            keys = self._largest(kind, keys, MAX_SERIES)
+        self._series[kind] = {key: series_by_key[key] for key in keys if any(series_by_key[key].divisors)}
+
+    def _encoded_arrays(self) -> Iterator[bytes]:
+        for series_by_key in self._series.values():
+            for steps in series_by_key.values():
+                yield steps.amounts.tobytes()
+                yield steps.divisors.tobytes()
+
+
+def _without_line(key: str) -> str:
+    """The access domain in a key such as "www.example.com/A/telecom"."""
+    access_domain, _, _ = key.rpartition("/")
+    return access_domain
+
+
+def _checksum(content: bytes) -> bytes:
+    return b"%08x" % zlib.crc32(content)

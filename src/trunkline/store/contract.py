@@ -72,7 +72,7 @@ class StoredChange:
 class Write:
     """One write: its revision, time (seconds since the epoch), author, reason and changes, in the order of its edits.
 
-    `left_out` is the number of changes that are missing, because fewer were requested.
+    `why` is the reason. `left_out` is the number of changes that are missing because fewer were requested.
     """
 
     revision: Revision
@@ -88,9 +88,9 @@ class IdempotencyKey:
     """A client's key for a write, so that a repeated request is executed once.
 
     `value` is 1 to 64 printable ASCII characters; `digest` identifies the content of the request.
-    `former_digest` is what the same request had before its sender was renamed.
+    `former_digest` is the digest that the same request had before its sender was renamed.
 
-    Raises DocumentError for any other value.
+    Raises DocumentError for an invalid `value`.
     """
 
     value: str
@@ -104,11 +104,11 @@ class IdempotencyKey:
 
     @classmethod
     def of(cls, value: str, request: bytes) -> Self:
-        """The token of a request, given as all bytes that decide what it would write."""
+        """The key for a request, which is given as all bytes that decide what it would write."""
         return cls(value, hashlib.sha256(request).hexdigest())
 
     def refuse_other(self, digest: str, revision: int) -> None:
-        """Raises Conflict if the token was used for a request with another digest, which made that revision."""
+        """Raises Conflict if the key's earlier use, with that digest and at that revision, was for another request."""
         if digest not in (self.digest, self.former_digest):
             raise Conflict(
                 f"the client token {self.value} was used for another request already, answered at revision {revision}: "
@@ -118,8 +118,10 @@ class IdempotencyKey:
 
 @dataclass(frozen=True, slots=True)
 class UsedToken:
-    """A client token, and the write that was made with it: its revision, whether that was new, and its time, author and
-    reason."""
+    """An idempotency key that was used, with the revision, time, author and reason of its write.
+
+    `made` is whether the write made a new revision.
+    """
 
     value: str
     digest: str
@@ -130,15 +132,26 @@ class UsedToken:
     why: str
 
 
-STATUS, SWITCH, ALERT, DELIVERY, TABLE = "standing", "switch", "alert", "delivery", "table"
-"""The logs: changed status of addresses and pools, changed answers of each line (set of client networks), alerts, their
-delivery, and changes of the table that has the lines of each network."""
+STATUS = "standing"
+"""The log of status changes of addresses and pools."""
+
+SWITCH = "switch"
+"""The log of changed answers, with an entry for each access domain and line."""
+
+ALERT = "alert"
+"""The log of alerts."""
+
+DELIVERY = "delivery"
+"""The log of attempts to deliver alerts."""
+
+TABLE = "table"
+"""The log of changes to the line table."""
 
 MOMENT = "moment"
 """The log with one entry for all changed answers of the same time."""
 
-LIMITED = (SWITCH, MOMENT, ALERT, DELIVERY, STATUS)
-"""Logs that grow even if nobody changes anything."""
+LIMITED_LOGS = (SWITCH, MOMENT, ALERT, DELIVERY, STATUS)
+"""Logs whose total size is limited, because they grow even if no operator changes anything."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -157,8 +170,8 @@ class LogEntry:
 
 
 Recheck = Callable[[Revision], Awaitable[Revision]]
-"""Checks the edits of a write against the documents at that revision or a later one, which it returns. Raises Conflict
-if they do not fit."""
+"""Checks the edits of a write against the documents at the given revision or later. Returns the revision that it
+checked, or raises Conflict if the edits do not fit."""
 
 
 class Store(Protocol):
@@ -171,8 +184,8 @@ class Store(Protocol):
     async def read_at(self, revision: Revision) -> Contents:
         """All documents at that revision; 0 is the empty store.
 
-        Raises NotFound for a future revision, or if the history does not go back that far. A document whose last change
-        is no longer in the history has the latest revision that this may have been.
+        Raises NotFound for a future revision, or if the history does not go back that far. If the last change of a
+        document was pruned from the history, its revision is the last pruned one.
         """
         ...
 
@@ -181,9 +194,9 @@ class Store(Protocol):
         ...
 
     async def catch_up(self) -> Revision:
-        """The revision of the last write at any node that shares these documents, once it can be read here.
+        """The revision of the last write at any node that shares these documents, once this store has that write.
 
-        StoreNotWritable if nobody can say.
+        Raises StoreNotWritable if that revision cannot be determined.
         """
         ...
 
@@ -204,21 +217,23 @@ class Store(Protocol):
     ) -> Revision:
         """Makes all edits or none. Returns the revision of the store once the write is durable.
 
-        With a `token`, a client can repeat a write whose response was lost: the repeated write changes nothing and
-        returns the revision of the first one, whatever it expects. Conflict if the token belongs to another request. A
-        failed write does not use up its token.
+        With an idempotency key in `token`, a client can repeat a write whose response was lost: the repetition changes
+        nothing and returns the revision of the first write, whatever it expects. Raises Conflict if the key belongs to
+        another request. A failed write does not use up its key.
 
         Edits without an effect make no revision. Raises Conflict if the store is not at `expected`, or a document not
-        at its own expected revision; ValueError for two edits of the same document. A store that other nodes write to
-        accepts edits after later writes than `expected` too, if `recheck` finds that they fit. A cancelled caller does
-        not know whether the write was made, but it was made completely or not at all.
+        at its own expected revision; ValueError for two edits of the same document.
+
+        A store that other nodes write to may be past `expected`; it accepts the edits if `recheck` finds that they fit.
+
+        A cancelled caller does not know whether the write was made, but it was made completely or not at all.
         """
         ...
 
     async def written_with(self, token: IdempotencyKey) -> Write | None:
-        """The write with this token, without changes if it had no effect; None if there is none.
+        """The write with this idempotency key, without changes if it had no effect; None if there is none.
 
-        Raises Conflict if the token belongs to another request. Tokens are pruned with the history.
+        Raises Conflict if the key belongs to another request. Keys are pruned with the history.
         """
         ...
 
@@ -245,13 +260,13 @@ class Store(Protocol):
         """The last `limit` writes, newest first; with `before` only those older than that revision.
 
         `since` and `until` are inclusive times; `by` is the author. With `kind` or `key` only writes that changed such
-        documents, and only these changes; `contains` is a part of the key, in any case of ASCII letters. With `changes`
-        only the first so many of each write.
+        documents, and only these changes; `contains` is a part of the key, in any case of ASCII letters. `changes`
+        limits the number of changes in each write.
         """
         ...
 
     async def prune_history(self, before: float) -> None:
-        """Deletes writes and tokens from before that time; documents stay.
+        """Deletes writes and idempotency keys from before that time; documents stay.
 
         The last write from before that time stays too, so that the state at any later time is still known.
         """
@@ -287,14 +302,14 @@ class Store(Protocol):
     async def prune(self, log: str, before: float) -> None:
         """Deletes entries from before that time.
 
-        Of STATUS the last one of each subject stays, so that `last_per_subject` remains correct from then on.
+        Of STATUS, the last entry of each subject stays, so that `last_per_subject` remains correct from then on.
         """
         ...
 
-    async def limit_logs(self, most: int) -> None:
-        """Deletes the oldest entries of the logs in LIMITED until all logs together take about that many bytes.
+    async def limit_logs(self, max_bytes: int) -> None:
+        """Deletes the oldest entries of the logs in LIMITED_LOGS until all logs together take about `max_bytes`.
 
-        Of STATUS the last one of each subject stays.
+        Of STATUS, the last entry of each subject stays.
         """
         ...
 

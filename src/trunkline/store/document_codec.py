@@ -47,53 +47,69 @@ def body_of(document: Document) -> Body:
 
 
 def config_of(contents: Contents, known: Config | None = None) -> Config:
-    """All documents of a store; raises StoreUnreadable with the one that this version cannot read.
+    """All documents of a store. Raises StoreUnreadable, naming a document that this version cannot read.
 
     Documents that are unchanged since the `known` config are taken from there.
     """
     known = known or Config()
     documents: dict[Key, Document] = {}
     revisions: dict[Key, int] = {}
-    for one in contents.documents:
-        if one.kind in KINDS:
-            key = one.kind, one.key
-            is_known = known.revisions.get(key) == one.revision
-            documents[key] = known.documents[key] if is_known else document_of(*key, one.body, known)
-            revisions[key] = one.revision
+    for stored in contents.documents:
+        if stored.kind not in KINDS:
+            continue
+        key = (stored.kind, stored.key)
+        if known.revisions.get(key) == stored.revision:
+            documents[key] = known.documents[key]
+        else:
+            documents[key] = document_of(stored.kind, stored.key, stored.body, known)
+        revisions[key] = stored.revision
     return Config(contents.revision, documents, revisions)
 
 
 def config_after(
     config: Config, written: Write, known: Parsed = MappingProxyType({}), candidate: Config | None = None
 ) -> Config:
-    """The config after one more write. Documents that are `known` are not parsed again. The `candidate` is a config
-    that the write may have been made from: then it has the result already."""
+    """The config after one more write. Documents that are `known` are not parsed again.
+
+    The `candidate` is a config from which the write may have been derived. If so, it is the result.
+    """
     changes = [change for change in written.changes if change.kind in KINDS]
-    if candidate and candidate.is_after(config, [(one.kind, one.key) for one in changes]) and _has(known, changes):
+    keys = [(change.kind, change.key) for change in changes]
+    if candidate and candidate.is_after(config, keys) and _are_all_known(changes, known):
         return candidate.written(written.revision)
-    put = [_document_of(one.kind, one.key, one.after, known, config) for one in changes if one.after is not None]
-    deleted: Iterable[tuple[str, str]] = [(one.kind, one.key) for one in changes if one.after is None]
+    put: list[Document] = []
+    deleted: list[Key] = []
+    for change in changes:
+        if change.after is None:
+            deleted.append((change.kind, change.key))
+        else:
+            document = _known_document(change, known) or document_of(change.kind, change.key, change.after, config)
+            put.append(document)
     return config.changed(put, deleted, written.revision)
 
 
-def _has(known: Parsed, changes: Iterable[StoredChange]) -> bool:
-    """Whether the changes wrote these bodies, or deleted documents."""
-    return all(one.after is None or known.get((one.kind, one.key), (None,))[0] == one.after for one in changes)
+def _are_all_known(changes: Iterable[StoredChange], known: Parsed) -> bool:
+    """Whether every document that the changes write is known."""
+    return all(change.after is None or _known_document(change, known) for change in changes)
 
 
-def _document_of(kind: str, key: str, body: Body, known: Parsed, before: Config) -> Document:
-    former, document = known.get((kind, key), (None, None))
-    return document if document and former == body else document_of(kind, key, body, before)
+def _known_document(change: StoredChange, known: Parsed) -> Document | None:
+    """The document that a change writes, if it is known with the same body."""
+    body, document = known.get((change.kind, change.key), (None, None))
+    return document if body == change.after else None
 
 
 def document_of(kind: str, key: str, body: Body, before: Config | None = None) -> Document:
-    """The document with that key and JSON; raises StoreUnreadable. A zone shares what it can with its version in
-    `before`."""
+    """The document with that key and JSON. Raises StoreUnreadable.
+
+    A large zone shares its unchanged record sets with its version in `before`.
+    """
     if kind == AccessDomain.kind and (known := domain_in_data(fields_of(body))):
         return known
     try:
-        if kind == Zone.kind and before and (zone := before.zones.get(key)) and zone.is_large:
-            return zone_of(body, zone)
+        earlier_zone = before.zones.get(key) if before and kind == Zone.kind else None
+        if earlier_zone and earlier_zone.is_large:
+            return zone_of(body, earlier_zone)
         return KINDS[kind].model_validate(fields_of(body)).compact()
     except ValidationError as error:
         raise StoreUnreadable(f"the store holds a {kind} {key} that this version cannot read: {error}") from None

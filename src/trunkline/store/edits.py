@@ -51,7 +51,7 @@ def text_changes(edits: Sequence[Edit], stored_text: Callable[[str, str], Stored
 
 
 def require_distinct(edits: Sequence[Edit]) -> None:
-    """Raises ValueError for two edits of the same document: which one to apply would be a guess."""
+    """Raises ValueError for two edits of the same document: it would be unclear which to apply."""
     if len({(edit.kind, edit.key) for edit in edits}) < len(edits):
         raise ValueError("two edits in one write name the same object")
 

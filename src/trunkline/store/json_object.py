@@ -81,7 +81,7 @@ def encode(body: Mapping[str, Any]) -> str:
 
 
 def quoted(text: str) -> str:
-    """A text as JSON."""
+    """A text as a JSON string."""
     return _ENCODER.encode(text)
 
 

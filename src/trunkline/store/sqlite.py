@@ -15,7 +15,7 @@ from trunkline.errors import StoreReplaced
 from trunkline.reasons.reason import Reason
 from trunkline.store import sqlite_groups, sqlite_log
 from trunkline.store.contract import (
-    LIMITED,
+    LIMITED_LOGS,
     Contents,
     Edit,
     IdempotencyKey,
@@ -337,7 +337,7 @@ class SqliteStore:
         while has_more:
             has_more = await self._run(lambda: size.count_next(self._connection, MAX_PRUNED_ROWS))
         if size.exceeds_limit:
-            for log in LIMITED:
+            for log in LIMITED_LOGS:
                 await self._prune_log(log, Expiry("number < ?", size.oldest_within_limit))
 
     async def _prune_log(self, log: str, expiry: Expiry) -> None:

@@ -13,23 +13,23 @@ from trunkline.store.contract import Revision, Write
 
 
 class Notifier:
-    """Wakes everyone who waits for new writes. Take the event first, then read, then wait for the event."""
+    """Wakes all tasks that wait for new writes. Take the event first, then read, then wait for the event."""
 
     def __init__(self) -> None:
         self.closed = False
         self._next = asyncio.Event()
 
     def next_event(self) -> asyncio.Event:
-        """Set at the next notification, so that nothing between reading and waiting is missed."""
+        """The event that the next notification sets, so that no write between reading and waiting is missed."""
         return self._next
 
     def notify(self) -> None:
-        """There are new writes."""
+        """Announces new writes."""
         self._next.set()
         self._next = asyncio.Event()
 
     def close(self) -> None:
-        """There will be no more writes."""
+        """Announces that there will be no more writes."""
         self.closed = True
         self.notify()
 
@@ -37,9 +37,9 @@ class Notifier:
 async def follow(
     notifier: Notifier, after: Revision, fetch: Callable[[Revision], Awaitable[Sequence[Write]]]
 ) -> AsyncIterator[Write]:
-    """All writes after that revision, where `fetch(revision)` returns the next few, until the notifier is closed.
+    """Yields all writes after that revision, until the notifier is closed.
 
-    Raises StoreUnreadable if a write in between was pruned.
+    `fetch(revision)` returns the next few writes. Raises StoreUnreadable if the next write was pruned.
     """
     while not notifier.closed:
         event = notifier.next_event()
@@ -47,9 +47,9 @@ async def follow(
         if not batch:
             await event.wait()
             continue
-        for written in batch:
-            if written.revision != after + 1:
+        for write in batch:
+            if write.revision != after + 1:
                 raise StoreUnreadable(f"the writes after revision {after} are no longer kept (read the store anew)")
-            yield written
-            after = written.revision
-        del batch, written  # they may be large, and the next write may be made much later
+            yield write
+            after = write.revision
+        del batch, write  # they may be large, and the next write may be made much later
