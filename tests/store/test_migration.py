@@ -17,6 +17,7 @@ import pytest
 from tests.store import format_2, interrupted_migration
 from tests.support.memory_store import MemoryStore
 from trunkline.errors import EntryUnreadable, StoreUnreadable
+from trunkline.replication.etcd_source import EtcdUrl, move_store
 from trunkline.store import migration
 from trunkline.store.contract import (
     SWITCH,
@@ -196,6 +197,13 @@ def test_a_backup_keeps_the_old_format_until_it_is_restored(second: Path, tmp_pa
 def test_a_store_that_is_only_read_keeps_its_format(second: Path) -> None:
     before = dump(second)
     assert asyncio.run(everything(SqliteStore.open(second, read_only=True))) == expected()
+    assert (dump(second), copies(second)) == (before, [])
+
+
+def test_a_dry_run_of_move_store_keeps_the_format(second: Path, etcd: str) -> None:
+    before = dump(second)
+    copy = move_store(second, EtcdUrl.parse(f"{etcd.replace('http', 'etcd')}/dry-run"), dry_run=True)
+    assert [document.key for document in copy.contents.documents] == ["p", "z"]
     assert (dump(second), copies(second)) == (before, [])
 
 

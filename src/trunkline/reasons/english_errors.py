@@ -169,8 +169,7 @@ ERRORS: Mapping[str, str] = {
     "trunkline that wrote it, or a newer one",
     "store_not_converted": "the store cannot be converted from format {version} to {known}, and is unchanged: {cause} "
     "| correct the cause, or run the previous release",
-    "store_needs_space": "converting {path} needs {needed:,} MB of free space, but the disk has {free:,} MB | make "
-    "room on the disk",
+    "store_needs_space": "converting {path} needs {needed:,} MB of free space | make room on the disk",
     "file_failed": "{path}: {error} | check the file system",
     "restore_or_name_other": "restore it from a backup, or name another file",
     "restore_damaged": "the file is damaged: restore it from a backup",

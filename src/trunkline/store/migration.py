@@ -14,6 +14,7 @@ The store is converted in one transaction, so a kill or a full disk leaves it in
 
 from __future__ import annotations
 
+import math
 import os
 import shutil
 import sqlite3
@@ -111,10 +112,8 @@ def _copy_and_convert(connection: sqlite3.Connection, path: Path, copy: Path) ->
 def _require_free_space(path: Path) -> None:
     """Raises StoreUnreadable if the conversion might fill the disk. A node would try that again every few seconds."""
     needed = FREE_SPACE_FACTOR * path.stat().st_size
-    free = shutil.disk_usage(path.parent).free
-    if free < needed:
-        needed_mb = needed // _MEGABYTE + 1
-        raise StoreUnreadable(Reason("store_needs_space", path=str(path), needed=needed_mb, free=free // _MEGABYTE))
+    if shutil.disk_usage(path.parent).free < needed:
+        raise StoreUnreadable(Reason("store_needs_space", path=str(path), needed=math.ceil(needed / _MEGABYTE)))
 
 
 def _sync_folder(folder: Path) -> None:
