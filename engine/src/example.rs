@@ -6,6 +6,7 @@ use crate::error::Unreadable;
 use crate::publish::Published;
 
 const ORIGIN: &[u8] = b"\x07example\x03com\x00";
+/// An answer with the response code SERVFAIL.
 const FAILURE: [u8; 3] = [3, 0, 0];
 /// The first private address: 255.255.0.0.
 const PRIVATE: u32 = 0xFFFF_0000;
@@ -30,12 +31,15 @@ pub fn example(ranges: u32) -> Result<Arc<Published>, Unreadable> {
     steps.extend(steered(b"to", 5, &[alias.clone(), alias.clone()]));
     steps.extend(steered(b"fails", 1, &[addresses[0].clone(), FAILURE.to_vec()]));
     steps.extend(steered(b"shut", 5, &[alias, FAILURE.to_vec()]));
-    let mut message = b"TKLN\x02\x00\x00\x00".to_vec();
-    message.extend((steps.len() as u64).to_le_bytes());
-    message.extend(steps);
     let published = Published::default();
-    published.publish(&message, true)?;
+    published.publish(&change_of(&steps), true)?;
     Ok(Arc::new(published))
+}
+
+/// A change with these steps; see `snapshot::format`.
+pub fn change_of(steps: &[u8]) -> Vec<u8> {
+    let length = (steps.len() as u64).to_le_bytes();
+    [b"TKLN\x02\x00\x00\x00", &length, steps].concat()
 }
 
 fn client_classes(ranges: u32) -> Vec<u8> {
@@ -94,9 +98,9 @@ fn steered(label: &[u8], kind: u16, answers: &[Vec<u8>; 2]) -> Vec<u8> {
 fn pool(cname: bool, rdatas: &[impl AsRef<[u8]>]) -> Vec<u8> {
     let mut answer = vec![0, 1, 0, u8::from(cname), 1];
     answer.extend((rdatas.len() as u16).to_le_bytes());
-    rdatas
-        .iter()
-        .for_each(|rdata| answer.extend(rdata_of(rdata.as_ref())));
+    for rdata in rdatas {
+        answer.extend(rdata_of(rdata.as_ref()));
+    }
     answer
 }
 

@@ -13,8 +13,11 @@ use crate::rng::Rng;
 use crate::wire::u16_at;
 
 /// The largest number of entries that can wait. Further ones are lost.
-pub const CAPACITY: usize = 1024;
-const ANSWERS_AT: usize = 6;
+pub const MAX_WAITING_ENTRIES: usize = 1024;
+/// The offset of the number of answers in a message.
+const ANSWER_COUNT_AT: usize = 6;
+/// A countdown that does not end.
+const NEVER: u64 = u64::MAX;
 
 /// A query and its result.
 #[derive(Debug, Clone)]
@@ -50,9 +53,9 @@ impl LogEntry {
         response: &[u8],
     ) -> Option<Self> {
         let query = Query::read(message)?;
-        let since = SystemTime::now().duration_since(UNIX_EPOCH);
+        let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH);
         Some(Self {
-            at: since.map_or(0.0, |since| since.as_secs_f64()),
+            at: since_epoch.map_or(0.0, |since_epoch| since_epoch.as_secs_f64()),
             client,
             subnet: query
                 .subnet()
@@ -61,7 +64,7 @@ impl LogEntry {
             code: outcome.code,
             steered: outcome.steered,
             line,
-            answers: u16_at(response, ANSWERS_AT).unwrap_or(0),
+            answers: u16_at(response, ANSWER_COUNT_AT).unwrap_or(0),
             size: response.len(),
         })
     }
@@ -86,8 +89,10 @@ impl QueryLog {
     /// Adds an entry. It is lost, and counted as lost, if the log is full or locked by another thread.
     pub fn add(&self, entry: LogEntry) {
         match self.waiting.try_lock() {
-            Ok(mut waiting) if waiting.len() < CAPACITY => waiting.push(entry),
-            _ => drop(self.lost.fetch_add(1, Ordering::Relaxed)),
+            Ok(mut waiting) if waiting.len() < MAX_WAITING_ENTRIES => waiting.push(entry),
+            _ => {
+                self.lost.fetch_add(1, Ordering::Relaxed);
+            }
         }
     }
 
@@ -103,16 +108,28 @@ impl QueryLog {
 }
 
 /// Selects the queries of one thread that are logged: one in N on average.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct Sampler {
     rng: Rng,
     /// N; 0 if no query is logged.
     one_in: u32,
-    /// The number of queries until the next one is logged; 0 if none will be.
-    countdown: u32,
+    /// The number of queries up to and including the next logged one; 1 if the next query is logged.
+    countdown: u64,
     /// The current query is logged.
     sampling: bool,
     line: Option<Box<str>>,
+}
+
+impl Default for Sampler {
+    fn default() -> Self {
+        Self {
+            rng: Rng::default(),
+            one_in: 0,
+            countdown: NEVER,
+            sampling: false,
+            line: None,
+        }
+    }
 }
 
 impl Sampler {
@@ -124,13 +141,22 @@ impl Sampler {
         }
     }
 
-    /// Whether the current query is logged. If so, `log` must be called.
-    pub fn is_due(&mut self) -> bool {
-        if self.countdown == 0 {
-            return false;
-        }
+    /// Whether the next query will be logged.
+    #[inline(always)]
+    pub fn logs_next_query(&self) -> bool {
+        self.countdown == 1
+    }
+
+    /// Counts a query that is not logged. Call it only if `logs_next_query` is false.
+    #[inline(always)]
+    pub fn skip_query(&mut self) {
         self.countdown -= 1;
-        if self.countdown > 0 {
+    }
+
+    /// Counts a query, and returns whether it is logged. If so, `log` or `reset` must be called.
+    pub fn is_due(&mut self) -> bool {
+        if !self.logs_next_query() {
+            self.skip_query();
             return false;
         }
         self.countdown = self.interval();
@@ -147,19 +173,11 @@ impl Sampler {
         }
     }
 
-    /// Adds the current query to the log, unless it was not answered.
-    pub fn log(
-        &mut self,
-        log: &QueryLog,
-        message: &[u8],
-        client: Client,
-        outcome: Option<Outcome>,
-        response: &[u8],
-    ) {
+    /// Adds the current query to the log.
+    pub fn log(&mut self, log: &QueryLog, message: &[u8], client: Client, outcome: Outcome, response: &[u8]) {
         let line = self.line.take();
         self.reset();
-        let entry = outcome.and_then(|outcome| LogEntry::of(message, client, outcome, line, response));
-        if let Some(entry) = entry {
+        if let Some(entry) = LogEntry::of(message, client, outcome, line, response) {
             log.add(entry);
         }
     }
@@ -172,10 +190,10 @@ impl Sampler {
 
     /// Every interval up to twice the mean is equally likely, so that periodic queries are not always logged, or
     /// never.
-    fn interval(&mut self) -> u32 {
+    fn interval(&mut self) -> u64 {
         match self.one_in {
-            0 => 0,
-            one_in => 1 + self.rng.below(2 * u64::from(one_in) - 1) as u32,
+            0 => NEVER,
+            one_in => 1 + self.rng.below(2 * u64::from(one_in) - 1),
         }
     }
 }
@@ -216,12 +234,12 @@ mod tests {
     #[test]
     fn entries_are_lost_and_counted_when_the_log_is_full() {
         let log = QueryLog::default();
-        let one = entry_of(QUERY, b"").unwrap();
-        for _ in 0..CAPACITY + 3 {
-            log.add(one.clone());
+        let entry = entry_of(QUERY, b"").unwrap();
+        for _ in 0..MAX_WAITING_ENTRIES + 3 {
+            log.add(entry.clone());
         }
-        assert_eq!((log.take().len(), log.lost()), (CAPACITY, 3));
-        log.add(one);
+        assert_eq!((log.take().len(), log.lost()), (MAX_WAITING_ENTRIES, 3));
+        log.add(entry);
         assert_eq!((log.take().len(), log.take().len(), log.lost()), (1, 0, 3));
     }
 
@@ -240,7 +258,8 @@ mod tests {
             rng: Rng::from_seed(5),
             ..Sampler::default()
         };
-        let (mut gaps, mut since) = (Vec::new(), 0);
+        let mut gaps = Vec::new();
+        let mut since = 0;
         for _ in 0..queries {
             sampler.set_rate(one_in);
             since += 1;
@@ -256,7 +275,7 @@ mod tests {
         let gaps = gaps(10, 100_000);
         assert!((9_500..10_500).contains(&gaps.len()), "{}", gaps.len());
         for gap in 1..20 {
-            let times = gaps.iter().filter(|&&found| found == gap).count();
+            let times = gaps.iter().filter(|&&length| length == gap).count();
             assert!((400..650).contains(&times), "{gap} came {times} times");
         }
         assert_eq!(gaps.iter().max(), Some(&19));

@@ -18,6 +18,7 @@ use crate::outcome::Outcome;
 use crate::rate_limit::limits::Limits;
 use crate::rate_limit::token_buckets::{cost_at_rate, TokenBuckets};
 use crate::wire::name::skip;
+use crate::wire::truncate::truncate;
 use crate::wire::{rcode, u16_at};
 
 /// The flag AA in the third byte of a message.
@@ -30,10 +31,23 @@ const LOWER_CASE: u64 = 0x2020_2020_2020_2020;
 pub enum Action {
     /// Send it.
     Send,
-    /// Send an empty, truncated response instead: a real client retries over TCP.
+    /// Send an empty, truncated response instead: a real client retries over TCP, and the owner of a forged address
+    /// gets little data.
     Slip,
     /// Send nothing.
     Drop,
+}
+
+impl Action {
+    /// Changes the response in place, and returns the number of bytes to send.
+    #[inline(always)]
+    pub fn apply_to(self, response: &mut [u8]) -> usize {
+        match self {
+            Self::Send => response.len(),
+            Self::Slip => truncate(response),
+            Self::Drop => 0,
+        }
+    }
 }
 
 /// Responses of different classes are never identical.
@@ -79,16 +93,16 @@ pub struct Limiter {
     epoch: Option<Instant>,
     /// Nanoseconds since `epoch`.
     now: u64,
-    /// The cost of a response in nanoseconds, in the bucket for identical ones; 0 if they are not limited.
+    /// The cost of a response in nanoseconds, in the bucket for identical responses; 0 if they are not limited.
     identical_cost: u64,
-    /// The same in the bucket for all responses.
+    /// The cost of a response in nanoseconds, in the bucket for all responses; 0 if they are not limited.
     any_cost: u64,
 }
 
 impl Limiter {
     /// Begins a batch of responses. Returns whether responses are limited.
     ///
-    /// Only then the clock is read. It must be monotonic.
+    /// The clock is read only if they are. It must be monotonic.
     pub fn begin_batch(&mut self, limits: &Limits, clock: impl FnOnce() -> Instant) -> bool {
         let limited = limits.limit_responses();
         self.buckets.enable(limited);
@@ -108,14 +122,15 @@ impl Limiter {
             return Action::Send;
         }
         let network = Network::of(address);
-        let above_limit = self
-            .take_identical(network, outcome, response)
-            .or_else(|| self.take(self.any_cost, network, Class::Any, &[]));
-        match above_limit {
+        let mut excess_count = self.take_identical(network, outcome, response);
+        if excess_count.is_none() {
+            excess_count = self.take(self.any_cost, network, Class::Any, &[]);
+        }
+        match excess_count {
             None => Action::Send,
             // Checked last, because it takes longest and is rarely needed.
             Some(_) if limits.exempts(address) => Action::Send,
-            Some(nth) if limits.slip > 0 && nth % limits.slip == 0 => Action::Slip,
+            Some(count) if limits.slip > 0 && count % limits.slip == 0 => Action::Slip,
             Some(_) => Action::Drop,
         }
     }
@@ -130,7 +145,7 @@ impl Limiter {
         self.take(self.identical_cost, network, class, name)
     }
 
-    /// Takes a token. Returns nothing if there was one, or else the number of responses that have found none.
+    /// Takes a token. Returns nothing if a token was left, or else the number of responses above the limit so far.
     fn take(&mut self, cost: u64, network: Network, class: Class, name: &[u8]) -> Option<u32> {
         if cost == 0 {
             return None;
@@ -155,10 +170,13 @@ impl Limiter {
 
 /// The name that a response counts for. Errors count without a name, because they can be provoked for any name.
 fn counted_name(class: Class, outcome: Outcome, response: &[u8]) -> &[u8] {
-    let end = skip(response, usize::from(outcome.counts_as));
-    match (class, end) {
-        (Class::Error, _) | (_, Err(_)) => &[],
-        (_, Ok(end)) => &response[usize::from(outcome.counts_as)..end],
+    if class == Class::Error {
+        return &[];
+    }
+    let start = usize::from(outcome.counts_as);
+    match skip(response, start) {
+        Ok(end) => &response[start..end],
+        Err(_) => &[],
     }
 }
 
@@ -191,7 +209,8 @@ mod tests {
 
     fn action_for(limiter: &mut Limiter, limits: &Limits, from: &str, sent: Example) -> Action {
         let mut response = [&HEADER, sent.name, b"\x00\x01\x00\x01"].concat();
-        (response[2], response[7]) = (0x80 | sent.flags, sent.answers);
+        response[2] = 0x80 | sent.flags;
+        response[7] = sent.answers;
         let mut outcome = Outcome::new(sent.code);
         for _ in 0..sent.skipped {
             outcome.counts_as += u16::from(response[usize::from(outcome.counts_as)]) + 1;
@@ -282,12 +301,12 @@ mod tests {
                 false,
             ),
         ];
-        for (why, from, other, shared) in table {
+        for (case, from, other, shared) in table {
             let mut limiter = Limiter::default();
             let limits = identical(1);
             assert_eq!(sent(&mut limiter, &limits, 2), 1);
             let action = action_for(&mut limiter, &limits, from, other);
-            assert_eq!(action == Action::Drop, shared, "{why}");
+            assert_eq!(action == Action::Drop, shared, "{case}");
         }
     }
 
@@ -299,7 +318,7 @@ mod tests {
             b"\x02bb\x07example\x00",
             b"\x03ccc\x07example\x00",
         ];
-        let all = made_up.map(|name| {
+        let actions = made_up.map(|name| {
             let sent = Example {
                 name,
                 skipped: 1,
@@ -308,7 +327,7 @@ mod tests {
             };
             action_for(&mut limiter, &identical(2), "192.0.2.1", sent)
         });
-        assert_eq!(all, [Action::Send, Action::Send, Action::Drop]);
+        assert_eq!(actions, [Action::Send, Action::Send, Action::Drop]);
     }
 
     #[test]
@@ -324,13 +343,15 @@ mod tests {
             name: b"\x04else\x00",
             ..refused
         };
-        let all = [refused, other].map(|sent| action_for(&mut limiter, &identical(1), "192.0.2.1", sent));
-        assert_eq!(all, [Action::Send, Action::Drop]);
+        let actions = [refused, other].map(|sent| action_for(&mut limiter, &identical(1), "192.0.2.1", sent));
+        assert_eq!(actions, [Action::Send, Action::Drop]);
     }
 
     #[test]
     fn buckets_refill_between_batches() {
-        let (mut limiter, limits, began) = (Limiter::default(), identical(10), Instant::now());
+        let mut limiter = Limiter::default();
+        let limits = identical(10);
+        let began = Instant::now();
         for (after, expected) in [(0, true), (50, false), (100, true)] {
             assert!(limiter.begin_batch(&limits, || began + Duration::from_millis(after)));
             let spent = limiter.buckets.take(7, limiter.identical_cost, limiter.now);
@@ -362,8 +383,8 @@ mod tests {
             ..ANSWER
         };
         let sent = [ANSWER, ANSWER, ANSWER, other, other];
-        let all = sent.map(|sent| action_for(&mut limiter, &limits, "192.0.2.1", sent) == Action::Send);
-        assert_eq!(all, [true, true, false, true, false]);
+        let actions = sent.map(|sent| action_for(&mut limiter, &limits, "192.0.2.1", sent) == Action::Send);
+        assert_eq!(actions, [true, true, false, true, false]);
     }
 
     #[test]

@@ -9,8 +9,8 @@ use std::os::fd::AsRawFd;
 
 use crate::client::{Client, Transport};
 use crate::requests::{ConnectionRequest, RequestKinds};
-use crate::respond::respond;
 use crate::serve::buffered_stream::{first_message, message_length, BufferedStream};
+use crate::serve::responder::{Disposition, Responder};
 use crate::serve::syscalls::{Epoll, Interest};
 use crate::serve::ServeContext;
 use crate::wire::QUESTION_AT;
@@ -69,7 +69,8 @@ impl<S: Read + Write> Connection<S> {
         if self.may_read() {
             self.closing = self.stream.receive()?;
         }
-        let (mut has_answered, mut has_sent_all) = (false, false);
+        let mut has_answered = false;
+        let mut has_sent_all = false;
         loop {
             has_answered |= self.answer_all(context, worker, scratch)?;
             has_sent_all |= self.stream.send()?;
@@ -107,63 +108,57 @@ impl<S: Read + Write> Connection<S> {
     }
 
     /// Answers all whole queries up to a request for Python, as long as there is space for responses. Returns whether
-    /// there was one. Two bytes with its length precede each message (RFC 1035 section 4.2.2).
+    /// any message was processed. Two bytes with its length precede each message (RFC 1035 section 4.2.2).
     fn answer_all(
         &mut self,
         context: &ServeContext,
         worker: &mut Worker,
         scratch: &mut Vec<u8>,
     ) -> io::Result<bool> {
-        let mut at = 0;
-        while let Some(message) = first_message(&self.stream.input[at..]).filter(|_| self.stream.has_room()) {
-            let snapshot = context.published.present();
-            let requests = snapshot.server_options().requests;
-            if requests.any() && requests.include(message, Transport::Tcp) {
-                self.has_request = true;
+        let client = Client {
+            address: self.address,
+            transport: Transport::Tcp,
+        };
+        let mut processed_bytes = 0;
+        while self.stream.has_room() {
+            let Some(message) = first_message(&self.stream.input[processed_bytes..]) else {
                 break;
-            }
-            let client = Client {
-                address: self.address,
-                transport: Transport::Tcp,
             };
-            worker.sampler.set_rate(snapshot.server_options().query_log);
-            let is_logged = worker.sampler.is_due();
-            let outcome = respond(&snapshot, message, client, worker, scratch);
-            if outcome.is_some_and(|outcome| outcome.signed) {
-                worker.sampler.reset();
-                self.has_request = true;
-                break;
+            let snapshot = context.published.present();
+            let responder = Responder::without_limits(context, &snapshot, worker);
+            match responder.answer(message, client, worker, scratch) {
+                Disposition::Send => {
+                    processed_bytes += 2 + message.len();
+                    let length = u16::try_from(scratch.len()).map_err(|_| ErrorKind::InvalidData)?;
+                    self.stream.output.extend(length.to_be_bytes());
+                    self.stream.output.extend_from_slice(scratch);
+                }
+                // Only a broken or hostile client sends a message that must not be answered. The rest is ignored and
+                // the connection is closed.
+                Disposition::Discard => {
+                    self.closing = true;
+                    processed_bytes = self.stream.input.len();
+                    break;
+                }
+                Disposition::PythonAnswers | Disposition::PythonSigns => {
+                    self.has_request = true;
+                    break;
+                }
             }
-            at += 2 + message.len();
-            context.counts.count(Transport::Tcp, outcome);
-            if is_logged {
-                let query_log = &context.published.query_log;
-                worker.sampler.log(query_log, message, client, outcome, scratch);
-            }
-            // Only a broken or hostile client sends a message that must not be answered. The rest is ignored and the
-            // connection is closed.
-            if outcome.is_none() {
-                self.closing = true;
-                at = self.stream.input.len();
-                break;
-            }
-            let length = u16::try_from(scratch.len()).map_err(|_| ErrorKind::InvalidData)?;
-            self.stream.output.extend(length.to_be_bytes());
-            self.stream.output.extend_from_slice(scratch);
         }
-        self.stream.input.drain(..at);
+        self.stream.input.drain(..processed_bytes);
         if message_length(&self.stream.input).is_some_and(|length| length > LONGEST_QUERY) {
             self.examine_long_message(context.published.present().server_options().requests);
         }
-        Ok(at > 0)
+        Ok(processed_bytes > 0)
     }
 
     /// Only requests for Python may be longer than queries: an UPDATE can have many records. The connection is closed
-    /// if this is none, as soon as that is known.
+    /// as soon as it is known that the message is not such a request.
     fn examine_long_message(&mut self, requests: RequestKinds) {
-        let begun = &self.stream.input[2..];
-        self.has_request = requests.include(begun, Transport::Tcp);
-        let is_undecided = requests.any() && begun.len() < QUESTION_AT;
+        let partial_message = &self.stream.input[2..];
+        self.has_request = requests.include(partial_message, Transport::Tcp);
+        let is_undecided = requests.any() && partial_message.len() < QUESTION_AT;
         if !(self.has_request || is_undecided) {
             self.closing = true;
             self.stream.input.clear();
@@ -172,7 +167,7 @@ impl<S: Read + Write> Connection<S> {
 }
 
 impl Connection {
-    /// For Python, with what was received but not answered.
+    /// Turns the connection into a request for Python, with what was received but not answered.
     pub fn into_request(self) -> ConnectionRequest {
         ConnectionRequest {
             stream: self.stream.socket.into(),
@@ -194,6 +189,7 @@ impl Connection {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::example::change_of;
     use crate::serve::buffered_stream::{MAX_OUTPUT, READ_SIZE};
     use std::net::TcpListener;
 
@@ -216,9 +212,10 @@ mod tests {
         connection: &mut Connection<S>,
         requests: RequestKinds,
     ) -> io::Result<Progress> {
-        let (mut worker, mut scratch) = (Worker::from_seed(1), Vec::new());
+        let mut worker = Worker::from_seed(1);
+        let mut scratch = Vec::new();
         let context = ServeContext::without_stop(std::sync::Arc::default()).unwrap();
-        let change = [b"TKLN\x02\0\0\0\x02\0\0\0\0\0\0\0\x0c", &[requests.0][..]].concat();
+        let change = change_of(&[12, requests.0]);
         context.published.publish(&change, false).unwrap();
         connection.advance(&context, &mut worker, &mut scratch)
     }
@@ -237,7 +234,7 @@ mod tests {
 
     #[test]
     fn nothing_is_read_while_a_whole_query_waits() {
-        let (_asker, mut connection) = connected();
+        let (_client, mut connection) = connected();
         connection.stream.input = QUERY.to_vec();
         assert!(!connection.may_read());
         connection.stream.input.pop();
@@ -260,7 +257,7 @@ mod tests {
         fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
             match std::mem::take(&mut self.1) {
                 0 => Err(ErrorKind::WouldBlock.into()),
-                most => Ok(most.min(bytes.len())),
+                max_length => Ok(max_length.min(bytes.len())),
             }
         }
 
@@ -269,8 +266,8 @@ mod tests {
         }
     }
 
-    fn scripted(pieces: &[&'static [u8]], taken: usize) -> Connection<Script> {
-        Connection::new(Script(pieces.to_vec(), taken), [192, 0, 2, 1].into())
+    fn scripted(pieces: &[&'static [u8]], writable_bytes: usize) -> Connection<Script> {
+        Connection::new(Script(pieces.to_vec(), writable_bytes), [192, 0, 2, 1].into())
     }
 
     #[test]
@@ -285,11 +282,11 @@ mod tests {
                 true,
             ),
         ];
-        for (piece, moved, begun) in table {
+        for (piece, progressed, partial_query) in table {
             let progress = converse(&mut scripted(&[piece], 1000)).unwrap();
             assert_eq!(
                 (progress.progressed, progress.partial_query),
-                (moved, begun),
+                (progressed, partial_query),
                 "{piece:?}"
             );
         }
@@ -299,8 +296,8 @@ mod tests {
     fn reading_a_response_byte_by_byte_is_no_progress() {
         let mut connection = scripted(&[QUERY], 1);
         assert!(converse(&mut connection).unwrap().progressed);
-        for taken in [1, 2] {
-            connection.stream.socket.1 = taken;
+        for writable_bytes in [1, 2] {
+            connection.stream.socket.1 = writable_bytes;
             assert!(!converse(&mut connection).unwrap().progressed);
         }
         connection.stream.socket.1 = 1000;
@@ -317,8 +314,8 @@ mod tests {
             connection.stream.socket.1 = questions.len() / 2;
             converse(&mut connection).unwrap();
             connection.stream.socket.0.clear();
-            let kept = connection.stream.output.capacity();
-            assert!(kept <= MAX_OUTPUT + QUERY.len(), "{kept} bytes are kept");
+            let capacity = connection.stream.output.capacity();
+            assert!(capacity <= MAX_OUTPUT + QUERY.len(), "{capacity} bytes are kept");
         }
     }
 

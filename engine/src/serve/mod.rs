@@ -7,6 +7,7 @@ pub mod connection;
 pub mod connection_slots;
 pub mod interface;
 pub mod overflow;
+pub mod responder;
 pub mod syscalls;
 pub mod tcp;
 pub mod udp;

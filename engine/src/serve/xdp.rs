@@ -228,7 +228,7 @@ impl Datagrams for Batch {
         self.frames.len()
     }
 
-    fn each_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)> {
+    fn iter_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)> {
         let sockets = &self.sockets[..];
         let slots = self.slots[first..self.frames.len()].iter_mut();
         slots.map(move |Slot { ends, datagram, .. }| (datagram, Source { ends, sockets }))

@@ -169,7 +169,7 @@ impl Datagrams for Batch {
         self.received
     }
 
-    fn each_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)> {
+    fn iter_from(&mut self, first: usize) -> impl Iterator<Item = (&mut Datagram, impl Sender)> {
         let socket = &self.socket;
         self.slots[first..self.received].iter_mut().map(move |slot| {
             let Slot {
@@ -261,11 +261,11 @@ mod tests {
         let mut batch = Batch::of(server.into(), 4);
         assert_eq!(batch.receive(true).unwrap(), 3);
         // The second query fails, and the third is still answered.
-        for (datagram, _) in batch.each_from(0).take(2) {
+        for (datagram, _) in batch.iter_from(0).take(2) {
             datagram.set_response_length(datagram.length());
         }
         batch.discard(1);
-        for (datagram, _) in batch.each_from(2) {
+        for (datagram, _) in batch.iter_from(2) {
             datagram.set_response_length(datagram.length());
         }
         batch.send();
@@ -286,7 +286,7 @@ mod tests {
                 client.send(query.as_bytes()).unwrap();
             }
             assert_eq!(batch.receive(true).unwrap(), 3);
-            for (datagram, _) in batch.each_from(0) {
+            for (datagram, _) in batch.iter_from(0) {
                 datagram.set_response_length(datagram.length());
             }
             batch.discard(silent);
