@@ -18,7 +18,7 @@ LOAD := bench/load/target/release/load
 LOAD_SOURCES := bench/load/Cargo.toml bench/load/Cargo.lock $(shell find bench/load/src engine/xdp/src -name '*.rs')
 IN_LOAD := cd bench/load && cargo
 
-.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade image test-image test test-all test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots bench-scale bench-node bench-floods bench-xdp bench-signatures bench-zone bench-probing bench-checks bench-starved bench-cluster bench-writers bench-engine bench-lines bench-console bench-differential faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
+.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade image test-image test test-all test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 20
@@ -126,61 +126,8 @@ bench: install $(LOAD) ## compare trunkline with gdnsd and Knot DNS on NAMES nam
 performance: install ## write docs/performance.md and its plot from the results of `make bench`
 	$(BIN)/python scripts/write_performance.py
 
-bench-scale: install $(LOAD) ## measure a million names (start, memory, changes), and two threads; fails if a target is missed
-	$(IN_ENGINE) build --locked --quiet --release --example threads
-	PYTHONPATH=bench $(BIN)/python -m scale
-
-BENCH_OPTIONS ?=
-bench-node: install browser ## measure a node and its console with 1,000 to NAMES access domains; BENCH_OPTIONS="--runs 1 --only apply,change --compare /other/bin/trunkline"
-	$(BIN)/python bench/node.py
-	$(BIN)/python bench/health_by_line.py
-	PYTHONPATH=bench $(BIN)/python -m control_plane --names $(NAMES) $(BENCH_OPTIONS)
-
-FLOOD_SECONDS ?= 10
-bench-floods: install $(LOAD) ## flood a local node for FLOOD_SECONDS each: answers to well-behaved clients, and memory
-	$(BIN)/python bench/floods.py --load $(LOAD) --seconds $(FLOOD_SECONDS)
-
-bench-xdp: install $(LOAD) ## compare AF_XDP with an echo and Knot DNS over veth, and flood it (needs root); fails if a target is missed
-	PYTHONPATH=bench $(BIN)/python -m xdp --names $(NAMES) --rounds $(ROUNDS) --flood-seconds $(FLOOD_SECONDS)
-
-bench-signatures: install $(LOAD) ## measure answers from a signed zone and an unsigned one, beside Knot DNS (knotd) signing online
-	$(BIN)/python bench/signatures.py --load $(LOAD)
-
-RECORDS ?= 200000
-bench-zone: install ## measure changes in a zone of RECORDS records, as ratios to one of 200
-	$(BIN)/python bench/large_zone.py --records $(RECORDS)
-
-PROBING_SECONDS ?= 30
-bench-probing: install ## measure the delay of health checks: two thousand addresses, each checked every two seconds, on one core
-	$(BIN)/python bench/probing.py $(PROBING_SECONDS)
-
-bench-checks: install $(LOAD) ## measure the delay of health checks, and DNS, while NAMES access domains are applied, planned and exported
-	PYTHONPATH=bench $(BIN)/python bench/checks_during_apply.py --names $(NAMES) --load $(LOAD)
-
-bench-starved: install ## the same with a tenth of a core; fails if a healthy server is reported as down, or a hanging one is not
-	$(BIN)/python bench/starved.py $(PROBING_SECONDS)
-
-bench-cluster: install ## measure three nodes over etcd with 10,000 access domains: how long until all answer by a change; fails above the limits
-	$(BIN)/python bench/cluster.py
-
-bench-writers: install ## measure writes at three nodes while one gets 50 a second and another is far away; fails above the limit
-	$(BIN)/python bench/writers.py
-
-bench-engine: install ## run the engine's criterion benchmarks, including look-ups in the embedded line table and in five million ranges
-	PYTHONPATH=bench $(BIN)/python -m lines.raw engine/target/lines.bin
-	$(IN_BENCHES) bench --locked
-
-bench-console: install browser $(LOAD) ## measure the console with 1,000 names: its pages, how soon they show a change, DNS with 20 open pages
-	PYTHONPATH=$(CURDIR)/bench $(BIN)/python -m console
-
-SWAPS ?= 11
-bench-lines: install $(LOAD) ## publish a new line table SWAPS times under load; fails if queries are lost, it takes too long, or the provinces take too much memory
-	PYTHONPATH=bench $(BIN)/python -m lines --load $(LOAD) --swaps $(SWAPS)
-	PYTHONPATH=bench $(BIN)/python -m lines.memory
-
-QUERIES ?= 20000
-bench-differential: install ## compare answers with Knot DNS (knotd) for QUERIES random queries; fails if there is an unknown difference
-	$(BIN)/python bench/differential.py --questions $(QUERIES)
+measure: install ## list the other benchmarks, or run one: BENCH=zone OPTIONS="--records 1000"
+	@$(BIN)/python bench/benchmarks.py $(BENCH) $(OPTIONS)
 
 FUZZ_SECONDS ?= 60
 fuzz: install ## run each fuzz target for FUZZ_SECONDS: arbitrary bytes, and random configurations compared with models (nightly toolchain, cargo-fuzz)

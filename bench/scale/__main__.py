@@ -44,7 +44,7 @@ def main() -> None:
     parser.add_argument("--names-for-threads", type=int, default=100_000, help="number of names for two threads")
     arguments = parser.parse_args()
     if missing := [str(program) for program in (LOAD, THREADS) if not program.exists()]:
-        sys.exit(f"not built yet: {', '.join(missing)}; `make bench-scale` builds it")
+        sys.exit(f"not built yet: {', '.join(missing)}; `make measure BENCH=scale` builds it")
     print(f"{os.cpu_count()} cores, load average {os.getloadavg()[0]:.1f}", flush=True)
     with tempfile.TemporaryDirectory(prefix="scale-") as folder:
         missed = [*_print_lines(_lines(arguments.names, arguments.names_for_threads, Path(folder)))]

@@ -1,4 +1,4 @@
-//! Measures the lookup of clients, and the time to build a plan: `make bench-engine`.
+//! Measures the lookup of clients, and the time to build a plan: `make measure BENCH=engine`.
 //!
 //! Uses the built-in line table, which `python -m lines.raw` exports: with one answer per carrier, with one per
 //! client class, and with all ranges split into five million.
@@ -30,7 +30,7 @@ struct Embedded {
 impl Embedded {
     fn read() -> Self {
         let bytes =
-            fs::read(FILE).unwrap_or_else(|error| panic!("{FILE}: {error}; `make bench-engine` writes it"));
+            fs::read(FILE).unwrap_or_else(|error| panic!("{FILE}: {error}; `make measure BENCH=engine` writes it"));
         let mut rest = bytes.as_slice();
         let [classes, n4, n6] = [(); 3].map(|()| numbers(&mut rest, 1, u32::from_le_bytes)[0]);
         let (n4, n6) = (n4 as usize, n6 as usize);

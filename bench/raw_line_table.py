@@ -1,4 +1,4 @@
-"""Writes the embedded line table for `engine/benches/lines.rs`: `python -m lines.raw FILE`.
+"""Writes the embedded line table for `engine/benches/lines.rs`: `python -m raw_line_table FILE`.
 
 Little-endian: how many classes, IPv4 ranges and IPv6 ranges there are, 32 bits each; for each class the number of its
 carrier, 0 for none, 16 bits each; then the ranges as the engine takes them.

@@ -1,0 +1,133 @@
+"""Runs a benchmark by its name, or lists all benchmarks: `make measure BENCH=zone OPTIONS="--records 1000"`."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import subprocess
+import sys
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+LOAD_GENERATOR = "bench/load/target/release/load"
+
+BUILD_LOAD_GENERATOR = f"make --silent {LOAD_GENERATOR}"
+INSTALL_BROWSER = "make --silent browser"
+BUILD_THREADS_EXAMPLE = "cargo build --manifest-path engine/Cargo.toml --locked --quiet --release --example threads"
+WRITE_LINE_TABLE = "python -m raw_line_table engine/target/lines.bin"
+
+
+@dataclass(frozen=True, slots=True)
+class Benchmark:
+    """A command, and the commands that must run before it. The user's options are appended to `command`."""
+
+    description: str
+    command: str
+    preparation: tuple[str, ...] = ()
+
+
+BENCHMARKS = {
+    "console": Benchmark(
+        "the console with 1,000 names: its pages, how soon they show a change, DNS with 20 open pages",
+        "python -m console",
+        (INSTALL_BROWSER, BUILD_LOAD_GENERATOR),
+    ),
+    "differential": Benchmark(
+        "answers to random queries, compared with Knot DNS; fails on an unknown difference",
+        "python -m differential",
+    ),
+    "engine": Benchmark(
+        "the engine's criterion benchmarks: responses, and look-ups in line tables",
+        "cargo bench --manifest-path engine/benches/Cargo.toml --locked",
+        (WRITE_LINE_TABLE,),
+    ),
+    "failover": Benchmark(
+        "10,000 access domains: how soon a failure changes the answers; fails on a wrong answer",
+        "python -m node",
+    ),
+    "floods": Benchmark(
+        "answers to well-behaved clients, and memory, while a local node is flooded",
+        f"python -m floods --load {LOAD_GENERATOR}",
+        (BUILD_LOAD_GENERATOR,),
+    ),
+    "health-by-line": Benchmark(
+        "how soon a failure on one of 20 lines changes the answers of 10,000 access domains",
+        "python -m health_by_line",
+    ),
+    "logs": Benchmark(
+        "how much the logs grow in a day while a server fails and recovers repeatedly",
+        "python -m log_growth",
+    ),
+    "node": Benchmark(
+        "apply, plan, export, changes, restarts and memory, with 1,000 access domains and more",
+        "python -m control_plane",
+        (INSTALL_BROWSER,),
+    ),
+    "probing": Benchmark(
+        "the delay of health checks: 2,000 addresses, each checked every 2 s, on one core",
+        "python -m probing",
+    ),
+    "scale": Benchmark(
+        "a million names (start, memory, changes), and two threads; fails if a target is missed",
+        "python -m scale",
+        (BUILD_LOAD_GENERATOR, BUILD_THREADS_EXAMPLE),
+    ),
+    "signatures": Benchmark(
+        "answers from a signed zone and from an unsigned zone, beside Knot DNS signing online",
+        f"python -m signatures --load {LOAD_GENERATOR}",
+        (BUILD_LOAD_GENERATOR,),
+    ),
+    "starved": Benchmark(
+        "health checks with a tenth of a core; fails if a healthy server counts as down, or a hanging server as up",
+        "python -m starved",
+    ),
+    "writers": Benchmark(
+        "writes at three nodes while one gets 50 a second and another is far away; fails above the limit",
+        "python -m writers",
+    ),
+    "xdp": Benchmark(
+        "AF_XDP beside an echo and Knot DNS over veth, and during floods (needs root); fails if a target is missed",
+        "python -m xdp",
+        (BUILD_LOAD_GENERATOR,),
+    ),
+    "zone": Benchmark(
+        "changes in a zone of 200,000 records, as ratios to a zone of 200",
+        "python -m large_zone",
+    ),
+}
+
+
+def main(arguments: Sequence[str]) -> None:
+    """Runs the benchmark that the first argument names, with the other arguments as its options."""
+    if not arguments:
+        print(listing())
+        return
+    name, *options = arguments
+    if name not in BENCHMARKS:
+        sys.exit(f"there is no benchmark {name!r}; choose one of these:\n{listing()}")
+    benchmark = BENCHMARKS[name]
+    for command in benchmark.preparation:
+        _run(command)
+    _run(benchmark.command, options)
+
+
+def listing() -> str:
+    """A line for each benchmark, with its name and description."""
+    return "\n".join(f"{name:16}{benchmark.description}" for name, benchmark in BENCHMARKS.items())
+
+
+def _run(command: str, options: Sequence[str] = ()) -> None:
+    """Runs a command in the repository's root. If it fails, exits with its exit code."""
+    program, *arguments = shlex.split(command)
+    if program == "python":
+        program = sys.executable
+    environment = {**os.environ, "PYTHONPATH": str(ROOT / "bench")}
+    result = subprocess.run([program, *arguments, *options], cwd=ROOT, env=environment)
+    if result.returncode != 0:
+        sys.exit(result.returncode)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])
