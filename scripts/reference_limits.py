@@ -82,8 +82,8 @@ def _tables() -> dict[str, dict[str, float | str]]:
         "DNS messages": {
             "records in an answer of an access domain": _of_engine("snapshot/steered.rs", "MAX_STEERED_RECORDS"),
             "bytes of a response over UDP": _of_engine("wire/edns.rs", "MAX_UDP_PAYLOAD"),
-            "bytes of a query over UDP": _of_engine("datagram.rs", "LONGEST_QUERY"),
-            "bytes of a query over TCP": _of_engine("serve/connection.rs", "LONGEST_QUERY"),
+            "bytes of a query over UDP": _of_engine("datagram.rs", "MAX_QUERY_LENGTH"),
+            "bytes of a query over TCP": _of_engine("serve/connection.rs", "MAX_QUERY_LENGTH"),
         },
         "Files for the line table": {
             "a file": f"{MAX_FILE_BYTES >> 30} GiB",

@@ -33,7 +33,8 @@ impl Embedded {
             fs::read(FILE).unwrap_or_else(|error| panic!("{FILE}: {error}; `make measure BENCH=engine` writes it"));
         let mut rest = bytes.as_slice();
         let [classes, n4, n6] = [(); 3].map(|()| numbers(&mut rest, 1, u32::from_le_bytes)[0]);
-        let (n4, n6) = (n4 as usize, n6 as usize);
+        let n4 = n4 as usize;
+        let n6 = n6 as usize;
         let high_first = |pair: [u8; 16]| u128::from_le_bytes(pair).rotate_left(64);
         Self {
             classes,
@@ -62,7 +63,8 @@ impl Embedded {
             ((last - first) / u128::from(parts)).max(1)
         });
         let alternating = |count: usize| (0..count).map(|at| at as u16 % 3).collect();
-        let (c4, c6) = (alternating(v4.len()), alternating(v6.len()));
+        let c4 = alternating(v4.len());
+        let c6 = alternating(v6.len());
         self.table_of((v4, c4), (v6, c6))
     }
 
@@ -116,7 +118,8 @@ where
 
 fn plans(bench: &mut Criterion) {
     let embedded = Embedded::read();
-    let (whole, many) = (embedded.table(), embedded.cut(PARTS));
+    let whole = embedded.table();
+    let many = embedded.cut(PARTS);
     for (what, table, input) in [
         ("carriers", &whole, embedded.carriers()),
         ("all lines", &whole, embedded.all_lines()),

@@ -37,7 +37,7 @@ fn query(label: &[u8]) -> Vec<u8> {
 
 fn responses(bench: &mut Criterion) {
     let published = example(4000).expect("the example can be read");
-    let present = published.present();
+    let present = published.current();
     let mut worker = Worker::from_seed(1);
     let mut out = Vec::with_capacity(1500);
     let client = Client {
@@ -85,13 +85,14 @@ fn look_ups(bench: &mut Criterion) {
 /// All at the same time, so that most responses are above the limit. The clients are in 64 networks.
 fn limits(bench: &mut Criterion) {
     let published = example(4000).expect("the example can be read");
-    let (mut worker, mut out) = (Worker::from_seed(1), Vec::with_capacity(1500));
+    let mut worker = Worker::from_seed(1);
+    let mut out = Vec::with_capacity(1500);
     let mut client = Client {
         address: IpAddr::from([192, 0, 2, 1]),
         transport: Transport::Udp,
     };
     let message = query(b"www");
-    let outcome = respond(&published.present(), &message, client, &mut worker, &mut out).expect("an answer");
+    let outcome = respond(&published.current(), &message, client, &mut worker, &mut out).expect("an answer");
     for (what, limits) in [
         (
             "alike",

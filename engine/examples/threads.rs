@@ -39,7 +39,8 @@ fn main() -> Result<(), Caught> {
     let snapshot = std::fs::read(snapshot)?;
     let queries = std::fs::read(queries)?;
     let questions = framed(&queries);
-    let (one, other) = (published(&snapshot)?, published(&snapshot)?);
+    let one = published(&snapshot)?;
+    let other = published(&snapshot)?;
     let mut found = [const { Vec::new() }; 3];
     for _ in 0..rounds.parse()? {
         found[0].push(answer(&[&one], &questions)?);
@@ -76,7 +77,8 @@ fn answer(from: &[&Arc<Published>], questions: &[&[u8]]) -> Result<f64, Caught> 
     thread::scope(|scope| {
         let threads: Vec<_> = (0..from.len())
             .map(|number| {
-                let (published, together) = (from[number], &together);
+                let published = from[number];
+                let together = &together;
                 scope.spawn(move || {
                     let pinned = pin(number);
                     together.wait();
@@ -95,12 +97,13 @@ fn answer(from: &[&Arc<Published>], questions: &[&[u8]]) -> Result<f64, Caught> 
 /// The CPU time for answering `QUERIES` queries, from `first` on.
 fn work(published: &Published, questions: &[&[u8]], first: usize) -> Duration {
     let mut worker = Worker::new(published.counters.for_thread());
-    let (mut datagram, mut out) = (Datagram::default(), Vec::with_capacity(1500));
+    let mut datagram = Datagram::default();
+    let mut out = Vec::with_capacity(1500);
     let mut next = questions.iter().cycle().skip(first);
     let began = processor_time();
     for _ in 0..QUERIES / BATCH {
         worker.begin_batch();
-        let present = published.present();
+        let present = published.current();
         for message in next.by_ref().take(BATCH) {
             datagram.set_query(message);
             let outcome = fast_path::answer(&present, &mut datagram, CLIENT.address, &mut worker)

@@ -4,12 +4,11 @@
 use crate::snapshot::answer::Records;
 use crate::snapshot::zone::Zone;
 use crate::snapshot::Snapshot;
-use crate::wire::kind;
 use crate::wire::name::{is_within, Name};
 use crate::wire::response::{Owner, Response, Section};
+use crate::wire::u16_at;
+use crate::wire::{kind, RECORD_HEAD_LENGTH};
 
-/// Type, class, TTL and length precede the data of a record.
-const BEFORE_RDATA: usize = 10;
 /// The longest chain of service aliases that is followed.
 const MAX_ALIASES: usize = 4;
 
@@ -52,7 +51,7 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
     /// The addresses of name servers below their own zone `cut` are required: without them the delegation cannot be
     /// followed (RFC 9471).
     pub fn add(&mut self, set: &PlacedRecords<'w, '_>, cut: Option<&[u8]>) {
-        let before = match set.kind {
+        let name_offset = match set.kind {
             kind::NS => 0,
             kind::MX => 2,
             kind::SRV => 6,
@@ -62,20 +61,22 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
             }
             _ => return,
         };
-        // Required addresses come first, so that optional ones cannot use up their space.
-        for needed in [true, false] {
-            for (_, target, at) in set.targets(before) {
+        // Required addresses come first, so that optional addresses cannot use up their space.
+        for is_required in [true, false] {
+            for (_, target, at) in set.targets(name_offset) {
                 let name = target.as_wire();
-                if needed == cut.is_some_and(|cut| is_within(name, cut)) {
-                    self.add_addresses(name, at, needed);
+                let is_glue = cut.is_some_and(|cut| is_within(name, cut));
+                if is_glue == is_required {
+                    self.add_addresses(name, at, is_required);
                 }
             }
         }
     }
 
-    fn add_services(&mut self, set: &PlacedRecords<'w, '_>, aliases: usize) {
+    fn add_services(&mut self, set: &PlacedRecords<'w, '_>, aliases_left: usize) {
         for (record, target, at) in set.targets(2) {
-            let is_alias = record.get(BEFORE_RDATA..BEFORE_RDATA + 2) == Some(&[0, 0]);
+            // Priority 0 marks an alias.
+            let is_alias = u16_at(record, RECORD_HEAD_LENGTH) == Some(0);
             let (name, at) = match target.as_wire() {
                 // An alias to the root means that the service does not exist (RFC 9460 section 2.5.1). Otherwise the
                 // root stands for the owner (section 2.5.2).
@@ -83,7 +84,7 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
                 [0] => (set.name, set.at),
                 name => (name, at),
             };
-            if is_alias && aliases > 0 {
+            if is_alias && aliases_left > 0 {
                 if let Some((records, start)) = self.add_set(name, at, set.kind, false) {
                     let next = PlacedRecords {
                         kind: set.kind,
@@ -92,30 +93,37 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
                         name,
                         at,
                     };
-                    self.add_services(&next, aliases - 1);
+                    self.add_services(&next, aliases_left - 1);
                 }
             }
             self.add_addresses(name, at, false);
         }
     }
 
-    fn add_addresses(&mut self, name: &[u8], at: usize, needed: bool) {
+    fn add_addresses(&mut self, name: &[u8], at: usize, is_required: bool) {
         for kind in [kind::A, kind::AAAA] {
-            self.add_set(name, at, kind, needed);
+            self.add_set(name, at, kind, is_required);
         }
     }
 
     /// Returns the record set and its offset, if it was added.
-    fn add_set(&mut self, name: &[u8], at: usize, kind: u16, needed: bool) -> Option<(&'w Records, usize)> {
+    fn add_set(
+        &mut self,
+        name: &[u8],
+        at: usize,
+        kind: u16,
+        is_required: bool,
+    ) -> Option<(&'w Records, usize)> {
         let records = self.zone.node(name)?.find(kind)?;
-        if (!needed && self.is_overridden(name, kind)) || self.is_added(records) {
+        if (!is_required && self.is_overridden(name, kind)) || self.is_added(records) {
             return None;
         }
         self.added.push(records);
         let owner = Owner::at(at, name);
-        let start = match needed {
-            true => self.response.require(Section::Additional, owner, records.iter()),
-            false => self.response.add(Section::Additional, owner, records.iter()),
+        let start = if is_required {
+            self.response.require(Section::Additional, owner, records.iter())
+        } else {
+            self.response.add(Section::Additional, owner, records.iter())
         };
         Some((records, start?))
     }
@@ -135,16 +143,15 @@ impl<'w, 'r, 'm> AdditionalSection<'w, 'r, 'm> {
 }
 
 impl PlacedRecords<'_, '_> {
-    /// Each record, the name that follows the first `before` bytes of its data, and the offset of that name in the
-    /// message.
-    fn targets(&self, before: usize) -> impl Iterator<Item = (&[u8], Name, usize)> {
-        let owner = Owner::at(self.at, self.name).length();
+    /// Each record, the name at `name_offset` in its data, and the offset of that name in the message.
+    fn targets(&self, name_offset: usize) -> impl Iterator<Item = (&[u8], Name, usize)> {
+        let owner_length = Owner::at(self.at, self.name).length();
         let mut at = self.start;
         self.records.iter().filter_map(move |record| {
-            let here = at + owner + BEFORE_RDATA + before;
-            at += owner + record.len();
-            let (name, _) = Name::read(record, BEFORE_RDATA + before).ok()?;
-            Some((record, name, here))
+            let name_at = at + owner_length + RECORD_HEAD_LENGTH + name_offset;
+            at += owner_length + record.len();
+            let (name, _) = Name::read(record, RECORD_HEAD_LENGTH + name_offset).ok()?;
+            Some((record, name, name_at))
         })
     }
 }

@@ -11,13 +11,13 @@ pub struct Ranges<A> {
 }
 
 impl<A: Address> Ranges<A> {
-    /// Starts must ascend from address zero, values be below `bound`.
-    pub fn new(starts: Box<[A]>, values: Box<[u16]>, bound: u32) -> Result<Self, Unreadable> {
-        let rising = starts.windows(2).all(|pair| pair[0] < pair[1]);
-        if starts.first() != Some(&A::ZERO) || !rising || starts.len() != values.len() {
+    /// Returns an error unless the starts ascend from address zero, and all values are below `class_count`.
+    pub fn new(starts: Box<[A]>, values: Box<[u16]>, class_count: u32) -> Result<Self, Unreadable> {
+        let is_ascending = starts.windows(2).all(|pair| pair[0] < pair[1]);
+        if starts.first() != Some(&A::ZERO) || !is_ascending || starts.len() != values.len() {
             return Err(Unreadable::new("the address ranges do not ascend from zero"));
         }
-        if values.iter().any(|&value| u32::from(value) >= bound) {
+        if values.iter().any(|&value| u32::from(value) >= class_count) {
             return Err(Unreadable::new(
                 "an address range has a class that does not exist",
             ));

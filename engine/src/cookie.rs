@@ -8,19 +8,22 @@ use siphasher::sip::SipHasher24;
 use crate::error::Malformed;
 use crate::server_options::Secret;
 
-/// The client part (8 bytes) and the server part.
+/// The length of our cookies in bytes: the client part and the server part.
 pub const COOKIE_LENGTH: usize = 24;
-const CLIENT: usize = 8;
-/// Client part, version, three reserved bytes, time: everything before the hash.
-const BEFORE_HASH: usize = 16;
+const CLIENT_PART_LENGTH: usize = 8;
+/// The offset of the time. The client part, the version and three reserved bytes precede it.
+const TIME_AT: usize = CLIENT_PART_LENGTH + 4;
+/// The offset of the hash, which follows the time.
+const HASH_AT: usize = TIME_AT + 4;
 /// Valid lengths of a client part with any server part (RFC 7873 section 4).
-const LENGTH_WITH_SERVER: std::ops::RangeInclusive<usize> = 16..=40;
+const LENGTHS_WITH_SERVER_PART: std::ops::RangeInclusive<usize> = 16..=40;
 const VERSION: u8 = 1;
-/// In seconds (RFC 9018 section 4.3): how long a cookie is valid, how far its time may be in the future, and the age
-/// at which it is replaced.
+/// How long a cookie is valid, in seconds (RFC 9018 section 4.3).
 const MAX_AGE: i32 = 3600;
+/// How far the time of a cookie may be in the future, in seconds.
 const MAX_CLOCK_SKEW: i32 = 300;
-const RENEW_AFTER: i32 = 1800;
+/// The age in seconds above which a valid cookie is replaced.
+const RENEWAL_AGE: i32 = 1800;
 
 /// Whether the cookie in a query is valid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,60 +54,59 @@ impl Cookie {
         address: IpAddr,
         now: u32,
     ) -> Result<Option<Self>, Malformed> {
-        if option.len() != CLIENT && !LENGTH_WITH_SERVER.contains(&option.len()) {
+        if option.len() != CLIENT_PART_LENGTH && !LENGTHS_WITH_SERVER_PART.contains(&option.len()) {
             return Err(Malformed);
         }
-        let (Some(client), Some(present)) = (option.first_chunk::<CLIENT>(), secrets.first()) else {
+        let (Some(client), Some(current)) = (option.first_chunk::<CLIENT_PART_LENGTH>(), secrets.first())
+        else {
             return Ok(None);
         };
-        let new_cookie = || make(present, *client, address, now);
-        let (proof, back) = match <&[u8; COOKIE_LENGTH]>::try_from(option) {
-            _ if option.len() == CLIENT => (Validity::New, new_cookie()),
+        let new_cookie = || make(current, *client, address, now);
+        let (validity, reply) = match <&[u8; COOKIE_LENGTH]>::try_from(option) {
+            Err(_) if option.len() == CLIENT_PART_LENGTH => (Validity::New, new_cookie()),
             Err(_) => (Validity::Invalid, new_cookie()),
-            Ok(shown) => {
-                let age = age(shown, now);
-                let good = (-MAX_CLOCK_SKEW..=MAX_AGE).contains(&age);
-                match secrets
+            Ok(received) => {
+                let age = age(received, now);
+                let is_recent = (-MAX_CLOCK_SKEW..=MAX_AGE).contains(&age);
+                let secret_index = secrets
                     .iter()
-                    .position(|secret| was_made_with(secret, shown, address))
-                {
-                    Some(0) if good && age <= RENEW_AFTER => (Validity::Valid, *shown),
-                    Some(_) if good => (Validity::Valid, new_cookie()),
+                    .position(|secret| was_made_with(secret, received, address));
+                match secret_index {
+                    Some(0) if is_recent && age <= RENEWAL_AGE => (Validity::Valid, *received),
+                    Some(_) if is_recent => (Validity::Valid, new_cookie()),
                     _ => (Validity::Invalid, new_cookie()),
                 }
             }
         };
-        Ok(Some(Self {
-            validity: proof,
-            reply: back,
-        }))
+        Ok(Some(Self { validity, reply }))
     }
 }
 
-fn make(secret: &Secret, client: [u8; CLIENT], address: IpAddr, now: u32) -> [u8; COOKIE_LENGTH] {
+fn make(secret: &Secret, client: [u8; CLIENT_PART_LENGTH], address: IpAddr, now: u32) -> [u8; COOKIE_LENGTH] {
     let mut cookie = [0; COOKIE_LENGTH];
-    cookie[..CLIENT].copy_from_slice(&client);
-    cookie[CLIENT] = VERSION;
-    cookie[CLIENT + 4..BEFORE_HASH].copy_from_slice(&now.to_be_bytes());
+    cookie[..CLIENT_PART_LENGTH].copy_from_slice(&client);
+    cookie[CLIENT_PART_LENGTH] = VERSION;
+    cookie[TIME_AT..HASH_AT].copy_from_slice(&now.to_be_bytes());
     let hash = hash(secret, &cookie, address);
-    cookie[BEFORE_HASH..].copy_from_slice(&hash);
+    cookie[HASH_AT..].copy_from_slice(&hash);
     cookie
 }
 
 /// The reserved bytes may have any value: they are included in the hash as received.
 fn was_made_with(secret: &Secret, cookie: &[u8; COOKIE_LENGTH], address: IpAddr) -> bool {
-    cookie[CLIENT] == VERSION && cookie[BEFORE_HASH..] == hash(secret, cookie, address)
+    cookie[CLIENT_PART_LENGTH] == VERSION && cookie[HASH_AT..] == hash(secret, cookie, address)
 }
 
 /// Seconds since the cookie was made, by serial number arithmetic (RFC 1982).
 fn age(cookie: &[u8; COOKIE_LENGTH], now: u32) -> i32 {
-    let [.., a, b, c, d, _, _, _, _, _, _, _, _] = *cookie;
-    now.wrapping_sub(u32::from_be_bytes([a, b, c, d])) as i32
+    let mut time = [0; 4];
+    time.copy_from_slice(&cookie[TIME_AT..HASH_AT]);
+    now.wrapping_sub(u32::from_be_bytes(time)) as i32
 }
 
 fn hash(secret: &Secret, cookie: &[u8; COOKIE_LENGTH], address: IpAddr) -> [u8; 8] {
     let mut hasher = SipHasher24::new_with_key(secret);
-    hasher.write(&cookie[..BEFORE_HASH]);
+    hasher.write(&cookie[..HASH_AT]);
     match address {
         IpAddr::V4(address) => hasher.write(&address.octets()),
         IpAddr::V6(address) => hasher.write(&address.octets()),
@@ -139,18 +141,16 @@ mod tests {
     /// RFC 9018 appendices A.3 and A.4.
     #[test]
     fn cookies_with_reserved_bytes_or_the_previous_secret_are_valid() {
-        let shown = b"\xfc\x93\xfc\x62\x80\x7d\xdb\x86\x01\xab\xcd\xef\x5c\xf7\x8f\x71\xa3\x14\x22\x7b\x66\x79\xeb\xf5";
+        let received = b"\xfc\x93\xfc\x62\x80\x7d\xdb\x86\x01\xab\xcd\xef\x5c\xf7\x8f\x71\xa3\x14\x22\x7b\x66\x79\xeb\xf5";
         let address = [203, 0, 113, 203].into();
-        let cookie = Cookie::check(&[SECRET], shown, address, 1_559_728_000).unwrap();
+        let cookie = Cookie::check(&[SECRET], received, address, 1_559_728_000).unwrap();
         assert_eq!(cookie.unwrap().validity, Validity::Valid);
 
-        let (former, present) = (
-            *b"\xdd\x3b\xdf\x93\x44\xb6\x78\xb1\x85\xa6\xf5\xcb\x60\xfc\xa7\x15",
-            *b"\x44\x55\x36\xbc\xd2\x51\x32\x98\x07\x5a\x5d\x37\x96\x63\xc9\x62",
-        );
-        let shown = b"\x22\x68\x1a\xb9\x7d\x52\xc2\x98\x01\x00\x00\x00\x5c\xf7\xc5\x79\x26\x55\x6b\xd0\x93\x4c\x72\xf8";
+        let previous = *b"\xdd\x3b\xdf\x93\x44\xb6\x78\xb1\x85\xa6\xf5\xcb\x60\xfc\xa7\x15";
+        let current = *b"\x44\x55\x36\xbc\xd2\x51\x32\x98\x07\x5a\x5d\x37\x96\x63\xc9\x62";
+        let received = b"\x22\x68\x1a\xb9\x7d\x52\xc2\x98\x01\x00\x00\x00\x5c\xf7\xc5\x79\x26\x55\x6b\xd0\x93\x4c\x72\xf8";
         let address = "2001:db8:220:1:59de:d0f4:8769:82b8".parse().unwrap();
-        let cookie = Cookie::check(&[present, former], shown, address, 1_559_741_961)
+        let cookie = Cookie::check(&[current, previous], received, address, 1_559_741_961)
             .unwrap()
             .unwrap();
         assert_eq!(cookie.validity, Validity::Valid);
@@ -171,37 +171,41 @@ mod tests {
         ];
         // The 32-bit clock wraps in the year 2106.
         for start in [NOW, u32::MAX, 100] {
-            let shown = check_cookie(&[SECRET], &[7; 8], start).reply;
-            for (age, proof, kept) in table {
-                let cookie = check_cookie(&[SECRET], &shown, start.wrapping_add_signed(age));
-                assert_eq!((cookie.validity, cookie.reply == shown), (proof, kept), "{age}");
+            let received = check_cookie(&[SECRET], &[7; 8], start).reply;
+            for (age, validity, is_unchanged) in table {
+                let cookie = check_cookie(&[SECRET], &received, start.wrapping_add_signed(age));
+                assert_eq!(
+                    (cookie.validity, cookie.reply == received),
+                    (validity, is_unchanged),
+                    "{age}"
+                );
             }
         }
     }
 
     #[test]
     fn only_known_secrets_are_valid() {
-        let shown = check_cookie(&[OTHER], &[7; 8], NOW).reply;
+        let received = check_cookie(&[OTHER], &[7; 8], NOW).reply;
         let fresh = check_cookie(&[SECRET], &[7; 8], NOW).reply;
-        for (secrets, proof) in [
+        for (secrets, validity) in [
             (&[SECRET, OTHER][..], Validity::Valid),
             (&[SECRET], Validity::Invalid),
         ] {
-            let cookie = check_cookie(secrets, &shown, NOW);
-            assert_eq!((cookie.validity, cookie.reply), (proof, fresh));
+            let cookie = check_cookie(secrets, &received, NOW);
+            assert_eq!((cookie.validity, cookie.reply), (validity, fresh));
         }
     }
 
     #[test]
     fn a_cookie_is_valid_for_one_address_client_part_and_version() {
-        let shown = check_cookie(&[SECRET], &[7; 8], NOW).reply;
-        let elsewhere = Cookie::check(&[SECRET], &shown, [198, 51, 100, 101].into(), NOW);
+        let received = check_cookie(&[SECRET], &[7; 8], NOW).reply;
+        let elsewhere = Cookie::check(&[SECRET], &received, [198, 51, 100, 101].into(), NOW);
         assert_eq!(elsewhere.unwrap().unwrap().validity, Validity::Invalid);
         for at in 0..COOKIE_LENGTH {
-            let mut bent = shown;
-            bent[at] ^= 1;
+            let mut damaged = received;
+            damaged[at] ^= 1;
             assert_eq!(
-                check_cookie(&[SECRET], &bent, NOW).validity,
+                check_cookie(&[SECRET], &damaged, NOW).validity,
                 Validity::Invalid,
                 "{at}"
             );

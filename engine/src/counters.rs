@@ -1,16 +1,16 @@
 //! Counters of queries and responses: one set per thread, summed when read.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use crate::client::Transport;
 use crate::name_counters::{CounterRange, NameCounters};
 use crate::outcome::Outcome;
 
-/// Higher response codes are counted as the last one.
-pub const CODES: usize = 24;
+/// The number of response codes that are counted separately. Higher codes are counted as the last one.
+pub const CODE_COUNT: usize = 24;
 /// The number of transports: UDP and TCP.
-pub const TRANSPORTS: usize = 2;
+pub const TRANSPORT_COUNT: usize = 2;
 
 /// Where more queries arrive than a thread can answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,9 +25,9 @@ pub enum Overload {
 #[derive(Debug, Default)]
 #[repr(align(128))]
 pub struct Counts {
-    /// By transport, then without and with steered records.
-    codes: [[[AtomicU64; CODES]; 2]; TRANSPORTS],
-    dropped: [AtomicU64; TRANSPORTS],
+    /// Responses by transport, then without and with steered records, then by response code.
+    codes: [[[AtomicU64; CODE_COUNT]; 2]; TRANSPORT_COUNT],
+    dropped: [AtomicU64; TRANSPORT_COUNT],
     truncated: AtomicU64,
     failed: AtomicU64,
     limited_dropped: AtomicU64,
@@ -39,7 +39,7 @@ pub struct Counts {
     connections: AtomicU64,
     displaced: AtomicU64,
     overdue: AtomicU64,
-    /// By steered name and line.
+    /// Queries by steered name and line.
     pub by_name: NameCounters,
 }
 
@@ -48,32 +48,34 @@ impl Counts {
     pub fn count(&self, transport: Transport, outcome: Option<Outcome>) {
         let transport = transport as usize;
         let Some(outcome) = outcome else {
-            return add(&self.dropped[transport]);
+            increment(&self.dropped[transport]);
+            return;
         };
         let codes = &self.codes[transport][usize::from(outcome.steered)];
-        add(&codes[usize::from(outcome.code).min(CODES - 1)]);
+        increment(&codes[usize::from(outcome.code).min(CODE_COUNT - 1)]);
         if outcome.truncated {
-            add(&self.truncated);
+            increment(&self.truncated);
         }
     }
 
     /// Counts a query that was dropped by the rate limit.
     pub fn count_limited(&self) {
-        add(&self.limited_dropped);
+        increment(&self.limited_dropped);
     }
 
     /// Counts a query that the rate limit answered with an empty, truncated response.
     pub fn count_slipped(&self, code: u8) {
-        add(&self.codes[Transport::Udp as usize][0][usize::from(code).min(CODES - 1)]);
-        add(&self.truncated);
-        add(&self.limited_slipped);
+        let [without_steered, _] = &self.codes[Transport::Udp as usize];
+        increment(&without_steered[usize::from(code).min(CODE_COUNT - 1)]);
+        increment(&self.truncated);
+        increment(&self.limited_slipped);
     }
 
     /// Counts a response that was dropped because too many queries were waiting.
     pub fn count_shed(&self, overload: Overload) {
         match overload {
-            Overload::Socket => add(&self.socket_shed),
-            Overload::XdpQueue => add(&self.shed),
+            Overload::Socket => increment(&self.socket_shed),
+            Overload::XdpQueue => increment(&self.shed),
         }
     }
 
@@ -84,15 +86,15 @@ impl Counts {
 
     /// Counts an accepted connection, and whether another one was closed for it.
     pub fn count_connection(&self, displaced: bool) {
-        add(&self.connections);
+        increment(&self.connections);
         if displaced {
-            add(&self.displaced);
+            increment(&self.displaced);
         }
     }
 
     /// Counts a connection that was closed by a timeout.
     pub fn count_overdue(&self) {
-        add(&self.overdue);
+        increment(&self.overdue);
     }
 
     /// Sets the number of open connections.
@@ -102,11 +104,11 @@ impl Counts {
 
     /// Counts a message that was lost to an internal error.
     pub fn count_failure(&self) {
-        add(&self.failed);
+        increment(&self.failed);
     }
 }
 
-fn add(counter: &AtomicU64) {
+fn increment(counter: &AtomicU64) {
     // Only the owning thread writes, so no atomic increment is needed, and no other core has to wait.
     counter.store(counter.load(Ordering::Relaxed).wrapping_add(1), Ordering::Relaxed);
 }
@@ -115,9 +117,9 @@ fn add(counter: &AtomicU64) {
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub struct Totals {
     /// Responses by transport (UDP, TCP) and response code.
-    pub codes: [[u64; CODES]; TRANSPORTS],
+    pub codes: [[u64; CODE_COUNT]; TRANSPORT_COUNT],
     /// Messages that were not answered, by transport.
-    pub dropped: [u64; TRANSPORTS],
+    pub dropped: [u64; TRANSPORT_COUNT],
     /// Responses with TC set.
     pub truncated: u64,
     /// Responses with steered records.
@@ -154,15 +156,14 @@ impl Counters {
     /// Adds the counters of another thread.
     pub fn for_thread(&self) -> Arc<Counts> {
         let counts = Arc::new(Counts::default());
-        let mut threads = self.threads.lock().unwrap_or_else(PoisonError::into_inner);
-        threads.push(Arc::clone(&counts));
+        self.threads().push(Arc::clone(&counts));
         counts
     }
 
     /// The current sums.
     pub fn read(&self) -> Totals {
         let mut totals = Totals::default();
-        self.each(|counts| {
+        for counts in self.threads().iter() {
             totals.truncated += get(&counts.truncated);
             totals.failed += get(&counts.failed);
             totals.limited_dropped += get(&counts.limited_dropped);
@@ -174,50 +175,45 @@ impl Counters {
             totals.connections += get(&counts.connections);
             totals.displaced += get(&counts.displaced);
             totals.overdue += get(&counts.overdue);
-            for transport in 0..TRANSPORTS {
+            for transport in 0..TRANSPORT_COUNT {
                 totals.dropped[transport] += get(&counts.dropped[transport]);
-                let [own, steered] = &counts.codes[transport];
-                let both = own
-                    .iter()
-                    .zip(steered)
-                    .map(|(own, steered)| (get(own), get(steered)));
-                for (total, (own, steered)) in totals.codes[transport].iter_mut().zip(both) {
-                    *total += own + steered;
+                let [without_steered, with_steered] = &counts.codes[transport];
+                for code in 0..CODE_COUNT {
+                    let steered = get(&with_steered[code]);
+                    totals.codes[transport][code] += get(&without_steered[code]) + steered;
                     totals.steered += steered;
                 }
             }
-        });
+        }
         totals
     }
 
     /// The sum for each counter in the range.
     pub fn read_range(&self, range: CounterRange) -> Vec<u64> {
-        let counted = self.reader();
-        range.each().map(|index| counted.at(index)).collect()
+        let reader = self.reader();
+        range.indexes().map(|index| reader.at(index)).collect()
     }
 
-    /// For reading many counters one by one.
+    /// A reader for many counters, which needs no lock.
     pub fn reader(&self) -> CounterReader {
-        CounterReader(
-            self.threads
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .clone(),
-        )
+        CounterReader(self.threads().clone())
     }
 
     /// Resets these counters. No snapshot in use may refer to them.
     pub fn clear_range(&self, range: CounterRange) {
-        self.each(|counts| range.each().for_each(|index| counts.by_name.clear(index)));
+        for counts in self.threads().iter() {
+            for index in range.indexes() {
+                counts.by_name.clear(index);
+            }
+        }
     }
 
-    fn each(&self, mut look: impl FnMut(&Counts)) {
-        let threads = self.threads.lock().unwrap_or_else(PoisonError::into_inner);
-        threads.iter().for_each(|counts| look(counts));
+    fn threads(&self) -> MutexGuard<'_, Vec<Arc<Counts>>> {
+        self.threads.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// The counters of all threads that existed when this was created. They continue to count.
+/// The counters of all threads that existed when the reader was created. These threads continue to count.
 pub struct CounterReader(Vec<Arc<Counts>>);
 
 impl CounterReader {
@@ -238,18 +234,19 @@ mod tests {
     #[test]
     fn the_counters_of_all_threads_are_summed() {
         let counters = Counters::default();
-        let (one, two) = (counters.for_thread(), counters.for_thread());
+        let first = counters.for_thread();
+        let second = counters.for_thread();
         let refused = Outcome::new(5);
-        one.by_name.count(7);
-        two.by_name.count(7);
+        first.by_name.count(7);
+        second.by_name.count(7);
         let range = CounterRange { first: 7, count: 2 };
         assert_eq!(counters.read_range(range), [2, 0]);
         counters.clear_range(range);
         assert_eq!(counters.read_range(range), [0, 0]);
-        one.count(Transport::Udp, Some(refused));
-        two.count(Transport::Tcp, None);
-        one.count_limited();
-        two.count_slipped(refused.code);
+        first.count(Transport::Udp, Some(refused));
+        second.count(Transport::Tcp, None);
+        first.count_limited();
+        second.count_slipped(refused.code);
         let totals = counters.read();
         assert_eq!(
             (totals.codes[0][5], totals.codes[1][5], totals.dropped),

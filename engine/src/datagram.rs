@@ -1,7 +1,7 @@
 //! A UDP message in a buffer where the query can be turned into its response.
 
-/// In bytes. A longer query is cut off, and therefore malformed.
-pub const LONGEST_QUERY: usize = 2048;
+/// The size of the buffer in bytes. A longer query is cut off, and therefore malformed.
+pub const MAX_QUERY_LENGTH: usize = 2048;
 
 /// What the buffer contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,7 +20,7 @@ pub struct Datagram {
     length: u32,
     kind: Kind,
     /// The received message is written here.
-    pub buffer: [u8; LONGEST_QUERY],
+    pub buffer: [u8; MAX_QUERY_LENGTH],
 }
 
 impl Default for Datagram {
@@ -28,7 +28,7 @@ impl Default for Datagram {
         Self {
             length: 0,
             kind: Kind::Query,
-            buffer: [0; LONGEST_QUERY],
+            buffer: [0; MAX_QUERY_LENGTH],
         }
     }
 }
@@ -37,12 +37,13 @@ impl Datagram {
     /// Marks the buffer as a query of this length.
     #[inline(always)]
     pub fn set_received(&mut self, length: u32) {
-        (self.length, self.kind) = (length, Kind::Query);
+        self.length = length;
+        self.kind = Kind::Query;
     }
 
     /// Copies a query into the buffer. One that is too long is cut off.
     pub fn set_query(&mut self, message: &[u8]) {
-        let length = message.len().min(LONGEST_QUERY);
+        let length = message.len().min(MAX_QUERY_LENGTH);
         self.buffer[..length].copy_from_slice(&message[..length]);
         self.set_received(length as u32);
     }
@@ -50,7 +51,8 @@ impl Datagram {
     /// Marks the buffer as a response of this length.
     #[inline(always)]
     pub fn set_response_length(&mut self, length: usize) {
-        (self.length, self.kind) = (length as u32, Kind::Response);
+        self.length = length as u32;
+        self.kind = Kind::Response;
     }
 
     /// Copies a response into the buffer.

@@ -11,9 +11,9 @@ pub struct Malformed;
 pub struct Unreadable(pub String);
 
 impl Unreadable {
-    /// `why` is a sentence without a full stop.
-    pub fn new(why: impl Into<String>) -> Self {
-        Self(why.into())
+    /// `reason` is a sentence without a full stop.
+    pub fn new(reason: impl Into<String>) -> Self {
+        Self(reason.into())
     }
 }
 

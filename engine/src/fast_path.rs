@@ -25,15 +25,15 @@ use crate::wire::response::QUESTION_POINTER;
 use crate::wire::{kind, option, rcode, CLASS_IN, QUESTION_AT};
 use crate::worker::Worker;
 
-/// The longest name, plus one byte.
-const LONGEST_NAME: usize = 256;
-/// Type and class of the question.
-const TYPE_AND_CLASS: usize = 4;
-/// An OPT record up to its options: root, type, payload, TTL, length.
-const OPT_HEADER: usize = 11;
+/// The number of bytes in which the end of the name is searched: the longest name, plus one byte.
+const NAME_WINDOW_LENGTH: usize = 256;
+/// The length of the question after its name.
+const TYPE_AND_CLASS_LENGTH: usize = 4;
+/// The length of an OPT record up to its options: root, type, payload, TTL, length.
+const OPT_HEADER_LENGTH: usize = 11;
 /// In the first eight bytes of a message: the flag of responses, the opcode, and the numbers of questions and answers.
 const OPCODE_AND_COUNTS: u64 = 0xF800_FFFF_FFFF;
-/// The value of these bits in a query with opcode QUERY and one question.
+/// The value of the bits `OPCODE_AND_COUNTS` in a query with opcode QUERY and one question.
 const ONE_QUESTION: u64 = 0x1_0000;
 /// In the first eight bytes of a message: the id and the flag RD, which the response has in common with the query.
 const ID_AND_RD: u64 = 0xFFFF_0100_0000_0000;
@@ -41,18 +41,18 @@ const ID_AND_RD: u64 = 0xFFFF_0100_0000_0000;
 const AUTHORITATIVE_RESPONSE: u64 = 0x8400_0001_0000;
 /// The first eight bytes of an OPT record: root, type, and zeros for payload, extended code, version and flags.
 const OPT_START: u64 = (kind::OPT as u64) << 40;
-/// In these eight bytes: root, type and version.
+/// In the first eight bytes of an OPT record: root, type and version.
 const OPT_TYPE_AND_VERSION: u64 = 0xFFFF_FF00_0000_FF00;
-/// In these eight bytes: the flag DO, which the response has in common with the query.
+/// In the first eight bytes of an OPT record: the flag DO, which the response has in common with the query.
 const OPT_DO: u64 = 0x80;
 /// A client subnet option with 24 bits of IPv4, up to its address: code, length, family, prefix, scope.
 const SUBNET_OF_24: u64 = (option::CLIENT_SUBNET as u64) << 48 | 7 << 32 | 1 << 16 | 24 << 8;
 /// The offset of the byte with the flag DO in an OPT record.
 const OPT_FLAGS_AT: usize = 7;
 /// The offset of the scope in an OPT record with a client subnet: it follows code, length, family and prefix.
-const SCOPE_AT: usize = OPT_HEADER + 7;
+const SCOPE_AT: usize = OPT_HEADER_LENGTH + 7;
 /// The length of the longest OPT record whose only option is a client subnet.
-const LONGEST_OPT: usize = OPT_HEADER + Subnet::MAX_LENGTH;
+const MAX_OPT_LENGTH: usize = OPT_HEADER_LENGTH + Subnet::MAX_LENGTH;
 
 /// A query that the fast path can answer.
 #[derive(Debug, Clone, Copy)]
@@ -68,21 +68,24 @@ struct SimpleQuery {
 }
 
 impl SimpleQuery {
-    /// Reads the rest of a message after the name, which ends at `name_ends`. Returns nothing if the fast path cannot
+    /// Reads the rest of a message after the name, which ends at `name_end`. Returns nothing if the fast path cannot
     /// answer it.
     #[inline(always)]
-    fn read(query: &Datagram, name_ends: usize, sender: impl FnOnce() -> IpAddr) -> Option<Self> {
+    fn read(query: &Datagram, name_end: usize, sender: impl FnOnce() -> IpAddr) -> Option<Self> {
         // A slice of fixed length, whatever the length of the message: no further bounds checks are needed.
-        let rest: &[u8; TYPE_AND_CLASS + LONGEST_OPT] = query.buffer.get(name_ends..)?.first_chunk()?;
+        let rest: &[u8; TYPE_AND_CLASS_LENGTH + MAX_OPT_LENGTH] =
+            query.buffer.get(name_end..)?.first_chunk()?;
         let (question, opt) = rest.split_first_chunk()?;
         let question = u32::from_be_bytes(*question);
         let (front, after_front) = query.buffer.split_first_chunk()?;
         // The number of authority records in the upper half, of additional records in the lower one.
         let other_records = u32::from_be_bytes(*after_front.first_chunk()?);
-        if u64::from_be_bytes(*front) & OPCODE_AND_COUNTS != ONE_QUESTION || question as u16 != CLASS_IN {
+        let has_one_question = u64::from_be_bytes(*front) & OPCODE_AND_COUNTS == ONE_QUESTION;
+        let class = question as u16;
+        if !has_one_question || class != CLASS_IN {
             return None;
         }
-        let question_end = name_ends + TYPE_AND_CLASS;
+        let question_end = name_end + TYPE_AND_CLASS_LENGTH;
         let subnet = match (other_records, query.length().checked_sub(question_end)?) {
             (0, 0) => None,
             (1, length) => read_opt(opt.first_chunk()?, length)?,
@@ -100,25 +103,26 @@ impl SimpleQuery {
 /// Reads an OPT record of version 0 and this length. Returns `Some(Some(address))` if its only option is a client
 /// subnet, `Some(None)` if it has no option or an empty subnet, and `None` if the fast path cannot answer the query.
 #[inline(always)]
-fn read_opt(opt: &[u8; LONGEST_OPT], length: usize) -> Option<Option<Ip>> {
-    let (head, options) = opt.split_first_chunk::<OPT_HEADER>()?;
+fn read_opt(opt: &[u8; MAX_OPT_LENGTH], length: usize) -> Option<Option<Ip>> {
+    let (head, options) = opt.split_first_chunk::<OPT_HEADER_LENGTH>()?;
     let [.., high, low] = *head;
     let options_length = usize::from(u16::from_be_bytes([high, low]));
-    if u64::from_be_bytes(*head.first_chunk()?) & OPT_TYPE_AND_VERSION != OPT_START
-        || OPT_HEADER + options_length != length
-    {
+    let is_opt_of_version_0 = u64::from_be_bytes(*head.first_chunk()?) & OPT_TYPE_AND_VERSION == OPT_START;
+    if !is_opt_of_version_0 || OPT_HEADER_LENGTH + options_length != length {
         return None;
     }
     // The most common form is compared as a whole. The last four bytes are the scope, which is 0, and the network.
-    let (&front, network) = (options.first_chunk()?, options[7..].first_chunk()?);
-    if (options_length, u64::from_be_bytes(front)) == (11, SUBNET_OF_24) {
+    let front = u64::from_be_bytes(*options.first_chunk()?);
+    let network = options[7..].first_chunk()?;
+    if options_length == 11 && front == SUBNET_OF_24 {
         return Some(Some(Ip::v4(u32::from_be_bytes(*network) << 8)));
     }
     let options = options.get(..options_length)?;
     let Some((head, subnet)) = options.split_first_chunk() else {
         return options.is_empty().then_some(None);
     };
-    if u32::from_be_bytes(*head) != u32::from(option::CLIENT_SUBNET) << 16 | subnet.len() as u32 {
+    let expected_head = u32::from(option::CLIENT_SUBNET) << 16 | subnet.len() as u32;
+    if u32::from_be_bytes(*head) != expected_head {
         return None;
     }
     let subnet = Subnet::read(subnet).ok()?;
@@ -142,7 +146,7 @@ impl<'s> FastPath<'s> {
     /// Reads the query.
     #[inline(always)]
     pub fn read(snapshot: &Snapshot, query: &Datagram, sender: impl FnOnce() -> IpAddr) -> Self {
-        let (hash, length) = NameHash::read(&query.buffer[QUESTION_AT..QUESTION_AT + LONGEST_NAME]);
+        let (hash, length) = NameHash::read(&query.buffer[QUESTION_AT..QUESTION_AT + NAME_WINDOW_LENGTH]);
         snapshot.prefetch_bucket(hash);
         Self {
             hash,
@@ -163,13 +167,13 @@ impl<'s> FastPath<'s> {
     /// client's address.
     #[inline(always)]
     pub fn find(&mut self, snapshot: &'s Snapshot, query: &Datagram, counters: &NameCounters) {
-        let (Some(entry), Some(asked)) = (self.entry, &self.query) else {
+        let (Some(entry), Some(simple_query)) = (self.entry, &self.query) else {
             return;
         };
-        let name = &query.buffer[QUESTION_AT..usize::from(asked.question_end) - TYPE_AND_CLASS];
-        self.steered = snapshot.steered_without_cname_from(entry, self.hash, name, asked.kind);
+        let name = &query.buffer[QUESTION_AT..usize::from(simple_query.question_end) - TYPE_AND_CLASS_LENGTH];
+        self.steered = snapshot.steered_without_cname_from(entry, self.hash, name, simple_query.kind);
         if let Some(steered) = self.steered {
-            self.candidates = steered.candidates(asked.address, counters);
+            self.candidates = steered.candidates(simple_query.address, counters);
         }
     }
 
@@ -181,37 +185,40 @@ impl<'s> FastPath<'s> {
         datagram: &mut Datagram,
         worker: &mut Worker,
     ) -> Option<Outcome> {
-        let (steered, query) = (self.steered?, self.query.as_ref()?);
-        let found = steered.find_among(query.address, self.candidates);
-        // This client subnet is ignored. The source address decides, which was not looked up here.
-        if found.is_private && query.has_subnet {
+        let steered = self.steered?;
+        let query = self.query.as_ref()?;
+        let matched = steered.find_among(query.address, self.candidates);
+        // A private client subnet is ignored. The source address decides then, and the fast path has not looked it up.
+        if matched.is_private && query.has_subnet {
             return None;
         }
-        let records = steered.precomputed(found)?;
+        let records = steered.precomputed(matched)?;
         let length = datagram.length() + records.length(QUESTION_POINTER.len());
-        let (buffer, question_end) = (&datagram.buffer, usize::from(query.question_end));
+        let buffer = &datagram.buffer;
+        let question_end = usize::from(query.question_end);
         if length > usize::from(MIN_UDP_PAYLOAD)
-            || !snapshot.is_unaffected_by_zones(steered, move || name_and_do(buffer, question_end))
+            || !snapshot.is_unaffected_by_zones(steered, move || question_and_dnssec_ok(buffer, question_end))
         {
             return None;
         }
         // The header with the question, and the space for the records and the OPT record.
-        let (asked, rest) = datagram.buffer.split_at_mut_checked(question_end)?;
-        let opt: [u8; LONGEST_OPT] = *rest.first_chunk()?;
-        let rotation = worker.counts.by_name.count(steered.counter_of(found));
+        let (header_and_question, rest) = datagram.buffer.split_at_mut_checked(question_end)?;
+        let opt: [u8; MAX_OPT_LENGTH] = *rest.first_chunk()?;
+        let rotation = worker.counts.by_name.count(steered.counter_of(matched));
         let rest = records.rotated(rotation).write(&QUESTION_POINTER, rest);
-        let front = asked.first_chunk_mut()?;
-        let from_query = u64::from_be_bytes(*front) & ID_AND_RD;
-        *front = (from_query | AUTHORITATIVE_RESPONSE | records.count as u64).to_be_bytes();
+        let front = header_and_question.first_chunk_mut()?;
+        let id_and_rd = u64::from_be_bytes(*front) & ID_AND_RD;
+        *front = (id_and_rd | AUTHORITATIVE_RESPONSE | records.count as u64).to_be_bytes();
         // The OPT record moves behind the records. Without one, or without a client subnet, some of these bytes are
         // written after the end of the message, where they are ignored.
-        let from_query = u64::from_be_bytes(*opt.first_chunk()?) & OPT_DO;
-        let moved = rest.first_chunk_mut::<LONGEST_OPT>()?;
+        let do_flag = u64::from_be_bytes(*opt.first_chunk()?) & OPT_DO;
+        let payload_size = u64::from(MAX_UDP_PAYLOAD) << 24;
+        let moved = rest.first_chunk_mut::<MAX_OPT_LENGTH>()?;
         *moved = opt;
-        *moved.first_chunk_mut()? = (from_query | OPT_START | u64::from(MAX_UDP_PAYLOAD) << 24).to_be_bytes();
-        // The other flags.
-        moved[8] = 0;
-        moved[SCOPE_AT] = if query.has_subnet { found.scope } else { 0 };
+        *moved.first_chunk_mut()? = (OPT_START | payload_size | do_flag).to_be_bytes();
+        // Clears the second byte of the flags.
+        moved[OPT_FLAGS_AT + 1] = 0;
+        moved[SCOPE_AT] = if query.has_subnet { matched.scope } else { 0 };
         datagram.set_response_length(length);
         Some(Outcome {
             steered: true,
@@ -221,14 +228,14 @@ impl<'s> FastPath<'s> {
 }
 
 /// The question, which begins with the name, and whether the query has an OPT record with the flag DO.
-fn name_and_do(buffer: &[u8], question_end: usize) -> (&[u8], bool) {
+fn question_and_dnssec_ok(buffer: &[u8], question_end: usize) -> (&[u8], bool) {
     let has_opt = buffer.get(QUESTION_AT - 1) == Some(&1);
     let flags = buffer.get(question_end + OPT_FLAGS_AT);
-    let asked = buffer.get(QUESTION_AT..question_end).unwrap_or_default();
-    (asked, has_opt && flags.is_some_and(|flags| flags & 0x80 != 0))
+    let question = buffer.get(QUESTION_AT..question_end).unwrap_or_default();
+    (question, has_opt && flags.is_some_and(|flags| flags & 0x80 != 0))
 }
 
-/// All steps for a single query.
+/// Takes all steps of the fast path for a single query.
 pub fn answer(
     snapshot: &Snapshot,
     datagram: &mut Datagram,
@@ -265,9 +272,10 @@ mod tests {
         b"\x00\x00\x29\x04\xd0\x00\x00\x00\x00\x00\x0c\x00\x0a\x00\x08abcdefgh",
     ];
 
-    fn asked(rng: &mut Rng) -> Vec<u8> {
-        let mut one_of = |all: &[&'static [u8]]| all[rng.below(all.len() as u64) as usize];
-        let (name, opt) = (one_of(&NAMES), one_of(&OPTS));
+    fn random_query(rng: &mut Rng) -> Vec<u8> {
+        let mut one_of = |choices: &[&'static [u8]]| choices[rng.below(choices.len() as u64) as usize];
+        let name = one_of(&NAMES);
+        let opt = one_of(&OPTS);
         let additional = [u8::from(!opt.is_empty())];
         let mut message = [HEADER, &additional, name, ORIGIN, b"\x00\x01\x00\x01", opt].concat();
         // Half of the messages are changed a little.
@@ -281,15 +289,19 @@ mod tests {
     #[test]
     fn the_fast_path_gives_the_same_response() {
         let published = example(200).unwrap();
-        let snapshot = published.present();
-        let (mut rng, mut one, mut other) = (Rng::from_seed(3), Worker::from_seed(1), Worker::from_seed(1));
-        let (mut short, mut long, mut answered) = (Datagram::default(), Vec::new(), 0);
+        let snapshot = published.current();
+        let mut rng = Rng::from_seed(3);
+        let mut fast_worker = Worker::from_seed(1);
+        let mut slow_worker = Worker::from_seed(1);
+        let mut datagram = Datagram::default();
+        let mut response = Vec::new();
+        let mut answered = 0;
         for _ in 0..100_000 {
-            let message = asked(&mut rng);
+            let message = random_query(&mut rng);
             let address = IpAddr::from([rng.below(256) as u8, 1, 2, 3]);
-            short.set_query(&message);
-            let Some(outcome) = answer(&snapshot, &mut short, address, &mut one) else {
-                assert_eq!(short.message(), message);
+            datagram.set_query(&message);
+            let Some(outcome) = answer(&snapshot, &mut datagram, address, &mut fast_worker) else {
+                assert_eq!(datagram.message(), message);
                 continue;
             };
             let transport = Transport::Udp;
@@ -297,12 +309,12 @@ mod tests {
                 &snapshot,
                 &message,
                 Client { address, transport },
-                &mut other,
-                &mut long,
+                &mut slow_worker,
+                &mut response,
             );
             assert_eq!(
-                (short.message(), Some(outcome)),
-                (&long[..], expected),
+                (datagram.message(), Some(outcome)),
+                (&response[..], expected),
                 "{message:02x?}"
             );
             answered += 1;

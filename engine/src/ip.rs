@@ -7,9 +7,9 @@ use std::net::IpAddr;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ip {
     is_v6: bool,
-    /// Half of an IPv6 address.
+    /// The upper half of an IPv6 address.
     upper: u64,
-    /// The other half, or a whole IPv4 address.
+    /// The lower half of an IPv6 address, or a whole IPv4 address.
     lower: u64,
 }
 
@@ -46,9 +46,10 @@ impl Ip {
     /// The number, by address family.
     #[inline(always)]
     pub fn family(self) -> Family {
-        match self.is_v6 {
-            false => Family::V4(self.lower as u32),
-            true => Family::V6(u128::from(self.upper) << 64 | u128::from(self.lower)),
+        if !self.is_v6 {
+            Family::V4(self.lower as u32)
+        } else {
+            Family::V6(u128::from(self.upper) << 64 | u128::from(self.lower))
         }
     }
 }

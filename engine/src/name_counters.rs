@@ -8,17 +8,17 @@ use std::sync::OnceLock;
 
 use prefetch_index::prefetch_index;
 
-const PER_CACHE_LINE: usize = 8;
-const PER_CHUNK: usize = 4096;
+const COUNTERS_PER_CACHE_LINE: usize = 8;
+const COUNTERS_PER_CHUNK: usize = 4096;
 /// Enough for 33 million counters.
-const CHUNKS: usize = 8192;
+const MAX_CHUNKS: usize = 8192;
 
 type Chunk = Box<[CacheLine]>;
 
 /// The counters of one cache line. The few counters of a name are mostly in the same one.
 #[derive(Default)]
 #[repr(align(64))]
-struct CacheLine([AtomicU64; PER_CACHE_LINE]);
+struct CacheLine([AtomicU64; COUNTERS_PER_CACHE_LINE]);
 
 /// Counters by index. A chunk is allocated when one of its counters is first used.
 pub struct NameCounters {
@@ -34,41 +34,41 @@ impl std::fmt::Debug for NameCounters {
 impl Default for NameCounters {
     fn default() -> Self {
         Self {
-            chunks: (0..CHUNKS).map(|_| OnceLock::new()).collect(),
+            chunks: (0..MAX_CHUNKS).map(|_| OnceLock::new()).collect(),
         }
     }
 }
 
 impl NameCounters {
-    /// Indexes from here on do not exist: nothing is counted there.
-    pub const END: u32 = (PER_CHUNK * CHUNKS) as u32;
+    /// The first index that does not exist. Nothing is counted at this index or above.
+    pub const END: u32 = (COUNTERS_PER_CHUNK * MAX_CHUNKS) as u32;
 
-    /// Adds one and returns the count before. Only the thread that owns the counters may call this.
+    /// Adds one and returns the previous count. Only the thread that owns the counters may call this.
     pub fn count(&self, index: u32) -> u64 {
-        let Some(chunk) = self.chunks.get(index as usize / PER_CHUNK) else {
+        let Some(chunk) = self.chunks.get(index as usize / COUNTERS_PER_CHUNK) else {
             return 0;
         };
         let chunk = chunk.get_or_init(|| {
-            (0..PER_CHUNK / PER_CACHE_LINE)
+            (0..COUNTERS_PER_CHUNK / COUNTERS_PER_CACHE_LINE)
                 .map(|_| CacheLine::default())
                 .collect()
         });
         // No other thread writes here, so no atomic increment is needed.
         let counter = counter_in(chunk, index);
-        let before = counter.load(Ordering::Relaxed);
-        counter.store(before.wrapping_add(1), Ordering::Relaxed);
-        before
+        let previous = counter.load(Ordering::Relaxed);
+        counter.store(previous.wrapping_add(1), Ordering::Relaxed);
+        previous
     }
 
     /// Prefetches the counter.
     #[inline(always)]
     pub fn prefetch(&self, index: u32) {
-        if let Some(chunk) = self
-            .chunks
-            .get(index as usize / PER_CHUNK)
-            .and_then(OnceLock::get)
-        {
-            prefetch_index(chunk, index as usize % PER_CHUNK / PER_CACHE_LINE);
+        let chunk = self.chunks.get(index as usize / COUNTERS_PER_CHUNK);
+        if let Some(chunk) = chunk.and_then(OnceLock::get) {
+            prefetch_index(
+                chunk,
+                index as usize % COUNTERS_PER_CHUNK / COUNTERS_PER_CACHE_LINE,
+            );
         }
     }
 
@@ -86,14 +86,14 @@ impl NameCounters {
     }
 
     fn counter(&self, index: u32) -> Option<&AtomicU64> {
-        let chunk = self.chunks.get(index as usize / PER_CHUNK)?.get()?;
+        let chunk = self.chunks.get(index as usize / COUNTERS_PER_CHUNK)?.get()?;
         Some(counter_in(chunk, index))
     }
 }
 
 fn counter_in(chunk: &Chunk, index: u32) -> &AtomicU64 {
-    let at = index as usize % PER_CHUNK;
-    &chunk[at / PER_CACHE_LINE].0[at % PER_CACHE_LINE]
+    let at = index as usize % COUNTERS_PER_CHUNK;
+    &chunk[at / COUNTERS_PER_CACHE_LINE].0[at % COUNTERS_PER_CACHE_LINE]
 }
 
 /// Consecutive counters: one for each line of a steered name.
@@ -101,19 +101,19 @@ fn counter_in(chunk: &Chunk, index: u32) -> &AtomicU64 {
 pub struct CounterRange {
     /// The first index.
     pub first: u32,
-    /// How many there are.
+    /// The number of counters.
     pub count: u32,
 }
 
 impl CounterRange {
-    /// For names that are not counted.
+    /// The range of a name that is not counted.
     pub const NONE: Self = Self {
         first: NameCounters::END,
         count: 0,
     };
 
-    /// Each index.
-    pub fn each(self) -> impl Iterator<Item = u32> {
+    /// The index of each counter.
+    pub fn indexes(self) -> impl Iterator<Item = u32> {
         self.first..self.first + self.count
     }
 }

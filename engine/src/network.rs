@@ -2,11 +2,11 @@
 
 use std::net::IpAddr;
 
-const V4_BITS: u32 = 24;
+const V4_PREFIX_LENGTH: u32 = 24;
 /// At least what providers assign to one customer (RFC 6177).
-const V6_BITS: u32 = 56;
+const V6_PREFIX_LENGTH: u32 = 56;
 
-/// The /24 or /56 of an address. Whoever controls one address usually controls all of these.
+/// The /24 or /56 of an address. A client that controls one address usually controls all addresses in this network.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Network(u64);
 
@@ -14,13 +14,16 @@ impl Network {
     /// The network of this address.
     pub fn of(address: IpAddr) -> Self {
         match address {
-            IpAddr::V4(v4) => Self(u64::from(u32::from(v4) >> (32 - V4_BITS))),
-            // This bit distinguishes IPv6 from IPv4.
-            IpAddr::V6(v6) => Self(1 << V6_BITS | (u128::from(v6) >> (128 - V6_BITS)) as u64),
+            IpAddr::V4(v4) => Self(u64::from(u32::from(v4) >> (32 - V4_PREFIX_LENGTH))),
+            IpAddr::V6(v6) => {
+                let prefix = (u128::from(v6) >> (128 - V6_PREFIX_LENGTH)) as u64;
+                // The bit above the prefix distinguishes IPv6 from IPv4.
+                Self(1 << V6_PREFIX_LENGTH | prefix)
+            }
         }
     }
 
-    /// For hashing.
+    /// The network as a number, for hashing.
     pub fn number(self) -> u64 {
         self.0
     }
@@ -34,20 +37,22 @@ pub struct Prefix {
 }
 
 impl Prefix {
-    /// Nothing if the prefix is longer than the address.
+    /// Returns nothing if the prefix is longer than the address.
     pub fn new(address: IpAddr, length: u8) -> Option<Self> {
-        let most = if address.is_ipv4() { 32 } else { 128 };
-        (length <= most).then_some(Self { address, length })
+        let max_length = if address.is_ipv4() { 32 } else { 128 };
+        (length <= max_length).then_some(Self { address, length })
     }
 
     /// Whether the network contains `other`.
     pub fn contains(&self, other: IpAddr) -> bool {
-        let shared = match (self.address, other) {
-            (IpAddr::V4(one), IpAddr::V4(two)) => (u32::from(one) ^ u32::from(two)).leading_zeros(),
-            (IpAddr::V6(one), IpAddr::V6(two)) => (u128::from(one) ^ u128::from(two)).leading_zeros(),
+        let shared_bits = match (self.address, other) {
+            (IpAddr::V4(first), IpAddr::V4(second)) => (u32::from(first) ^ u32::from(second)).leading_zeros(),
+            (IpAddr::V6(first), IpAddr::V6(second)) => {
+                (u128::from(first) ^ u128::from(second)).leading_zeros()
+            }
             _ => return false,
         };
-        shared >= u32::from(self.length)
+        shared_bits >= u32::from(self.length)
     }
 }
 
@@ -68,8 +73,12 @@ mod tests {
             ("2001:db8:0:100::1", "2001:db8::1", false),
             ("0.0.0.0", "::", false),
         ];
-        for (one, two, same) in table {
-            assert_eq!(Network::of(ip(one)) == Network::of(ip(two)), same, "{one} {two}");
+        for (first, second, same) in table {
+            assert_eq!(
+                Network::of(ip(first)) == Network::of(ip(second)),
+                same,
+                "{first} {second}"
+            );
         }
     }
 

@@ -67,8 +67,8 @@ pub struct Plan {
     pub lines: Box<[Box<str>]>,
     /// The highest index of an answer.
     pub highest_answer: u16,
-    /// For queries that are sent from a private address. In `v4` and `v6` such addresses are only marked, because a
-    /// client subnet there is ignored.
+    /// The entry for queries that are sent from a private address. In `v4` and `v6` such addresses are only marked,
+    /// because a private client subnet is ignored.
     private: ClassEntry,
 }
 
@@ -84,16 +84,16 @@ impl Plan {
         if usize::from(highest_line) >= input.lines.len() {
             return Err(Unreadable::new("a plan refers to a line that it does not have"));
         }
-        let mut of_class = input.entries();
+        let mut entries = input.entries();
         let private_class = client_classes
             .private
-            .and_then(|class| of_class.get_mut(usize::from(class)));
+            .and_then(|class| entries.get_mut(usize::from(class)));
         let private = match private_class {
-            Some(of_private) => mem::replace(of_private, ClassEntry::PRIVATE),
+            Some(entry) => mem::replace(entry, ClassEntry::PRIVATE),
             None => ClassEntry::new(0, 0, 0),
         };
-        let mut v4 = merge(&client_classes.v4, &of_class);
-        let mut v6 = merge(&client_classes.v6, &of_class);
+        let mut v4 = merge(&client_classes.v4, &entries);
+        let mut v6 = merge(&client_classes.v6, &entries);
         // If all clients are alike, it does not matter which address decides, and the scope can be 0.
         if all_share_scope(private, &v4) && all_share_scope(private, &v6) {
             join_private(private, &mut v4);
@@ -123,17 +123,18 @@ impl Plan {
         self.find_among(address, self.candidates(address))
     }
 
-    /// The second step: the same as `find`, with known `candidates`.
+    /// The second step: finds the answer for `address` and its scope among the `candidates`.
     #[inline(always)]
     pub fn find_among(&self, address: Ip, candidates: Candidates) -> Match {
-        let mut found = match address.family() {
+        let mut matched = match address.family() {
             Family::V4(address) => self.v4.find(address, candidates),
             Family::V6(address) => self.v6.find(address, candidates),
         };
-        if found.is_private {
-            (found.answer, found.line) = (self.private.answer(), self.private.line());
+        if matched.is_private {
+            matched.answer = self.private.answer();
+            matched.line = self.private.line();
         }
-        found
+        matched
     }
 }
 
@@ -197,8 +198,8 @@ mod tests {
     }
 
     fn find(plan: &Plan, address: [u8; 4]) -> (u16, u8) {
-        let found = plan.find(IpAddr::from(address).into());
-        (found.answer, found.scope)
+        let matched = plan.find(IpAddr::from(address).into());
+        (matched.answer, matched.scope)
     }
 
     #[test]
@@ -225,8 +226,10 @@ mod tests {
             ..answers(&[0, 0, 1])
         };
         let plan = Plan::new(&table(), &input).unwrap();
-        let found = |address: [u8; 4]| plan.find(IpAddr::from(address).into());
-        let (below, inside, above) = (found([9, 0, 0, 0]), found([10, 0, 0, 0]), found([11, 0, 0, 0]));
+        let look_up = |address: [u8; 4]| plan.find(IpAddr::from(address).into());
+        let below = look_up([9, 0, 0, 0]);
+        let inside = look_up([10, 0, 0, 0]);
+        let above = look_up([11, 0, 0, 0]);
         assert_eq!((below.line, inside.line, above.line), (0, 1, 2));
         assert_eq!((below.answer, inside.answer, above.answer), (0, 0, 1));
         assert_eq!((below.scope, inside.scope, above.scope), (7, 8, 8));
@@ -271,26 +274,26 @@ mod tests {
             private: Some(1),
             ..ClientClasses::clone(&table())
         };
-        let found = |input: &[u16], address: [u8; 4]| {
+        let look_up = |input: &[u16], address: [u8; 4]| {
             let plan = Plan::new(&table, &answers(input)).unwrap();
-            let found = plan.find(IpAddr::from(address).into());
-            (found.answer, found.scope, found.is_private)
+            let matched = plan.find(IpAddr::from(address).into());
+            (matched.answer, matched.scope, matched.is_private)
         };
-        assert_eq!(found(&[1, 0, 0], [10, 1, 2, 3]), (0, 8, true));
+        assert_eq!(look_up(&[1, 0, 0], [10, 1, 2, 3]), (0, 8, true));
         // The scope of others ends before 10.0.0.0/8, although they get the same answer.
-        assert_eq!(found(&[1, 0, 0], [11, 0, 0, 0]), (0, 8, false));
-        assert_eq!(found(&[3, 3, 3], [10, 1, 2, 3]), (3, 0, true));
-        assert_eq!(found(&[3, 3, 3], [9, 0, 0, 0]), (3, 0, false));
+        assert_eq!(look_up(&[1, 0, 0], [11, 0, 0, 0]), (0, 8, false));
+        assert_eq!(look_up(&[3, 3, 3], [10, 1, 2, 3]), (3, 0, true));
+        assert_eq!(look_up(&[3, 3, 3], [9, 0, 0, 0]), (3, 0, false));
     }
 
     #[test]
     fn equal_plans_are_shared_until_the_table_changes() {
         let mut plans = Plans::default();
-        let table_one = table();
-        let one = plans.intern(&table_one, answers(&[0, 1, 2])).unwrap();
-        let two = plans.intern(&table_one, answers(&[0, 1, 2])).unwrap();
-        let three = plans.intern(&table(), answers(&[0, 1, 2])).unwrap();
-        assert!(Arc::ptr_eq(&one, &two));
-        assert!(!Arc::ptr_eq(&one, &three));
+        let first_table = table();
+        let plan = plans.intern(&first_table, answers(&[0, 1, 2])).unwrap();
+        let equal_plan = plans.intern(&first_table, answers(&[0, 1, 2])).unwrap();
+        let plan_of_new_table = plans.intern(&table(), answers(&[0, 1, 2])).unwrap();
+        assert!(Arc::ptr_eq(&plan, &equal_plan));
+        assert!(!Arc::ptr_eq(&plan, &plan_of_new_table));
     }
 }

@@ -17,13 +17,13 @@ use crate::requests::Requests;
 use crate::snapshot::format::{apply, apply_whole, SnapshotBuilder};
 use crate::snapshot::Snapshot;
 
-const RELEASE_TRIES: u32 = 100;
-const RELEASE_DELAY: Duration = Duration::from_micros(100);
+const MAX_RELEASE_ATTEMPTS: u32 = 100;
+const RELEASE_RETRY_DELAY: Duration = Duration::from_micros(100);
 
 /// Holds the current snapshot. One writer at a time replaces it.
 #[derive(Default)]
 pub struct Published {
-    present: ArcSwap<Snapshot>,
+    current: ArcSwap<Snapshot>,
     builder: Mutex<SnapshotBuilder>,
     /// The counters of all threads.
     pub counters: Counters,
@@ -35,25 +35,26 @@ pub struct Published {
 
 impl Published {
     /// The current snapshot. Hold the guard for one batch of queries at most.
-    pub fn present(&self) -> Guard<Arc<Snapshot>> {
-        self.present.load()
+    pub fn current(&self) -> Guard<Arc<Snapshot>> {
+        self.current.load()
     }
 
     /// Applies a change to the current snapshot (`whole`: to an empty one) and publishes the result.
     pub fn publish(&self, change: &[u8], whole: bool) -> Result<(), Unreadable> {
         let mut builder = self.builder();
-        let present = self.present.load_full();
-        let after = match whole {
-            true => apply_whole(&present, &mut builder, change),
-            false => apply(&present, &mut builder, change),
+        let current = self.current.load_full();
+        let next = if whole {
+            apply_whole(&current, &mut builder, change)
+        } else {
+            apply(&current, &mut builder, change)
         };
-        drop(present);
-        let after = after.inspect_err(|_| builder.counter_slots.roll_back())?;
-        let old = self.present.swap(Arc::new(after));
+        drop(current);
+        let next = next.inspect_err(|_| builder.counter_slots.roll_back())?;
+        let old = self.current.swap(Arc::new(next));
         builder.counter_slots.commit();
         builder.replaced.push(Arc::downgrade(&old));
         release(old);
-        builder.replaced.retain(|one| one.strong_count() > 0);
+        builder.replaced.retain(|snapshot| snapshot.strong_count() > 0);
         if builder.replaced.is_empty() {
             builder.counter_slots.recycle(&self.counters);
         }
@@ -66,15 +67,17 @@ impl Published {
     /// not given to other names.
     pub fn by_line(&self) -> HashMap<Box<str>, u64> {
         let builder = self.builder();
-        let present = self.present.load_full();
+        let current = self.current.load_full();
         let mut sums = builder.counter_slots.released_counts(&self.counters);
         drop(builder);
-        let counted = self.counters.reader();
-        for (_, steered) in present.all_steered() {
-            for (line, counter) in steered.lines().iter().zip(steered.counters().each()) {
+        let reader = self.counters.reader();
+        for (_, steered) in current.all_steered() {
+            for (line, counter) in steered.lines().iter().zip(steered.counters().indexes()) {
                 match sums.get_mut(line) {
-                    Some(sum) => *sum += counted.at(counter),
-                    None => drop(sums.insert(line.clone(), counted.at(counter))),
+                    Some(sum) => *sum += reader.at(counter),
+                    None => {
+                        sums.insert(line.clone(), reader.at(counter));
+                    }
                 }
             }
         }
@@ -83,27 +86,35 @@ impl Published {
 
     /// The number of queries for a steered name by line; nothing if it is not steered.
     pub fn by_line_of(&self, name: &[u8], kind: u16) -> Option<Vec<(Box<str>, u64)>> {
-        let present = self.present.load_full();
-        let steered = present.steered_at(name, kind)?;
-        let counted = self.counters.read_range(steered.counters());
-        Some(steered.lines().iter().cloned().zip(counted).collect())
+        let current = self.current.load_full();
+        let steered = current.steered_at(name, kind)?;
+        let counts = self.counters.read_range(steered.counters());
+        Some(steered.lines().iter().cloned().zip(counts).collect())
     }
 
-    /// The `most` requested steered names in no order, with type and number of queries, and the sum of all others.
-    pub fn most_asked(&self, most: usize) -> (Vec<(Vec<u8>, u16, u64)>, u64) {
-        let (present, counted) = (self.present.load_full(), self.counters.reader());
-        let all = present.all_steered().map(|(name, steered)| {
-            let sum = steered.counters().each().map(|counter| counted.at(counter)).sum();
+    /// The `max_count` most requested steered names in no order, with type and number of queries, and the sum of all
+    /// other names.
+    pub fn top_names(&self, max_count: usize) -> (Vec<(Vec<u8>, u16, u64)>, u64) {
+        let current = self.current.load_full();
+        let reader = self.counters.reader();
+        let counts = current.all_steered().map(|(name, steered)| {
+            let sum = steered
+                .counters()
+                .indexes()
+                .map(|counter| reader.at(counter))
+                .sum();
             (sum, name, steered.kind())
         });
-        let mut named: Vec<(u64, &[u8], u16)> = all.collect();
-        let mut others = 0;
-        if most < named.len() {
-            named.select_nth_unstable_by_key(most, |&(sum, name, kind)| (Reverse(sum), name, kind));
-            others = named.drain(most..).map(|(sum, ..)| sum).sum();
+        let mut ranking: Vec<(u64, &[u8], u16)> = counts.collect();
+        let mut sum_of_others = 0;
+        if max_count < ranking.len() {
+            ranking.select_nth_unstable_by_key(max_count, |&(sum, name, kind)| (Reverse(sum), name, kind));
+            sum_of_others = ranking.drain(max_count..).map(|(sum, ..)| sum).sum();
         }
-        let names = named.iter().map(|&(sum, name, kind)| (name.to_vec(), kind, sum));
-        (names.collect(), others)
+        let names = ranking
+            .iter()
+            .map(|&(sum, name, kind)| (name.to_vec(), kind, sum));
+        (names.collect(), sum_of_others)
     }
 
     fn builder(&self) -> MutexGuard<'_, SnapshotBuilder> {
@@ -114,11 +125,11 @@ impl Published {
 
 /// Frees the old snapshot in this thread if possible. A serving thread would delay its answers meanwhile.
 fn release(old: Arc<Snapshot>) {
-    for _ in 0..RELEASE_TRIES {
+    for _ in 0..MAX_RELEASE_ATTEMPTS {
         if Arc::strong_count(&old) == 1 {
             return;
         }
-        std::thread::sleep(RELEASE_DELAY);
+        std::thread::sleep(RELEASE_RETRY_DELAY);
     }
 }
 
@@ -126,7 +137,7 @@ fn release(old: Arc<Snapshot>) {
 mod tests {
     use super::*;
     use crate::client::{Client, Transport};
-    use crate::example::example;
+    use crate::example::{change_of, example};
     use crate::respond::respond;
     use crate::worker::Worker;
 
@@ -134,13 +145,11 @@ mod tests {
 
     /// Stops steering `www.example.com`.
     fn stop_steering() -> Vec<u8> {
-        let step = [&[4, WWW.len() as u8], WWW, &[1, 0]].concat();
-        let length = (step.len() as u64).to_le_bytes();
-        [b"TKLN\x02\x00\x00\x00", &length[..], &step].concat()
+        change_of(&[&[4, WWW.len() as u8], WWW, &[1, 0]].concat())
     }
 
-    fn nothing() -> Vec<u8> {
-        [&b"TKLN\x02\x00\x00\x00"[..], &[0; 8]].concat()
+    fn empty_change() -> Vec<u8> {
+        change_of(&[])
     }
 
     fn ask(snapshot: &Snapshot, worker: &mut Worker) {
@@ -152,7 +161,7 @@ mod tests {
         assert!(respond(snapshot, &query, client, worker, &mut Vec::new()).is_some());
     }
 
-    fn asked(published: &Published) -> u64 {
+    fn query_count(published: &Published) -> u64 {
         published.by_line().values().sum()
     }
 
@@ -160,16 +169,16 @@ mod tests {
     fn queries_are_counted_while_an_old_snapshot_is_in_use() {
         let published = example(2).unwrap();
         let mut worker = Worker::new(published.counters.for_thread());
-        let held = published.present.load_full();
+        let held = published.current.load_full();
         ask(&held, &mut worker);
         published.publish(&stop_steering(), false).unwrap();
-        assert_eq!(asked(&published), 1);
+        assert_eq!(query_count(&published), 1);
         ask(&held, &mut worker);
-        published.publish(&nothing(), false).unwrap();
+        published.publish(&empty_change(), false).unwrap();
         ask(&held, &mut worker);
-        assert_eq!(asked(&published), 3);
+        assert_eq!(query_count(&published), 3);
         drop(held);
-        published.publish(&nothing(), false).unwrap();
-        assert_eq!(asked(&published), 3);
+        published.publish(&empty_change(), false).unwrap();
+        assert_eq!(query_count(&published), 3);
     }
 }

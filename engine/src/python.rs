@@ -31,10 +31,10 @@ impl From<Unreadable> for PyErr {
 }
 
 impl From<CannotBind> for PyErr {
-    fn from(cannot: CannotBind) -> Self {
-        match cannot.error.kind() {
-            std::io::ErrorKind::AddrInUse => AddressInUse::new_err(cannot.to_string()),
-            _ => PyOSError::new_err((cannot.error.raw_os_error().unwrap_or(0), cannot.to_string())),
+    fn from(failure: CannotBind) -> Self {
+        match failure.error.kind() {
+            std::io::ErrorKind::AddrInUse => AddressInUse::new_err(failure.to_string()),
+            _ => PyOSError::new_err((failure.error.raw_os_error().unwrap_or(0), failure.to_string())),
         }
     }
 }
@@ -71,6 +71,9 @@ fn entry_tuple(entry: LogEntry) -> EntryTuple {
     )
 }
 
+/// The fields of the Python class `Sockets`, in order.
+type SocketsTuple = (String, u16, Vec<RawFd>, RawFd);
+
 /// The fields of the Python class `XdpSockets`, in order.
 type XdpTuple = (String, u32, u32, bool, [RawFd; 3], Vec<[RawFd; 2]>);
 
@@ -106,7 +109,8 @@ impl Request {
 struct Engine {
     published: Arc<Published>,
     service: Mutex<Service>,
-    aside: Mutex<Worker>,
+    /// The worker for queries that Python passes to `answer`.
+    python_worker: Mutex<Worker>,
 }
 
 #[pymethods]
@@ -132,9 +136,9 @@ impl Engine {
             transport: if tcp { Transport::Tcp } else { Transport::Udp },
         };
         let mut out = Vec::new();
-        let mut worker = self.aside.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut worker = self.python_worker.lock().unwrap_or_else(PoisonError::into_inner);
         worker.begin_batch();
-        let outcome = respond(&self.published.present(), message, client, &mut worker, &mut out);
+        let outcome = respond(&self.published.current(), message, client, &mut worker, &mut out);
         Ok(outcome.map(|_| PyBytes::new(py, &out)))
     }
 
@@ -144,10 +148,10 @@ impl Engine {
         listen: Vec<(String, u16)>,
         threads: usize,
     ) -> PyResult<Vec<(String, u16)>> {
-        let wanted = listen
-            .iter()
-            .map(|(host, port)| Ok(SocketAddr::new(address(host)?, *port)));
-        let wanted: Vec<_> = wanted.collect::<PyResult<_>>()?;
+        let mut wanted = Vec::new();
+        for (host, port) in listen {
+            wanted.push(SocketAddr::new(address(&host)?, port));
+        }
         let bound = py.detach(|| self.service().bind(&wanted, threads))?;
         Ok(bound
             .into_iter()
@@ -155,16 +159,16 @@ impl Engine {
             .collect())
     }
 
-    fn adopt(&self, given: Vec<(String, u16, Vec<i32>, i32)>) -> PyResult<()> {
-        let given = given.into_iter().map(|(host, port, udp, tcp)| {
+    fn adopt(&self, given: Vec<SocketsTuple>) -> PyResult<()> {
+        let mut descriptors = Vec::new();
+        for (host, port, udp, tcp) in given {
             let address = SocketAddr::new(address(&host)?, port);
-            Ok(Descriptors { address, udp, tcp })
-        });
-        let given: Vec<_> = given.collect::<PyResult<_>>()?;
-        Ok(self.service().adopt(&given)?)
+            descriptors.push(Descriptors { address, udp, tcp });
+        }
+        Ok(self.service().adopt(&descriptors)?)
     }
 
-    fn sockets(&self) -> Vec<(String, u16, Vec<i32>, i32)> {
+    fn sockets(&self) -> Vec<SocketsTuple> {
         let descriptors = self.service().descriptors().into_iter();
         descriptors
             .map(|Descriptors { address, udp, tcp }| (address.ip().to_string(), address.port(), udp, tcp))
@@ -202,19 +206,19 @@ impl Engine {
     }
 
     fn xdp_sockets(&self) -> Vec<XdpTuple> {
-        let service = self.service();
-        let all = service.interfaces.iter().map(Interface::descriptors);
-        all.map(|one| {
-            (
-                one.name,
-                one.index,
-                one.layout,
-                one.is_native,
-                one.filter,
-                one.queues,
-            )
-        })
-        .collect()
+        let mut tuples = Vec::new();
+        for interface in &self.service().interfaces {
+            let InterfaceDescriptors {
+                name,
+                index,
+                layout,
+                is_native,
+                filter,
+                queues,
+            } = interface.descriptors();
+            tuples.push((name, index, layout, is_native, filter, queues));
+        }
+        tuples
     }
 
     fn select_xdp(
@@ -232,7 +236,12 @@ impl Engine {
             })
         });
         let destinations: Vec<_> = destinations.collect::<PyResult<_>>()?;
-        match self.service().interfaces.iter_mut().find(|one| one.name == name) {
+        match self
+            .service()
+            .interfaces
+            .iter_mut()
+            .find(|interface| interface.name == name)
+        {
             Some(interface) => Ok(interface.select(&destinations, mtu)?),
             None => Err(PyKeyError::new_err(name.to_owned())),
         }
@@ -241,23 +250,20 @@ impl Engine {
     /// The fields of the Python class `XdpState`, in order.
     #[allow(clippy::type_complexity)]
     fn xdp_states(&self) -> Vec<(String, bool, bool, usize, u64, u64, u64)> {
-        let service = self.service();
-        let all = service
-            .interfaces
-            .iter()
-            .map(|one| (one.name.clone(), one.state()));
-        all.map(|(name, one)| {
-            (
-                name,
-                one.is_native,
-                one.is_zero_copy,
-                one.queues,
-                one.queries,
-                one.damaged,
-                one.overflowed,
-            )
-        })
-        .collect()
+        let mut tuples = Vec::new();
+        for interface in &self.service().interfaces {
+            let state = interface.state();
+            tuples.push((
+                interface.name.clone(),
+                state.is_native,
+                state.is_zero_copy,
+                state.queues,
+                state.queries,
+                state.damaged,
+                state.overflowed,
+            ));
+        }
+        tuples
     }
 
     fn start(&self, py: Python<'_>) -> PyResult<()> {
@@ -306,13 +312,13 @@ impl Engine {
         Ok(self.published.requests.descriptor()?)
     }
 
-    /// Takes all requests: those over UDP, and connections as descriptor, client address and received data.
+    /// Takes all requests: the datagrams, and the connections as descriptor, client address and received data.
     #[allow(clippy::type_complexity)]
     fn take_requests(&self) -> (Vec<Request>, Vec<(RawFd, String, Vec<u8>)>) {
         let (datagrams, connections) = self.published.requests.take();
-        let connections = connections.into_iter().map(|one| {
-            let client = one.client.to_canonical().to_string();
-            (one.stream.into_raw_fd(), client, one.received.into_vec())
+        let connections = connections.into_iter().map(|request| {
+            let client = request.client.to_canonical().to_string();
+            (request.stream.into_raw_fd(), client, request.received.into_vec())
         });
         (
             datagrams.into_iter().map(Request).collect(),
@@ -328,7 +334,7 @@ impl Engine {
             .collect()
     }
 
-    /// The same for one steered name and type; nothing if it is not steered.
+    /// The number of queries for one steered name and type by line; nothing if the name is not steered.
     fn queries_by_line_of(&self, name: &[u8], kind: u16) -> Option<Vec<(String, u64)>> {
         let sums = self.published.by_line_of(name, kind)?;
         Some(
@@ -341,7 +347,7 @@ impl Engine {
     /// The most requested steered names: name, type and number of queries; and the sum of all others.
     #[allow(clippy::type_complexity)]
     fn top_names(&self, py: Python<'_>, most: usize) -> (Vec<(Vec<u8>, u16, u64)>, u64) {
-        py.detach(|| self.published.most_asked(most))
+        py.detach(|| self.published.top_names(most))
     }
 }
 

@@ -29,17 +29,19 @@ impl<'m> Query<'m> {
     pub fn read(message: &'m [u8]) -> Option<Self> {
         let header = Header::read(message).filter(|header| !header.response)?;
         let name = Name::read(message, QUESTION_AT);
-        let question = match (header.counts[0], &name) {
-            (1, Ok((_, end))) => Question::read(message, *end).ok(),
+        let [question_count, ..] = header.counts;
+        let question = match (question_count, &name) {
+            (1, Ok((_, name_end))) => Question::read(message, *name_end).ok(),
             _ => None,
         };
-        let end = match (&question, header.counts[0]) {
+        let question_end = match (&question, question_count) {
             (Some(question), _) => Some(question.end),
             // A query without a question may ask for a cookie (RFC 7873 section 5.4).
             (None, 0) => Some(QUESTION_AT),
             (None, _) => None,
         };
-        let (additional, readable) = match end.map(|end| read_additional(message, header.counts, end)) {
+        let additional = question_end.map(|end| read_additional(message, header.counts, end));
+        let (additional, readable) = match additional {
             Some(Ok(additional)) => (additional, true),
             Some(Err(_)) | None => (Additional::default(), false),
         };
@@ -59,7 +61,7 @@ impl<'m> Query<'m> {
     }
 
     /// The name and the type in the question, if they can be read.
-    pub fn asked(&self) -> Option<(&Name, u16)> {
+    pub fn name_and_kind(&self) -> Option<(&Name, u16)> {
         self.question.as_ref().map(|question| (&self.name, question.kind))
     }
 

@@ -60,7 +60,9 @@ impl LogEntry {
             subnet: query
                 .subnet()
                 .map(|subnet| (subnet.address.into(), subnet.prefix)),
-            question: query.asked().map(|(name, kind)| (name.as_wire().into(), kind)),
+            question: query
+                .name_and_kind()
+                .map(|(name, kind)| (name.as_wire().into(), kind)),
             code: outcome.code,
             steered: outcome.steered,
             line,

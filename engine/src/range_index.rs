@@ -36,7 +36,7 @@ pub struct Candidates {
 }
 
 impl Candidates {
-    /// Both as a range.
+    /// The indexes as a range.
     #[inline(always)]
     pub fn range(self) -> Range<usize> {
         self.first as usize..self.end as usize
@@ -128,12 +128,12 @@ impl Address for u128 {
     fn candidates(self, index: &V6Index) -> Candidates {
         let upper = (self >> 64) as u64;
         let last = index.upper.last_up_to(upper);
-        let first = match index.upper.at(last) == upper {
-            // Earlier addresses may have the same upper half. The lower half decides among them.
-            true => upper
+        let first = if index.upper.at(last) == upper {
+            upper
                 .checked_sub(1)
-                .map_or(0, |below| index.upper.last_up_to(below)),
-            false => last,
+                .map_or(0, |below| index.upper.last_up_to(below))
+        } else {
+            last
         };
         Candidates {
             first: (first * STARTS_PER_ENTRY) as u32,
@@ -148,19 +148,17 @@ mod tests {
     use crate::rng::Rng;
 
     /// Checks that the index finds the last start that is not above each address.
-    fn check<A: Address>(rising: &[A], asked: impl Iterator<Item = A>) {
-        let index = A::index(rising.iter().copied());
-        for address in asked {
-            let (candidates, after) = (
-                address.candidates(&index).range(),
-                rising.partition_point(|&start| start <= address),
-            );
-            let inside = rising[candidates.clone()].partition_point(|&start| start <= address);
+    fn check<A: Address>(ascending: &[A], addresses: impl Iterator<Item = A>) {
+        let index = A::index(ascending.iter().copied());
+        for address in addresses {
+            let candidates = address.candidates(&index).range();
+            let after = ascending.partition_point(|&start| start <= address);
+            let inside = ascending[candidates.clone()].partition_point(|&start| start <= address);
             assert_eq!(
                 candidates.start + inside,
                 after,
                 "{address:?} of {}",
-                rising.len()
+                ascending.len()
             );
         }
     }
@@ -169,13 +167,16 @@ mod tests {
     fn the_index_finds_ipv4_addresses_in_tables_of_any_size() {
         let mut rng = Rng::from_seed(3);
         for size in [1, 2, 15, 16, 17, 255, 256, 257, 4096, 5000] {
-            let mut rising = vec![0u32];
-            rising.extend((1..size).map(|_| rng.below(1 << 32) as u32));
-            rising.extend([u32::MAX, 1 << 31, (1 << 31) - 1].iter().take(size - 1));
-            rising.sort_unstable();
-            rising.dedup();
-            let candidates = |&start: &u32| [start.wrapping_sub(1), start, start.wrapping_add(1)];
-            check(&rising, rising.iter().flat_map(candidates).chain([0, u32::MAX]));
+            let mut ascending = vec![0u32];
+            ascending.extend((1..size).map(|_| rng.below(1 << 32) as u32));
+            ascending.extend([u32::MAX, 1 << 31, (1 << 31) - 1].iter().take(size - 1));
+            ascending.sort_unstable();
+            ascending.dedup();
+            let neighbours = |&start: &u32| [start.wrapping_sub(1), start, start.wrapping_add(1)];
+            check(
+                &ascending,
+                ascending.iter().flat_map(neighbours).chain([0, u32::MAX]),
+            );
         }
     }
 
@@ -189,15 +190,15 @@ mod tests {
             (300, 5, 1 << 60),
             (5000, 900, 9),
         ] {
-            let mut rising = vec![0u128, u128::MAX, u128::from(u64::MAX), 1 << 64];
-            let mut any = || u128::from(rng.below(uppers)) << 64 | u128::from(rng.below(lowers));
-            rising.extend((0..size).map(|_| any()));
-            rising.sort_unstable();
-            rising.dedup();
+            let mut ascending = vec![0u128, u128::MAX, u128::from(u64::MAX), 1 << 64];
+            let mut random_address = || u128::from(rng.below(uppers)) << 64 | u128::from(rng.below(lowers));
+            ascending.extend((0..size).map(|_| random_address()));
+            ascending.sort_unstable();
+            ascending.dedup();
             let edge = |start: u128| [start.wrapping_sub(1), start, start.wrapping_add(1)];
-            let candidates =
+            let neighbours =
                 |&start: &u128| edge(start).into_iter().chain(edge(start | u128::from(u64::MAX)));
-            check(&rising, rising.iter().flat_map(candidates));
+            check(&ascending, ascending.iter().flat_map(neighbours));
         }
     }
 }

@@ -6,11 +6,12 @@ use crate::wire::{kind, rcode, CLASS_CH, CLASS_IN};
 
 /// No zone contains the name.
 pub const NOT_AUTHORITATIVE: ExtendedError = ExtendedError { code: 20, text: "" };
-/// The server does not support this.
+/// The server does not support the operation.
 pub const NOT_SUPPORTED: ExtendedError = ExtendedError { code: 21, text: "" };
 /// No record can have this type.
 pub const INVALID_TYPE: ExtendedError = ExtendedError { code: 30, text: "" };
-/// The registry has no code for this. Code 22 is for resolvers that cannot reach the servers of a zone.
+/// No server is available for the client. The registry has no code for this: code 22 is for resolvers that cannot reach
+/// the servers of a zone.
 pub const NOTHING_AVAILABLE: ExtendedError = ExtendedError {
     code: 0,
     text: "nothing is available for this client",
@@ -25,11 +26,11 @@ pub struct Refusal {
 }
 
 impl Refusal {
-    /// With an extended error.
-    pub fn with_reason(code: u8, because: ExtendedError) -> Self {
+    /// A refusal with an extended error.
+    pub fn with_reason(code: u8, reason: ExtendedError) -> Self {
         Self {
             code,
-            reason: Some(because),
+            reason: Some(reason),
         }
     }
 

@@ -18,7 +18,7 @@ use crate::wire::query::{Header, Question};
 use crate::wire::{kind, CLASS_IN, QUESTION_AT};
 
 /// The largest number of datagrams that can wait, and of connections.
-pub const CAPACITY: usize = 64;
+pub const MAX_WAITING_REQUESTS: usize = 64;
 
 const OPCODE_QUERY: u8 = 0;
 const OPCODE_NOTIFY: u8 = 4;
@@ -33,17 +33,20 @@ impl RequestKinds {
     const UPDATE: u8 = 2;
     const TRANSFER: u8 = 4;
 
-    /// Whether there are any.
+    /// Whether Python answers any kind of request.
     #[inline(always)]
     pub fn any(self) -> bool {
         self.0 != 0
     }
 
-    /// Whether this message is such a request. Only its header and question need to be complete.
+    /// Whether the message is a request of one of these kinds. Only its header and question need to be complete.
     pub fn include(self, message: &[u8], transport: Transport) -> bool {
-        let Some(header) = Header::read(message).filter(|header| self.any() && !header.response) else {
+        let Some(header) = Header::read(message) else {
             return false;
         };
+        if !self.any() || header.response {
+            return false;
+        }
         let kind = match header.opcode {
             OPCODE_NOTIFY => Self::NOTIFY,
             OPCODE_UPDATE => Self::UPDATE,
@@ -54,7 +57,7 @@ impl RequestKinds {
     }
 }
 
-/// 0 if the engine answers the query.
+/// The kind of request that a message with opcode QUERY is; 0 if the engine answers it.
 fn kind_of_query(message: &[u8], transport: Transport) -> u8 {
     let question = skip(message, QUESTION_AT).and_then(|end| Question::read(message, end));
     match question {
@@ -76,7 +79,7 @@ pub struct DatagramRequest {
     pub answer: Box<[u8]>,
     /// The address that it came from.
     pub client: IpAddr,
-    /// For the response.
+    /// The path on which the response is sent.
     pub return_path: ReturnPath,
 }
 
@@ -104,19 +107,21 @@ pub struct Requests {
 impl Requests {
     /// Adds a datagram.
     pub fn add_datagram(&self, request: DatagramRequest) {
-        let queue = match request.answer.is_empty() {
-            true => &self.datagrams,
-            false => &self.signed,
+        let queue = if request.answer.is_empty() {
+            &self.datagrams
+        } else {
+            &self.signed
         };
-        self.note(queue.add(request));
+        self.announce(queue.add(request));
     }
 
     /// Adds a connection. If there are too many, it is closed.
     pub fn add_connection(&self, request: ConnectionRequest) {
-        self.note(self.connections.add(request));
+        self.announce(self.connections.add(request));
     }
 
-    fn note(&self, added: bool) {
+    /// Wakes Python for a request that was added, or counts a request that was lost.
+    fn announce(&self, added: bool) {
         if !added {
             self.lost.fetch_add(1, Ordering::Relaxed);
         } else if let Some(waker) = self.waker.get() {
@@ -130,7 +135,7 @@ impl Requests {
             return Ok(waker.as_raw_fd());
         }
         let waker = Waker::new()?;
-        // For requests that were added before.
+        // Requests may already be waiting.
         waker.wake();
         Ok(self.waker.get_or_init(|| waker).as_raw_fd())
     }
@@ -158,7 +163,7 @@ struct Queue<T> {
 
 impl<T> Default for Queue<T> {
     fn default() -> Self {
-        let (sender, receiver) = sync_channel(CAPACITY);
+        let (sender, receiver) = sync_channel(MAX_WAITING_REQUESTS);
         let receiver = Mutex::new(receiver);
         Self { sender, receiver }
     }
@@ -172,7 +177,7 @@ impl<T> Queue<T> {
 
     fn take(&self) -> Vec<T> {
         let receiver = self.receiver.lock().unwrap_or_else(PoisonError::into_inner);
-        receiver.try_iter().take(CAPACITY).collect()
+        receiver.try_iter().take(MAX_WAITING_REQUESTS).collect()
     }
 }
 
@@ -213,7 +218,7 @@ mod tests {
     fn requests_are_lost_and_counted_when_too_many_wait() {
         let requests = Requests::default();
         let stream = || OwnedFd::from(std::fs::File::open("/dev/null").unwrap());
-        for number in 0..CAPACITY + 3 {
+        for number in 0..MAX_WAITING_REQUESTS + 3 {
             requests.add_connection(ConnectionRequest {
                 stream: stream(),
                 client: [127, 0, 0, 1].into(),
@@ -223,7 +228,7 @@ mod tests {
         let (datagrams, connections) = requests.take();
         assert_eq!(
             (datagrams.len(), connections.len(), requests.lost()),
-            (0, CAPACITY, 3)
+            (0, MAX_WAITING_REQUESTS, 3)
         );
         assert_eq!(connections[1].received[..], [1]);
         assert!(requests.take().1.is_empty());

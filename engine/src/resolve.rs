@@ -8,7 +8,7 @@
 //! | is in no zone of ours | REFUSED |
 //! | is at or below a delegation (a zone cut) | the name servers of the other zone |
 //! | is below a DNAME, or has a CNAME | this record, then the same search for its target |
-//! | has records of the type | these |
+//! | has records of the type | these records |
 //! | has a steered CNAME in place of its addresses | this CNAME, then the same search for its target |
 //! | exists, without such records | NODATA: no records, only the SOA record |
 //! | does not exist | NXDOMAIN and the SOA record |
@@ -21,14 +21,12 @@ use crate::snapshot::steered::Steered;
 use crate::snapshot::zone::Zone;
 use crate::snapshot::{NameData, Snapshot};
 use crate::wire::name::{parent, Name};
-use crate::wire::response::{Owner, Response, Section};
-use crate::wire::{kind, rcode, QUESTION_AT};
+use crate::wire::response::{record_ttl, Owner, Response, Section};
+use crate::wire::{kind, rcode, QUESTION_AT, RECORD_HEAD_LENGTH};
 use crate::worker::Worker;
 
 /// The longest CNAME chain that is followed within our zones.
-const MAX_CHAIN: usize = 16;
-/// Type, class, TTL and length precede the data of a record.
-const BEFORE_RDATA: usize = 10;
+const MAX_CHAIN_LENGTH: usize = 16;
 
 /// What the header, the OPT record and the counters need to know.
 #[derive(Debug, Clone, Copy)]
@@ -57,7 +55,7 @@ pub struct Resolution {
 #[inline(always)]
 pub fn resolve(
     snapshot: &Snapshot,
-    asked: &Name,
+    name: &Name,
     kind: u16,
     client: ClientAddress,
     response: &mut Response<'_>,
@@ -70,7 +68,7 @@ pub fn resolve(
         response,
         worker,
         dnames: Vec::new(),
-        found: Resolution {
+        resolution: Resolution {
             code: rcode::NOERROR,
             authoritative: true,
             scope: 0,
@@ -81,11 +79,11 @@ pub fn resolve(
             denied_at: None,
         },
     };
-    walk.follow(asked);
-    walk.found
+    walk.follow(name);
+    walk.resolution
 }
 
-/// A name in the chain: that of the question, or the target of a CNAME.
+/// A name in the chain: the name of the question, or the target of a CNAME.
 struct Step<'s, 'n> {
     name: &'n Name,
     /// The offset of the name in the message.
@@ -98,19 +96,26 @@ impl<'n> Step<'_, 'n> {
         Owner::at(self.at, self.name.as_wire())
     }
 
-    /// This name or an ancestor of it, which is therefore in the message too.
-    fn owner_above<'a>(&self, above: &'a [u8]) -> Owner<'a> {
-        Owner::at(self.offset_of(above.len()), above)
+    /// This name or an ancestor of it as an owner name. An ancestor is a suffix, so it is in the message too.
+    fn owner_above<'a>(&self, ancestor: &'a [u8]) -> Owner<'a> {
+        Owner::at(self.offset_of(ancestor.len()), ancestor)
     }
 
-    fn offset_of(&self, length: usize) -> usize {
-        self.at + self.name.as_wire().len() - length
+    /// The offset of the ancestor with this length in the message.
+    fn offset_of(&self, ancestor_length: usize) -> usize {
+        self.at + self.name.as_wire().len() - ancestor_length
+    }
+
+    /// Whether this is the name of the question, and not the target of a CNAME.
+    fn is_question(&self) -> bool {
+        self.at == QUESTION_AT
     }
 }
 
 /// The offset of a CNAME's target in the message; nothing at the end of the chain.
-type Next = Option<usize>;
+type NextName = Option<usize>;
 
+/// The state while a question is resolved, from name to name along a CNAME chain.
 struct Walk<'w, 'r> {
     snapshot: &'w Snapshot,
     kind: u16,
@@ -119,43 +124,43 @@ struct Walk<'w, 'r> {
     worker: &'w mut Worker,
     /// DNAME records in the answer section: each is included once.
     dnames: Vec<&'w Records>,
-    found: Resolution,
+    resolution: Resolution,
 }
 
 impl<'w> Walk<'w, '_> {
     /// Follows CNAMEs until there is an answer, the target is in no zone of ours, or a name is repeated.
     #[inline(always)]
     fn follow(&mut self, first: &Name) {
-        let mut passed: Vec<Name> = Vec::new();
+        let mut targets: Vec<Name> = Vec::new();
         let mut at = QUESTION_AT;
-        for _ in 0..MAX_CHAIN {
-            let name = passed.last().unwrap_or(first);
+        for _ in 0..MAX_CHAIN_LENGTH {
+            let name = targets.last().unwrap_or(first);
             let Some(zone) = self.snapshot.zone_for(name.as_wire(), self.kind) else {
                 break;
             };
-            self.found.signed |= !zone.keys().is_empty();
-            let Some(target) = self.step(&Step { name, at, zone }) else {
+            self.resolution.signed |= !zone.keys().is_empty();
+            let Some(target_at) = self.step(&Step { name, at, zone }) else {
                 return;
             };
-            let Ok((next, _)) = Name::read(self.response.bytes(), target) else {
+            let Ok((target, _)) = Name::read(self.response.bytes(), target_at) else {
                 return;
             };
-            let again = |one: &Name| one.as_wire() == next.as_wire();
-            if again(first) || passed.iter().any(again) {
+            let equals_target = |name: &Name| name.as_wire() == target.as_wire();
+            if equals_target(first) || targets.iter().any(equals_target) {
                 return;
             }
-            passed.push(next);
-            at = target;
+            targets.push(target);
+            at = target_at;
         }
-        if passed.is_empty() {
-            self.found.code = rcode::REFUSED;
-            self.found.authoritative = false;
+        if targets.is_empty() {
+            self.resolution.code = rcode::REFUSED;
+            self.resolution.authoritative = false;
         }
     }
 
     /// Adds the records of one name in the chain.
     #[inline(always)]
-    fn step(&mut self, step: &Step<'w, '_>) -> Next {
+    fn step(&mut self, step: &Step<'w, '_>) -> NextName {
         let name = step.name.as_wire();
         // DS records belong to the parent zone, so a zone cut at the name itself does not apply to them.
         let cut_from = match self.kind {
@@ -166,55 +171,60 @@ impl<'w> Walk<'w, '_> {
             self.refer(step, cut, servers);
             return None;
         }
-        if let Some((above, to)) = step.zone.dname_above(name) {
-            return self.redirect(step, above, to);
+        if let Some((owner, dname)) = step.zone.dname_above(name) {
+            return self.redirect(step, owner, dname);
         }
         if let Some(steered) = self.snapshot.steered_without_cname(name, self.kind) {
             if let Some(next) = self.answer_steered(step, steered) {
                 return next;
             }
         }
-        match self.snapshot.find(step.zone, name) {
-            Some(here) => {
-                if let Some(encloser) = here.wildcard_of {
-                    self.count_unlisted_as(step, encloser);
-                }
-                match self.answer_alias(step, here) {
-                    Some(next) => next,
-                    None if self.kind == kind::ANY => self.answer_any(step, here),
-                    None => self.answer(step, here),
-                }
-            }
-            None => {
-                // A zone of ours exists even if this zone does not delegate it, and so do the names above it: NXDOMAIN
-                // would deny all names below (RFC 8020).
-                if !self.snapshot.hosts_at_or_below(name) {
-                    self.found.code = rcode::NXDOMAIN;
-                    self.found.is_listed &= step.at != QUESTION_AT;
-                }
-                self.deny(step);
-                None
+        let Some(data) = self.snapshot.find(step.zone, name) else {
+            self.deny_name(step);
+            return None;
+        };
+        if let Some(encloser_length) = data.wildcard_of {
+            self.count_unlisted_as(step, encloser_length);
+        }
+        match self.answer_alias(step, data) {
+            Some(next) => next,
+            None if self.kind == kind::ANY => self.answer_any(step, data),
+            None => self.answer(step, data),
+        }
+    }
+
+    /// Answers for a name that has no data: with NXDOMAIN, unless a zone of ours is at or below the name.
+    fn deny_name(&mut self, step: &Step<'w, '_>) {
+        // A zone of ours exists even if this zone does not delegate it, and so do the names above it: NXDOMAIN would
+        // deny all names below (RFC 8020).
+        if !self.snapshot.hosts_at_or_below(step.name.as_wire()) {
+            self.resolution.code = rcode::NXDOMAIN;
+            if step.is_question() {
+                self.resolution.is_listed = false;
             }
         }
+        self.deny(step);
     }
 
     /// Counts the query under the ancestor with this length. Only the name of the question counts, not CNAME targets.
-    fn count_as(&mut self, step: &Step<'w, '_>, above: usize) {
-        if step.at == QUESTION_AT {
-            self.found.counts_as = step.offset_of(above) as u16;
+    fn count_as(&mut self, step: &Step<'w, '_>, ancestor_length: usize) {
+        if step.is_question() {
+            self.resolution.counts_as = step.offset_of(ancestor_length) as u16;
         }
     }
 
-    /// Like `count_as`, for a name that the zone does not list.
-    fn count_unlisted_as(&mut self, step: &Step<'w, '_>, above: usize) {
-        self.found.is_listed &= step.at != QUESTION_AT;
-        self.count_as(step, above);
+    /// Marks a name that the zone does not list, and counts the query under the ancestor with this length.
+    fn count_unlisted_as(&mut self, step: &Step<'w, '_>, ancestor_length: usize) {
+        if step.is_question() {
+            self.resolution.is_listed = false;
+        }
+        self.count_as(step, ancestor_length);
     }
 
     /// A steered CNAME answers queries of every type, like any CNAME, and hides the zone's own records of that name.
-    fn answer_alias(&mut self, step: &Step<'w, '_>, here: NameData<'w>) -> Option<Next> {
-        let alias = here.steered?.find(kind::CNAME)?;
-        if !self.may_answer_with_cname(step, here) {
+    fn answer_alias(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> Option<NextName> {
+        let alias = data.steered?.find(kind::CNAME)?;
+        if !self.may_answer_with_cname(step, data) {
             return None;
         }
         self.answer_steered(step, alias)
@@ -225,14 +235,14 @@ impl<'w> Walk<'w, '_> {
     ///
     /// An answer that is a CNAME for only a share of the queries does not count. Resolvers would cache the CNAME from
     /// queries of other types too, and so change the shares.
-    fn answer_alias_of_addresses(&mut self, step: &Step<'w, '_>, here: NameData<'w>) -> Option<Next> {
-        for steered in here.steered?.iter().filter(|steered| steered.has_alias()) {
-            if !self.may_answer_with_cname(step, here) {
+    fn answer_alias_of_addresses(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> Option<NextName> {
+        for steered in data.steered?.iter().filter(|steered| steered.has_alias()) {
+            if !self.may_answer_with_cname(step, data) {
                 return None;
             }
-            let found = steered.find_for_client(self.client);
-            self.found.scope = self.found.scope.max(found.scope);
-            if steered.is_alias(found) {
+            let matched = steered.find_for_client(self.client);
+            self.resolution.scope = self.resolution.scope.max(matched.scope);
+            if steered.is_alias(matched) {
                 return self.answer_steered(step, steered);
             }
         }
@@ -241,29 +251,32 @@ impl<'w> Walk<'w, '_> {
 
     /// The top of a zone and zone cuts keep their records: without them the zone could not be found (RFC 1912 section
     /// 2.4).
-    fn may_answer_with_cname(&self, step: &Step<'w, '_>, here: NameData<'w>) -> bool {
-        let is_cut = here.own.is_some_and(|node| node.find(kind::NS).is_some());
+    fn may_answer_with_cname(&self, step: &Step<'w, '_>, data: NameData<'w>) -> bool {
+        let is_cut = data.zone_node.is_some_and(|node| node.find(kind::NS).is_some());
         !is_cut && !self.snapshot.hosts(step.name.as_wire()) && !kind::coexists_with_cname(self.kind)
     }
 
     /// Answers with records of the requested type, else with a CNAME, else with NODATA.
-    fn answer(&mut self, step: &Step<'w, '_>, here: NameData<'w>) -> Next {
+    fn answer(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> NextName {
         let kind = self.kind;
-        let steered = here.steered.filter(|_| kind != kind::CNAME);
-        if let Some(steered) = steered.and_then(|node| node.find(kind)) {
+        let steered_node = data.steered.filter(|_| kind != kind::CNAME);
+        if let Some(steered) = steered_node.and_then(|node| node.find(kind)) {
             if let Some(next) = self.answer_steered(step, steered) {
                 return next;
             }
         }
-        for kind in [kind, kind::CNAME] {
-            if let Some(records) = here.own.and_then(|node| node.find(kind)) {
-                return self.answer_own(step, kind, records);
+        if let Some(node) = data.zone_node {
+            if let Some(records) = node.find(kind) {
+                return self.answer_fixed(step, kind, records);
             }
-            if kind::coexists_with_cname(kind) {
-                break;
+            if let Some(cname) = node
+                .find(kind::CNAME)
+                .filter(|_| !kind::coexists_with_cname(kind))
+            {
+                return self.answer_fixed(step, kind::CNAME, cname);
             }
         }
-        if let Some(next) = self.answer_alias_of_addresses(step, here) {
+        if let Some(next) = self.answer_alias_of_addresses(step, data) {
             return next;
         }
         self.deny(step);
@@ -271,15 +284,15 @@ impl<'w> Walk<'w, '_> {
     }
 
     /// One record set of the name is enough (RFC 8482 section 4.1).
-    fn answer_any(&mut self, step: &Step<'w, '_>, here: NameData<'w>) -> Next {
-        let all = here.steered.into_iter().flat_map(|node| node.iter());
-        for steered in all.filter(|steered| steered.kind() != kind::CNAME) {
+    fn answer_any(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> NextName {
+        let all_steered = data.steered.into_iter().flat_map(|node| node.iter());
+        for steered in all_steered.filter(|steered| steered.kind() != kind::CNAME) {
             if self.answer_steered(step, steered).is_some() {
                 return None;
             }
         }
-        match here.own.and_then(|node| node.any()) {
-            Some(set) => self.answer_own(step, set.kind, &set.records),
+        match data.zone_node.and_then(|node| node.any()) {
+            Some(set) => self.answer_fixed(step, set.kind, &set.records),
             None => {
                 self.deny(step);
                 None
@@ -290,17 +303,20 @@ impl<'w> Walk<'w, '_> {
     /// Answers with the records that are selected for this client. Returns nothing if there are none: then the name
     /// is treated as not steered.
     #[inline(always)]
-    fn answer_steered(&mut self, step: &Step<'w, '_>, steered: &Steered) -> Option<Next> {
-        let found = steered.find_for_client(self.client);
-        self.found.scope = self.found.scope.max(found.scope);
-        if steered.is_empty(found) {
+    fn answer_steered(&mut self, step: &Step<'w, '_>, steered: &Steered) -> Option<NextName> {
+        let matched = steered.find_for_client(self.client);
+        self.resolution.scope = self.resolution.scope.max(matched.scope);
+        if steered.is_empty(matched) {
             return None;
         }
-        self.worker.sampler.set_line(|| steered.line_of(found));
-        let rotation = self.worker.counts.by_name.count(steered.counter_of(found));
-        let (start, cname) = match steered.select(found, rotation) {
+        self.worker.sampler.set_line(|| steered.line_of(matched));
+        let rotation = self.worker.counts.by_name.count(steered.counter_of(matched));
+        let (start, is_cname) = match steered.select(matched, rotation) {
             Selected::Nothing => return None,
-            Selected::Copy(records) => (self.response.require_precomputed(step.owner(), records), false),
+            Selected::Copy(records) => {
+                let start = self.response.require_precomputed(step.owner(), records);
+                (start, false)
+            }
             Selected::Draw(answer) if answer.fails() => {
                 self.fail(step);
                 return Some(None);
@@ -308,53 +324,57 @@ impl<'w> Walk<'w, '_> {
             Selected::Draw(answer) => {
                 let rng = &mut self.worker.rng;
                 let selection = answer.select(rotation as u32, rng)?;
-                let most = if selection.cname { 1 } else { steered.max_records() };
-                let records = selection.records(most, rng);
+                let max_records = if selection.cname { 1 } else { steered.max_records() };
+                let records = selection.records(max_records, rng);
                 let start = self.response.require(Section::Answer, step.owner(), records);
                 (start, selection.cname)
             }
         };
-        self.found.steered |= start.is_some();
-        let kind = if cname { kind::CNAME } else { steered.kind() };
+        self.resolution.steered |= start.is_some();
+        let kind = if is_cname { kind::CNAME } else { steered.kind() };
         Some(self.target(step, kind, start))
     }
 
-    fn answer_own(&mut self, step: &Step<'w, '_>, kind: u16, records: &'w Records) -> Next {
+    /// Answers with fixed records of the zone, and adds the addresses of the hosts that they name.
+    fn answer_fixed(&mut self, step: &Step<'w, '_>, kind: u16, records: &'w Records) -> NextName {
         let start = self
             .response
             .require(Section::Answer, step.owner(), records.iter());
         if let Some(start) = start {
-            let (name, at) = (step.name.as_wire(), step.at);
             let placed = PlacedRecords {
                 kind,
                 records,
                 start,
-                name,
-                at,
+                name: step.name.as_wire(),
+                at: step.at,
             };
             AdditionalSection::new(self.snapshot, step.zone, self.response).add(&placed, None);
         }
         self.target(step, kind, start)
     }
 
-    /// The offset of the CNAME's target, unless the query asked for the CNAME itself.
-    fn target(&self, step: &Step<'w, '_>, kind: u16, start: Option<usize>) -> Next {
-        let leads_on = kind == kind::CNAME && self.kind != kind::CNAME && self.kind != kind::ANY;
-        let start = start.filter(|_| leads_on)?;
-        Some(start + step.owner().length() + BEFORE_RDATA)
+    /// The offset of the target, if the record at `start` is a CNAME and the query did not ask for the CNAME itself.
+    fn target(&self, step: &Step<'w, '_>, kind: u16, start: Option<usize>) -> NextName {
+        let is_followed = kind == kind::CNAME && self.kind != kind::CNAME && self.kind != kind::ANY;
+        if !is_followed {
+            return None;
+        }
+        Some(start? + step.owner().length() + RECORD_HEAD_LENGTH)
     }
 
-    /// Answers with SERVFAIL. CNAMEs that led here stay in the response (RFC 6604 section 3).
+    /// Answers with SERVFAIL. The CNAMEs that led to this name stay in the response (RFC 6604 section 3).
     fn fail(&mut self, step: &Step<'w, '_>) {
-        self.found.code = rcode::SERVFAIL;
-        self.found.authoritative &= step.at != QUESTION_AT;
+        self.resolution.code = rcode::SERVFAIL;
+        if step.is_question() {
+            self.resolution.authoritative = false;
+        }
     }
 
     /// Answers that there are no such records, with the SOA record, which says how long that is valid (RFC 2308).
     fn deny(&mut self, step: &Step<'w, '_>) {
         let zone = step.zone;
         self.count_as(step, zone.origin().len());
-        self.found.denied_at = Some(step.at as u16);
+        self.resolution.denied_at = Some(step.at as u16);
         let owner = step.owner_above(zone.origin());
         self.response
             .require(Section::Authority, owner, zone.soa_for_negatives().iter());
@@ -362,8 +382,8 @@ impl<'w> Walk<'w, '_> {
 
     /// Refers the client to the name servers of the delegated zone (RFC 1034 section 4.3.2, step 3b).
     fn refer(&mut self, step: &Step<'w, '_>, cut: &[u8], servers: &'w Records) {
-        if step.at == QUESTION_AT {
-            self.found.authoritative = false;
+        if step.is_question() {
+            self.resolution.authoritative = false;
         }
         self.count_unlisted_as(step, cut.len());
         let owner = step.owner_above(cut);
@@ -381,17 +401,18 @@ impl<'w> Walk<'w, '_> {
     }
 
     /// Every name below a DNAME is a CNAME, which is synthesized for the query (RFC 6672 section 3).
-    fn redirect(&mut self, step: &Step<'w, '_>, above: &[u8], to: &'w Records) -> Next {
-        self.count_unlisted_as(step, above.len());
-        if !self.dnames.iter().any(|known| std::ptr::eq(*known, to)) {
-            self.dnames.push(to);
+    fn redirect(&mut self, step: &Step<'w, '_>, owner: &[u8], dname: &'w Records) -> NextName {
+        self.count_unlisted_as(step, owner.len());
+        if !self.dnames.iter().any(|known| std::ptr::eq(*known, dname)) {
+            self.dnames.push(dname);
             self.response
-                .require(Section::Answer, step.owner_above(above), to.iter())?;
+                .require(Section::Answer, step.owner_above(owner), dname.iter())?;
         }
-        let (ttl, target) = to.iter().next().and_then(ttl_and_rdata)?;
+        let (ttl, target) = dname.iter().next().and_then(ttl_and_rdata)?;
         let name = step.name.as_wire();
-        let Some(target) = Name::joined(&name[..name.len() - above.len()], target) else {
-            self.found.code = rcode::YXDOMAIN;
+        let labels_below_owner = &name[..name.len() - owner.len()];
+        let Some(target) = Name::joined(labels_below_owner, target) else {
+            self.resolution.code = rcode::YXDOMAIN;
             return None;
         };
         let alias = Records::new(kind::CNAME, ttl, std::iter::once(target.as_wire())).ok()?;
@@ -401,6 +422,6 @@ impl<'w> Walk<'w, '_> {
 }
 
 fn ttl_and_rdata(record: &[u8]) -> Option<(u32, &[u8])> {
-    let (head, rdata) = record.split_first_chunk::<BEFORE_RDATA>()?;
-    Some((u32::from_be_bytes([head[4], head[5], head[6], head[7]]), rdata))
+    let (head, rdata) = record.split_first_chunk()?;
+    Some((record_ttl(head), rdata))
 }

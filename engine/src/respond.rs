@@ -21,7 +21,7 @@ use crate::wire::{kind, rcode, CLASS_CH, QUESTION_AT};
 use crate::worker::Worker;
 
 const OPCODE_QUERY: u8 = 0;
-const MAX_TCP_RESPONSE: usize = 65_535;
+const MAX_TCP_RESPONSE_LENGTH: usize = 65_535;
 
 /// Writes the response to `message` into `out`. Returns nothing if the message must not be answered. `worker` has the
 /// counters and random numbers of this thread.
@@ -52,7 +52,8 @@ impl Query<'_> {
         let options = ResponseOptions::of(snapshot.server_options(), self.edns.as_ref(), client, || {
             worker.now()
         });
-        // The OPT record is added last, and must always fit; then the signature, which is as long as that of the query.
+        // The OPT record is added last, and must always fit. So must the response's signature (TSIG), which is as long
+        // as the query's.
         let limit = self.max_length(client.transport) - options.size();
         let limit = limit.saturating_sub(self.signature_length);
         let question_end = self
@@ -71,7 +72,7 @@ impl Query<'_> {
                 self.describe_server(question, &options, response)
             }
             (None, Some(question)) => self.answer(question, snapshot, client, &options, worker, response),
-            // A query without a question is no error if it asks for a cookie.
+            // A query without a question is valid if it asks for a cookie.
             (None, None) => self.refuse(rcode::NOERROR.into(), &options, response),
         };
         Outcome {
@@ -118,7 +119,7 @@ impl Query<'_> {
         worker: &mut Worker,
         mut response: Response<'_>,
     ) -> Outcome {
-        let mut found = resolve(
+        let mut resolution = resolve(
             snapshot,
             &self.name,
             question.kind,
@@ -126,35 +127,39 @@ impl Query<'_> {
             &mut response,
             worker,
         );
-        let dnssec = self.edns.as_ref().filter(|edns| edns.dnssec_ok && found.signed);
-        if dnssec.is_some() || (found.signed && asks_for_proof(question.kind, &found)) {
+        let dnssec_edns = self
+            .edns
+            .as_ref()
+            .filter(|edns| edns.dnssec_ok && resolution.signed);
+        let queries_proof = resolution.signed && asks_for_proof(question.kind, &resolution);
+        if dnssec_edns.is_some() || queries_proof {
             let request = Request {
                 kind: question.kind,
                 question_end: question.end,
-                dnssec_ok: dnssec.is_some(),
-                compact_ok: dnssec.is_some_and(|edns| edns.compact_ok),
+                dnssec_ok: dnssec_edns.is_some(),
+                compact_ok: dnssec_edns.is_some_and(|edns| edns.compact_ok),
                 transport: client.transport,
             };
-            complete(snapshot, request, &mut found, &mut response, worker);
+            complete(snapshot, request, &mut resolution, &mut response, worker);
         }
         let truncated = response.truncated();
         // `resolve` gives each of these codes for one reason only.
-        let reason = match found.code {
+        let reason = match resolution.code {
             rcode::REFUSED => Some(NOT_AUTHORITATIVE),
             rcode::SERVFAIL => Some(NOTHING_AVAILABLE),
             _ => None,
         };
-        let mut opt = options.opt(found.scope, reason);
-        if let (Some(opt), Some(edns)) = (&mut opt, dnssec) {
+        let mut opt = options.opt(resolution.scope, reason);
+        if let (Some(opt), Some(edns)) = (&mut opt, dnssec_edns) {
             opt.compact_ok = edns.compact_ok;
         }
-        response.finish(&self.header, found.code, found.authoritative, opt);
+        response.finish(&self.header, resolution.code, resolution.authoritative, opt);
         Outcome {
             truncated,
-            steered: found.steered,
-            counts_as: found.counts_as,
-            is_listed: found.is_listed,
-            ..options.outcome(found.code)
+            steered: resolution.steered,
+            counts_as: resolution.counts_as,
+            is_listed: resolution.is_listed,
+            ..options.outcome(resolution.code)
         }
     }
 
@@ -167,7 +172,8 @@ impl Query<'_> {
     ) -> Outcome {
         let name = self.name.as_wire();
         let wants_text = matches!(question.kind, kind::TXT | kind::ANY);
-        let Some(text) = options.server_options.chaos_text(name).filter(|_| wants_text) else {
+        let text = options.server_options.chaos_text(name);
+        let Some(text) = text.filter(|_| wants_text) else {
             return self.refuse(
                 Refusal::with_reason(rcode::REFUSED, NOT_AUTHORITATIVE),
                 options,
@@ -194,7 +200,7 @@ impl Query<'_> {
 
     fn max_length(&self, transport: Transport) -> usize {
         match (transport, &self.edns) {
-            (Transport::Tcp, _) => MAX_TCP_RESPONSE,
+            (Transport::Tcp, _) => MAX_TCP_RESPONSE_LENGTH,
             (Transport::Udp, Some(edns)) => edns.udp_limit(),
             (Transport::Udp, None) => usize::from(MIN_UDP_PAYLOAD),
         }
@@ -228,7 +234,7 @@ mod tests {
         };
         let mut out = vec![1, 2, 3];
         let outcome = respond(
-            &published.present(),
+            &published.current(),
             message,
             client,
             &mut Worker::from_seed(1),
@@ -289,8 +295,8 @@ mod tests {
                 "{kind}"
             );
         }
-        for options in [kind::KEY, kind::RRSIG, kind::NSEC] {
-            assert_eq!(ask_example("to", options as u8, 10).1[7], 0);
+        for other_kind in [kind::KEY, kind::RRSIG, kind::NSEC] {
+            assert_eq!(ask_example("to", other_kind as u8, 10).1[7], 0);
         }
     }
 
@@ -320,7 +326,7 @@ mod tests {
             };
             let mut out = Vec::new();
             respond(
-                &published.present(),
+                &published.current(),
                 &query,
                 client,
                 &mut Worker::from_seed(1),
@@ -347,11 +353,11 @@ mod tests {
                 b"\x03sub",
             ),
         ];
-        for (why, labels, counted) in table {
+        for (case, labels, counted) in table {
             let message = [HEADER, labels, &WWW[4..17], b"\x00\x01\x00\x01"].concat();
             let (outcome, response) = ask(&message).unwrap();
             let counts_as = &response[usize::from(outcome.counts_as)..QUESTION_AT + labels.len() + 13];
-            assert_eq!(counts_as, [counted, &WWW[4..17]].concat(), "{why}");
+            assert_eq!(counts_as, [counted, &WWW[4..17]].concat(), "{case}");
         }
     }
 

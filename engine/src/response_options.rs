@@ -21,7 +21,8 @@ pub struct ResponseOptions<'a> {
 }
 
 impl<'a> ResponseOptions<'a> {
-    /// Most queries ask for none of these options. `now` returns seconds since 1970, and is called only if needed.
+    /// The options that the query asks for; most queries ask for none. `now` returns seconds since 1970, and is called
+    /// only if needed.
     pub fn of(
         server_options: &'a ServerOptions,
         edns: Option<&'a Edns<'a>>,

@@ -7,15 +7,15 @@
 //! ```
 
 /// As many numbers as fit into a cache line.
-const PER_NODE: usize = 8;
+const NUMBERS_PER_NODE: usize = 8;
 
 #[derive(Debug, Clone)]
 #[repr(align(64))]
-struct Node([u64; PER_NODE]);
+struct Node([u64; NUMBERS_PER_NODE]);
 
 impl Node {
-    /// The index of the last number that is not above `bound`; the first must not be. A binary search without
-    /// branches.
+    /// The index of the last number that is not above `bound`. The node's first number must not be above `bound`. This
+    /// is a binary search without branches.
     #[inline(always)]
     fn last_up_to(&self, bound: u64) -> usize {
         let mut at = 0;
@@ -50,31 +50,34 @@ impl SearchTree {
 
     /// The number at this index.
     pub fn at(&self, at: usize) -> u64 {
-        self.levels[0][at / PER_NODE].0[at % PER_NODE]
+        self.levels[0][at / NUMBERS_PER_NODE].0[at % NUMBERS_PER_NODE]
     }
 
     /// The index of the last number that is not above `bound`.
     pub fn last_up_to(&self, bound: u64) -> usize {
         let mut at = 0;
         for (height, level) in self.levels.iter().enumerate().rev() {
-            let below = height
-                .checked_sub(1)
-                .map_or(self.length, |below| self.levels[below].len());
-            at = (at * PER_NODE + level[at].last_up_to(bound)).min(below - 1);
+            let index_count = match height {
+                0 => self.length,
+                _ => self.levels[height - 1].len(),
+            };
+            let index_below = at * NUMBERS_PER_NODE + level[at].last_up_to(bound);
+            // The padding of the last node is no valid index.
+            at = index_below.min(index_count - 1);
         }
         at
     }
 }
 
-/// The last node is padded with the highest number.
+/// Packs the numbers into nodes. The last node is padded with the highest number.
 fn nodes(numbers: impl Iterator<Item = u64>) -> Box<[Node]> {
     let mut nodes = Vec::new();
     for (at, number) in numbers.enumerate() {
-        if at % PER_NODE == 0 {
-            nodes.push(Node([u64::MAX; PER_NODE]));
+        if at % NUMBERS_PER_NODE == 0 {
+            nodes.push(Node([u64::MAX; NUMBERS_PER_NODE]));
         }
         if let Some(node) = nodes.last_mut() {
-            node.0[at % PER_NODE] = number;
+            node.0[at % NUMBERS_PER_NODE] = number;
         }
     }
     nodes.into()
@@ -93,8 +96,8 @@ mod tests {
                 let mut numbers = vec![0];
                 numbers.extend((1..size).map(|_| rng.below(highest)));
                 numbers.sort_unstable();
-                if let (true, Some(last)) = (highest == u64::MAX, numbers.last_mut().filter(|_| size > 1)) {
-                    *last = u64::MAX;
+                if highest == u64::MAX && size > 1 {
+                    numbers[size - 1] = u64::MAX;
                 }
                 let tree = SearchTree::new(&numbers);
                 for (at, &number) in numbers.iter().enumerate() {
@@ -105,7 +108,7 @@ mod tests {
                         number.saturating_add(1),
                         u64::MAX,
                     ] {
-                        let expected = numbers.partition_point(|&one| one <= bound) - 1;
+                        let expected = numbers.partition_point(|&number| number <= bound) - 1;
                         assert_eq!(tree.last_up_to(bound), expected, "{bound} of {size}");
                     }
                 }

@@ -15,7 +15,7 @@ const PRIVATE: u16 = u16::MAX;
 pub struct ClassEntry(u64);
 
 impl ClassEntry {
-    /// For private addresses.
+    /// The entry for private addresses.
     pub const PRIVATE: Self = Self::new(PRIVATE, PRIVATE, PRIVATE);
 
     pub const fn new(group: u16, answer: u16, line: u16) -> Self {
@@ -34,7 +34,7 @@ impl ClassEntry {
         self.0 as u16
     }
 
-    /// Whether one scope may contain the clients of both.
+    /// Whether one scope may contain the clients of both entries.
     fn shares_scope_with(self, other: Self) -> bool {
         self.group() == other.group() && self.answer() == other.answer()
     }
@@ -56,7 +56,7 @@ pub struct Match {
     pub line: u16,
     /// The prefix length for which the answer is valid (RFC 7871).
     pub scope: u8,
-    /// The address is private and matches no line. A client subnet there is ignored, within `scope`.
+    /// The address is private and matches no line. A client subnet with this address is ignored, within `scope`.
     pub is_private: bool,
 }
 
@@ -100,9 +100,10 @@ impl<A: Address> Segments<A> {
         Self {
             index: A::index(ranges.iter().map(|range| range.start)),
             segments: segments.collect(),
-            runs: match has_equal_neighbours {
-                true => runs(ranges),
-                false => Box::default(),
+            runs: if has_equal_neighbours {
+                runs(ranges)
+            } else {
+                Box::default()
             },
         }
     }
@@ -129,11 +130,12 @@ impl<A: Address> Segments<A> {
         let Segment { answer, line, .. } = self.segments[at];
         let differs = |other: Option<&Segment<A>>| other.is_none_or(|other| other.answer != answer);
         // `runs` is read only if a neighbour has the same answer: otherwise it may be empty.
-        let (first, after) =
-            match differs(self.segments.get(at.wrapping_sub(1))) && differs(self.segments.get(at + 1)) {
-                true => (at, at + 1),
-                false => (self.runs[at].first as usize, self.runs[at].after as usize),
-            };
+        let is_alone = differs(self.segments.get(at.wrapping_sub(1))) && differs(self.segments.get(at + 1));
+        let (first, after) = if is_alone {
+            (at, at + 1)
+        } else {
+            (self.runs[at].first as usize, self.runs[at].after as usize)
+        };
         // The prefix must be long enough to exclude the addresses just before and just after these segments.
         let mut scope = 0;
         if first > 0 {
@@ -151,13 +153,13 @@ impl<A: Address> Segments<A> {
     }
 }
 
-/// Replaces the class of each range by what `of_class` has for it, and merges neighbouring ranges where that is equal.
-pub fn merge<A: Address>(ranges: &Ranges<A>, of_class: &[ClassEntry]) -> Vec<MergedRange<A>> {
-    let merged = change_points(&ranges.values, of_class)
+/// Replaces the class of each range with its entry, and merges neighbouring ranges with equal entries.
+pub fn merge<A: Address>(ranges: &Ranges<A>, entries: &[ClassEntry]) -> Vec<MergedRange<A>> {
+    let merged = change_points(&ranges.values, entries)
         .into_iter()
         .map(|at| MergedRange {
             start: ranges.starts[at as usize],
-            entry: of_class[usize::from(ranges.values[at as usize])],
+            entry: entries[usize::from(ranges.values[at as usize])],
         });
     merged.collect()
 }
@@ -171,11 +173,10 @@ pub fn all_share_scope<A: Address>(entry: ClassEntry, ranges: &[MergedRange<A>])
 
 /// Gives private addresses the group and the answer of `entry`, so that they can share a scope with others.
 pub fn join_private<A: Address>(entry: ClassEntry, ranges: &mut [MergedRange<A>]) {
-    for range in ranges
-        .iter_mut()
-        .filter(|range| range.entry == ClassEntry::PRIVATE)
-    {
-        range.entry = ClassEntry::new(entry.group(), entry.answer(), PRIVATE);
+    for range in ranges {
+        if range.entry == ClassEntry::PRIVATE {
+            range.entry = ClassEntry::new(entry.group(), entry.answer(), PRIVATE);
+        }
     }
 }
 
@@ -183,32 +184,32 @@ pub fn join_private<A: Address>(entry: ClassEntry, ranges: &mut [MergedRange<A>]
 ///
 /// Each index is written, and overwritten by the next one unless it is kept: a branch that cannot be predicted takes
 /// several times as long.
-fn change_points(classes: &[u16], of_class: &[ClassEntry]) -> Vec<u32> {
-    let mut found = vec![0; classes.len()];
+fn change_points(classes: &[u16], entries: &[ClassEntry]) -> Vec<u32> {
+    let mut indexes = vec![0; classes.len()];
     let Some(&first) = classes.first() else {
-        return found;
+        return indexes;
     };
     // Any value that differs from the first, so that the first range is kept.
-    let mut before = ClassEntry(!of_class[usize::from(first)].0);
+    let mut previous = ClassEntry(!entries[usize::from(first)].0);
     let mut count = 0;
     for (at, &class) in classes.iter().enumerate() {
-        let here = of_class[usize::from(class)];
-        found[count] = at as u32;
-        count += usize::from(here != before);
-        before = here;
+        let entry = entries[usize::from(class)];
+        indexes[count] = at as u32;
+        count += usize::from(entry != previous);
+        previous = entry;
     }
-    found.truncate(count);
-    found
+    indexes.truncate(count);
+    indexes
 }
 
 /// For each segment, the run that it belongs to.
 fn runs<A>(ranges: &[MergedRange<A>]) -> Box<[Run]> {
     let runs = ranges.chunk_by(|range, next| range.entry.shares_scope_with(next.entry));
     let mut after = 0;
-    let of_each = runs.flat_map(|run| {
+    let run_of_segment = runs.flat_map(|run| {
         let first = after;
         after += run.len() as u32;
         std::iter::repeat_n(Run { first, after }, run.len())
     });
-    of_each.collect()
+    run_of_segment.collect()
 }

@@ -12,10 +12,11 @@ use crate::rng::Rng;
 /// Random numbers, counters, rate limits, signatures, query sampling and the time.
 #[derive(Debug, Default)]
 pub struct Worker {
-    /// For selections by weight.
+    /// The random numbers for selections by weight.
     pub rng: Rng,
     /// The counters of this thread.
     pub counts: Arc<Counts>,
+    /// The time of the current batch in seconds since 1970, once a query has needed it.
     now: Option<u32>,
     /// Rate limits by network.
     pub limiter: Limiter,
@@ -26,7 +27,7 @@ pub struct Worker {
 }
 
 impl Worker {
-    /// With these counters.
+    /// A worker that counts in `counts`.
     pub fn new(counts: Arc<Counts>) -> Self {
         Self {
             counts,
@@ -34,7 +35,7 @@ impl Worker {
         }
     }
 
-    /// With reproducible random numbers, for tests and benchmarks.
+    /// A worker with reproducible random numbers, for tests and benchmarks.
     pub fn from_seed(seed: u64) -> Self {
         Self {
             rng: Rng::from_seed(seed),
@@ -50,8 +51,8 @@ impl Worker {
     /// Seconds since 1970. Few queries need the time.
     pub fn now(&mut self) -> u32 {
         *self.now.get_or_insert_with(|| {
-            let since = SystemTime::now().duration_since(UNIX_EPOCH);
-            since.map_or(0, |since| since.as_secs() as u32)
+            let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH);
+            since_epoch.map_or(0, |since_epoch| since_epoch.as_secs() as u32)
         })
     }
 }

@@ -160,7 +160,8 @@ impl<'q> Sender<'q> {
     fn send_for(&mut self, time: Duration) -> anyhow::Result<Duration> {
         let start = Instant::now();
         let mut pace = Pace::new(start, self.rate);
-        let (mut before, mut idle) = (start, false);
+        let mut before = start;
+        let mut idle = false;
         let mut next_loss_check = start + LOSS_CHECK_INTERVAL;
         loop {
             let now = Instant::now();

@@ -50,7 +50,8 @@ impl Echo {
         let mut xdp = self.xdp.listen(socket.local_addr()?)?;
         println!("{}", json!({"listening": socket.local_addr()?.to_string()}));
         let end = Instant::now() + self.seconds;
-        let (mut incoming, mut echoed) = (Incoming::of(BATCH), 0);
+        let mut incoming = Incoming::of(BATCH);
+        let mut echoed = 0;
         while Instant::now() < end {
             if let Some(port) = &mut xdp {
                 echoed += port.echo(RECEIVE_TIMEOUT);

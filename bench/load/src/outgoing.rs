@@ -47,7 +47,8 @@ impl Outgoing {
 
     /// Adds a message with this ID.
     pub fn push(&mut self, message: &[u8], id: u16, source: Option<Ipv4Addr>) {
-        let (start, length) = (self.bytes.len(), message.len());
+        let start = self.bytes.len();
+        let length = message.len();
         self.bytes.extend_from_slice(message);
         self.bytes[start..start + 2].copy_from_slice(&id.to_be_bytes());
         match self.batches.last_mut() {

@@ -147,7 +147,8 @@ fn records<const SIZE: usize, T>(
 ) -> anyhow::Result<Vec<T>> {
     let Some(path) = path else { return Ok(Vec::new()) };
     let bytes = read(path)?;
-    let (found, wanted) = (bytes.len(), count * SIZE);
+    let found = bytes.len();
+    let wanted = count * SIZE;
     ensure!(
         found == wanted,
         "{} has {found} bytes: {count} queries need {wanted}",

@@ -49,7 +49,8 @@ pub struct Content {
 /// Parses the records; `None` if they are malformed.
 pub fn content(message: &[u8]) -> Option<Content> {
     let count = |offset| number(message, offset).map(usize::from);
-    let (questions, answers) = (count(4)?, count(6)?);
+    let questions = count(4)?;
+    let answers = count(6)?;
     let records = answers + count(8)? + count(10)?;
     let mut found = Content::default();
     let mut at = HEADER;
@@ -58,7 +59,8 @@ pub fn content(message: &[u8]) -> Option<Content> {
     }
     for record in 0..records {
         at = after_name(message, at)?;
-        let (kind, length) = (number(message, at)?, usize::from(number(message, at + 8)?));
+        let kind = number(message, at)?;
+        let length = usize::from(number(message, at + 8)?);
         let data = message.get(at + 10..at + 10 + length)?;
         if kind == A && record < answers && found.address.is_none() {
             found.address = Some(Ipv4Addr::from(<[u8; 4]>::try_from(data).ok()?));
@@ -88,7 +90,8 @@ fn after_name(message: &[u8], mut at: usize) -> Option<usize> {
 /// The scope in the options of an OPT record, if there is one; the outer `None` means that they are malformed.
 fn scope(mut options: &[u8]) -> Option<Option<u8>> {
     while !options.is_empty() {
-        let (code, length) = (number(options, 0)?, usize::from(number(options, 2)?));
+        let code = number(options, 0)?;
+        let length = usize::from(number(options, 2)?);
         let data = options.get(4..4 + length)?;
         if code == CLIENT_SUBNET {
             return Some(Some(*data.get(3)?));
@@ -167,7 +170,8 @@ mod tests {
     fn the_header_is_parsed_for_responses_only() {
         let mut made = message([0, 0, 0, 0], &[]);
         assert_eq!(head(&made[..11]), None);
-        (made[2], made[3]) = (0x02, 0xF5);
+        made[2] = 0x02;
+        made[3] = 0xF5;
         assert_eq!(head(&made), None, "a query");
         set_response_flag(&mut made);
         let expected = Head {

@@ -98,7 +98,9 @@ impl Control {
         // SAFETY: plain numbers, for which zero is a value; computes a length and follows no pointer.
         let (mut head, length): (libc::cmsghdr, _) =
             unsafe { (zeroed(), libc::CMSG_LEN(data.len() as c_uint)) };
-        (head.cmsg_level, head.cmsg_type, head.cmsg_len) = (level, kind, length as _);
+        head.cmsg_level = level;
+        head.cmsg_type = kind;
+        head.cmsg_len = length as _;
         let mut body = [0; 16];
         body[..data.len()].copy_from_slice(data);
         Self { head, body }
@@ -164,7 +166,8 @@ impl SendBuffers {
             // SAFETY: plain numbers and null pointers, for which zero is a value.
             let mut data: libc::mmsghdr = unsafe { zeroed() };
             let header = &mut data.msg_hdr;
-            (header.msg_iov, header.msg_iovlen) = (vector, 1);
+            header.msg_iov = vector;
+            header.msg_iovlen = 1;
             if let Some(name) = &mut self.destination {
                 header.msg_name = (&raw mut *name).cast();
                 header.msg_namelen = size_of::<libc::sockaddr_in>() as socklen_t;
@@ -231,7 +234,8 @@ impl Incoming {
         } else {
             libc::MSG_DONTWAIT
         };
-        let (headers, most) = (self.headers.as_mut_ptr(), self.headers.len() as c_uint);
+        let headers = self.headers.as_mut_ptr();
+        let most = self.headers.len() as c_uint;
         // SAFETY: each of the headers points to a message, a sender and a vector of our own, which stay as they are.
         let count =
             checked(unsafe { libc::recvmmsg(socket.as_raw_fd(), headers, most, flags as _, null_mut()) });

@@ -129,7 +129,8 @@ mod tests {
 
     #[test]
     fn a_late_response_does_not_match_the_next_query() {
-        let (mut window, timeout) = (Window::of(1), Duration::from_millis(250));
+        let mut window = Window::of(1);
+        let timeout = Duration::from_millis(250);
         let first = sent(0);
         let old = window.open(first);
         assert_eq!(window.give_up(first.at + timeout, timeout), 0);

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use anyhow::{bail, ensure, Context};
-use trunkline_xdp::{Destination, Envelope, Filter, Frame, Rings, FRAMES, WAITING};
+use trunkline_xdp::{Destination, Envelope, Filter, Frame, Rings, FRAME_COUNT, MAX_WAITING_FRAMES};
 
 use crate::response::set_response_flag;
 use crate::syscalls::interface_index;
@@ -36,7 +36,7 @@ impl XdpOptions {
 
     /// The same for a client that sends queries to the server.
     pub fn connect(&self, own: SocketAddr, server: SocketAddr) -> anyhow::Result<Option<Port>> {
-        let Some(mut port) = self.open(own, FRAMES - WAITING)? else {
+        let Some(mut port) = self.open(own, FRAME_COUNT - MAX_WAITING_FRAMES)? else {
             return Ok(None);
         };
         let (SocketAddr::V4(own), SocketAddr::V4(server)) = (own, server) else {

@@ -42,7 +42,8 @@ fuzz_target!(|scenario: Scenario| {
     published.publish(&message(&steps), true).expect("a sound zone");
     let first = scenario.steered.map(Step::Steer).to_vec();
     for steps in std::iter::once(&first).chain(&scenario.changes) {
-        let (before, world_before) = (Snapshot::clone(&published.present()), config.clone());
+        let before = Snapshot::clone(&published.current());
+        let world_before = config.clone();
         let mut numbered = 0;
         let bytes: Vec<u8> = steps
             .iter()
@@ -53,14 +54,15 @@ fuzz_target!(|scenario: Scenario| {
             .expect("a sound change");
         for asked in &scenario.asked {
             asked.of(&before, &world_before);
-            asked.of(&published.present(), &config);
+            asked.of(&published.current(), &config);
         }
     }
 });
 
 impl Asked {
     fn of(&self, snapshot: &Snapshot, config: &Config) {
-        let (name, kind) = (query_name(self.name), [1, 5, 28, 16][usize::from(self.kind) % 4]);
+        let name = query_name(self.name);
+        let kind = [1, 5, 28, 16][usize::from(self.kind) % 4];
         let edge = config.client_classes.at_edge(self.client);
         // The client subnet does not contain the source address.
         let (sender, subnet) = match self.subnet {

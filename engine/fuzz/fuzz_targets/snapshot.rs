@@ -26,15 +26,15 @@ fuzz_target!(|steps: &[u8]| {
     let message = message(steps);
     let empty = Published::default();
     if empty.publish(&message, true).is_ok() {
-        ask_all(&empty.present());
+        ask_all(&empty.current());
     }
     SOUND.with_borrow_mut(|sound| {
-        let before = Arc::as_ptr(&sound.present());
+        let before = Arc::as_ptr(&sound.current());
         if sound.publish(&message, false).is_ok() {
-            ask_all(&sound.present());
+            ask_all(&sound.current());
             *sound = published(2);
         } else {
-            assert_eq!(Arc::as_ptr(&sound.present()), before, "something of it was kept");
+            assert_eq!(Arc::as_ptr(&sound.current()), before, "something of it was kept");
         }
     });
 });

@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use _engine::client::{Client, Transport};
 use _engine::respond::respond;
-use _engine::serve::connection::{Connection, LONGEST_QUERY};
+use _engine::serve::connection::{Connection, MAX_QUERY_LENGTH};
 use _engine::serve::ServeContext;
 use _engine::worker::Worker;
 use arbitrary::Arbitrary;
@@ -127,18 +127,20 @@ fuzz_target!(|scenario: Scenario| {
 });
 
 fn answer_each(context: &ServeContext, mut bytes: &[u8]) -> Vec<u8> {
-    let (mut all, mut worker, mut out) = (Vec::new(), Worker::from_seed(1), Vec::new());
+    let mut all = Vec::new();
+    let mut worker = Worker::from_seed(1);
+    let mut out = Vec::new();
     let client = Client {
         address: CLIENT,
         transport: Transport::Tcp,
     };
     while let [high, low, rest @ ..] = bytes {
         let length = usize::from(*high) * 256 + usize::from(*low);
-        let Some(message) = rest.get(..length).filter(|_| length <= LONGEST_QUERY) else {
+        let Some(message) = rest.get(..length).filter(|_| length <= MAX_QUERY_LENGTH) else {
             break;
         };
         let outcome = respond(
-            &context.published.present(),
+            &context.published.current(),
             message,
             client,
             &mut worker,
@@ -163,7 +165,8 @@ fn in_pieces(context: &ServeContext, bytes: &[u8], sizes: Vec<u8>) -> Vec<u8> {
         ..Wire::default()
     }));
     let mut connection = Connection::new(Shared(Rc::clone(&wire)), CLIENT);
-    let (mut worker, mut scratch) = (Worker::from_seed(1), Vec::new());
+    let mut worker = Worker::from_seed(1);
+    let mut scratch = Vec::new();
     while connection
         .advance(context, &mut worker, &mut scratch)
         .is_ok_and(|progress| !progress.has_request)

@@ -33,7 +33,8 @@ impl Draw {
 impl Answer {
     /// Three bits select the kind of answer, two the selection. The rest determines the groups or names.
     pub fn of(number: u16) -> Self {
-        let (draw, rest) = (Draw::of(number / 8), number / 32);
+        let draw = Draw::of(number / 8);
+        let rest = number / 32;
         let names = |count| {
             (0..count)
                 .map(|shift| (rest >> (2 * shift) & 0xFF) as u8)

@@ -151,7 +151,8 @@ impl ClientClasses {
 
     /// The steps for the engine.
     pub fn step(&self) -> Vec<u8> {
-        let (v4, v6) = (self.edges(false), self.edges(true));
+        let v4 = self.edges(false);
+        let v6 = self.edges(true);
         let mut step = vec![1];
         for count in [4, v4.len() as u32, v6.len() as u32] {
             step.extend(count.to_le_bytes());

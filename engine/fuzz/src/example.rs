@@ -14,7 +14,7 @@ pub static EXAMPLES: LazyLock<[Snapshot; 2]> = LazyLock::new(|| {
     with_options
         .publish(&message(&server_options()), false)
         .expect("a sound change");
-    [&published(16), &with_options].map(|published| Snapshot::clone(&published.present()))
+    [&published(16), &with_options].map(|published| Snapshot::clone(&published.current()))
 });
 
 /// The example with this number of address ranges.

@@ -123,7 +123,8 @@ fn read(message: &[u8]) -> Option<(Option<Question>, Option<Record>)> {
         .chain(&authorities)
         .any(|record| record.kind == OPT);
     let mut opts = additionals.into_iter().filter(|record| record.kind == OPT);
-    let (first, second) = (opts.next(), opts.next());
+    let first = opts.next();
+    let second = opts.next();
     let not_at_root = first.as_ref().is_some_and(|opt| opt.owner.is_none());
     (!misplaced && !not_at_root && second.is_none()).then_some((question, first))
 }

@@ -11,7 +11,8 @@ struct ParsedName {
 }
 
 fn parse(bytes: &[u8], start: usize) -> Option<ParsedName> {
-    let (mut labels, mut at) = (Labels::new(), start);
+    let mut labels = Labels::new();
+    let mut at = start;
     loop {
         let first = usize::from(*bytes.get(at)?);
         if first >= 0xC0 {

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::net::IpAddr;
 
 use _engine::client::{Client, Transport};
-use _engine::datagram::{Datagram, LONGEST_QUERY};
+use _engine::datagram::{Datagram, MAX_QUERY_LENGTH};
 use _engine::fast_path;
 use _engine::outcome::Outcome;
 use _engine::respond::respond;
@@ -79,7 +79,8 @@ pub fn send_any(
 
 /// If the fast path answers the query, `respond` must give the same response.
 fn compare_fast_path(snapshot: &Snapshot, message: &[u8], client: Client) {
-    let (mut short, mut long) = (Datagram::default(), Vec::new());
+    let mut short = Datagram::default();
+    let mut long = Vec::new();
     // The buffer may contain old data after the message. Here it looks like the continuation of a query with a client
     // subnet.
     for (byte, left) in short.buffer.iter_mut().zip(OLD_DATA.iter().cycle()) {
@@ -94,7 +95,7 @@ fn compare_fast_path(snapshot: &Snapshot, message: &[u8], client: Client) {
             );
             assert_eq!(short.message(), long);
         } else {
-            assert!(short.message() == message || message.len() > LONGEST_QUERY);
+            assert!(short.message() == message || message.len() > MAX_QUERY_LENGTH);
         }
     });
 }

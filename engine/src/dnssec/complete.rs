@@ -36,15 +36,17 @@ pub struct Request {
 
 /// Whether the answer is the NSEC record of a name, or its signature. Every name of a signed zone has both, and a query
 /// for them needs no flag DO (RFC 3225 section 3).
-pub fn asks_for_proof(kind: u16, found: &Resolution) -> bool {
-    matches!(kind, kind::NSEC | kind::RRSIG) && found.code == rcode::NOERROR && found.denied_at.is_some()
+pub fn asks_for_proof(kind: u16, resolution: &Resolution) -> bool {
+    matches!(kind, kind::NSEC | kind::RRSIG)
+        && resolution.code == rcode::NOERROR
+        && resolution.denied_at.is_some()
 }
 
 /// Writes the response again, with signatures and proofs. If it becomes too large, it is truncated.
 pub fn complete(
     snapshot: &Snapshot,
     request: Request,
-    found: &mut Resolution,
+    resolution: &mut Resolution,
     response: &mut Response<'_>,
     worker: &mut Worker,
 ) {
@@ -54,7 +56,7 @@ pub fn complete(
     }
     let sets = read(&unsigned, counts, request.question_end);
     let mut parts: Vec<Part<'_>> = sets.into_iter().map(|set| Part::new(snapshot, set)).collect();
-    prove(snapshot, request, found, &unsigned, &mut parts);
+    prove(snapshot, request, resolution, &unsigned, &mut parts);
     if !request.dnssec_ok {
         for part in parts.iter_mut().filter(|part| !part.is_hidden) {
             part.signer = None;
@@ -62,8 +64,10 @@ pub fn complete(
     }
     // Each section keeps its order.
     parts.sort_by_key(|part| part.set.section as usize);
-    let needed = parts.iter().filter(|part| part.is_needed).map(Part::length);
-    if needed.sum::<usize>() > response.spare() || !write(snapshot, request, &parts, response, worker) {
+    let needed_parts = parts.iter().filter(|part| part.is_needed);
+    let needed_length: usize = needed_parts.map(Part::length).sum();
+    let fits = needed_length <= response.spare();
+    if !fits || !write(snapshot, request, &parts, response, worker) {
         response.take_records(request.question_end);
         response.truncate();
     }
@@ -74,7 +78,7 @@ struct Part<'a> {
     set: RecordSet<'a>,
     /// The zone that signs it.
     signer: Option<&'a Zone>,
-    /// Without it the response must be truncated.
+    /// If the record set does not fit, the response must be truncated.
     is_needed: bool,
     /// Only the signatures are sent.
     is_hidden: bool,
@@ -85,11 +89,11 @@ impl<'a> Part<'a> {
         let owner = set.owner.as_wire();
         let zone = snapshot.zone_for(owner, set.kind());
         let is_signed = match (set.section, set.kind()) {
-            // The NS records of a delegation belong to the other zone. Authority sections have no others.
+            // The NS records of a delegation belong to the delegated zone. No other NS records are in this section.
             (Section::Authority, kind::NS) => false,
-            // So do addresses below a delegation.
+            // Addresses below a delegation belong to the delegated zone too.
             (Section::Additional, _) => zone.is_some_and(|zone| zone.cut_above(owner).is_none()),
-            // A CNAME that was made from a DNAME is proven by that (RFC 6672 section 5.3.1).
+            // A CNAME that was made from a DNAME is proven by the DNAME (RFC 6672 section 5.3.1).
             (_, kind::CNAME) => zone.is_some_and(|zone| zone.dname_above(owner).is_none()),
             _ => true,
         };
@@ -104,7 +108,8 @@ impl<'a> Part<'a> {
     /// A record set that the response did not have.
     fn added(
         section: Section,
-        (owner, owner_at): (Name, usize),
+        owner: Name,
+        owner_at: usize,
         records: Vec<Cow<'a, [u8]>>,
         signer: &'a Zone,
     ) -> Self {
@@ -124,9 +129,10 @@ impl<'a> Part<'a> {
 
     /// The length in bytes, if the owner name is a pointer.
     fn length(&self) -> usize {
-        let records: usize = match self.is_hidden {
-            true => 0,
-            false => self.set.records.iter().map(|record| 2 + record.len()).sum(),
+        let records: usize = if self.is_hidden {
+            0
+        } else {
+            self.set.records.iter().map(|record| 2 + record.len()).sum()
         };
         records + self.signatures_length()
     }
@@ -142,43 +148,44 @@ impl<'a> Part<'a> {
 fn prove<'a>(
     snapshot: &'a Snapshot,
     request: Request,
-    found: &mut Resolution,
+    resolution: &mut Resolution,
     unsigned: &[u8],
     parts: &mut Vec<Part<'a>>,
 ) {
     // The authority section has the NS records of a delegation, or the SOA record of a negative answer.
-    let Some(at) = parts
+    let Some(authority) = parts
         .iter()
         .position(|part| part.set.section == Section::Authority)
     else {
         return;
     };
-    if parts[at].set.kind() == kind::NS {
-        let owner = (parts[at].set.owner, parts[at].set.owner_at);
-        require_glue(owner.0.as_wire(), parts);
-        parts.extend(delegation_signer(snapshot, owner));
+    if parts[authority].set.kind() == kind::NS {
+        let cut = parts[authority].set.owner;
+        let cut_at = parts[authority].set.owner_at;
+        require_glue(cut.as_wire(), parts);
+        parts.extend(delegation_signer(snapshot, cut, cut_at));
         return;
     }
-    let (Some(zone), Some(name_at)) = (parts[at].signer, found.denied_at) else {
+    let (Some(zone), Some(name_at)) = (parts[authority].signer, resolution.denied_at) else {
         return;
     };
     let Ok((name, _)) = Name::read(unsigned, usize::from(name_at)) else {
         return;
     };
-    let types = match found.code {
+    let types = match resolution.code {
         rcode::NXDOMAIN => NO_NAME.to_vec(),
         _ => types_at(snapshot, zone, name.as_wire(), request.kind),
     };
     if !request.compact_ok {
-        found.code = rcode::NOERROR;
+        resolution.code = rcode::NOERROR;
     }
     let mut section = Section::Authority;
-    if asks_for_proof(request.kind, found) {
-        parts.remove(at);
+    if asks_for_proof(request.kind, resolution) {
+        parts.remove(authority);
         section = Section::Answer;
     }
     if let Some(record) = nsec(zone, name.as_wire(), &types) {
-        let mut proof = Part::added(section, (name, usize::from(name_at)), vec![record.into()], zone);
+        let mut proof = Part::added(section, name, usize::from(name_at), vec![record.into()], zone);
         proof.is_hidden = section == Section::Answer && request.kind == kind::RRSIG;
         parts.push(proof);
     }
@@ -196,8 +203,8 @@ fn require_glue(cut: &[u8], parts: &mut [Part<'_>]) {
 }
 
 /// The DS records of a delegation from a signed zone, or the proof that it has none.
-fn delegation_signer(snapshot: &Snapshot, owner: (Name, usize)) -> Option<Part<'_>> {
-    let cut = owner.0.as_wire();
+fn delegation_signer(snapshot: &Snapshot, owner: Name, owner_at: usize) -> Option<Part<'_>> {
+    let cut = owner.as_wire();
     let zone = snapshot.zone_for(cut, kind::NS)?;
     if zone.keys().is_empty() {
         return None;
@@ -206,7 +213,7 @@ fn delegation_signer(snapshot: &Snapshot, owner: (Name, usize)) -> Option<Part<'
         Some(records) => records.iter().map(Cow::from).collect(),
         None => vec![nsec(zone, cut, &[kind::NS, kind::RRSIG, kind::NSEC])?.into()],
     };
-    Some(Part::added(Section::Authority, owner, records, zone))
+    Some(Part::added(Section::Authority, owner, owner_at, records, zone))
 }
 
 /// Writes all parts. Returns false if the response must be truncated.
@@ -220,24 +227,24 @@ fn write(
     // Parts of the unsigned response, and where they begin now.
     let mut moved: Vec<(Range<usize>, usize)> = vec![(0..request.question_end, 0)];
     for part in parts {
-        let (set, name) = (&part.set, part.set.owner.as_wire());
-        let place = moved.iter().find(|(range, _)| range.contains(&set.owner_at));
-        let owner = match place {
+        let set = &part.set;
+        let name = part.set.owner.as_wire();
+        let moved_part = moved.iter().find(|(range, _)| range.contains(&set.owner_at));
+        let owner = match moved_part {
             Some((range, start)) => Owner::at(start + set.owner_at - range.start, name),
             None => Owner::Full(name),
         };
         let records = set.records.iter().filter(|_| !part.is_hidden).map(AsRef::as_ref);
-        let start = match part.is_needed {
-            true => response.require(set.section, owner, records),
-            false => response.add(set.section, owner, records),
+        let start = if part.is_needed {
+            response.require(set.section, owner, records)
+        } else {
+            response.add(set.section, owner, records)
         };
         // With an owner name of another length, the names in the records are not where they are expected.
         let end = response.bytes().len();
-        moved.extend(
-            start
-                .filter(|start| end - start == set.range.len())
-                .map(|start| (set.range.clone(), start)),
-        );
+        if let Some(start) = start.filter(|start| end - start == set.range.len()) {
+            moved.push((set.range.clone(), start));
+        }
         if part.is_needed {
             let Some(signatures) = sign(snapshot, request, part, worker) else {
                 return false;
@@ -257,7 +264,8 @@ fn sign(snapshot: &Snapshot, request: Request, part: &Part<'_>, worker: &mut Wor
     let Some(zone) = part.signer else {
         return Some(Vec::new());
     };
-    let (owner, now) = (part.set.owner.as_wire(), worker.now());
+    let owner = part.set.owner.as_wire();
+    let now = worker.now();
     let purpose = match request.transport {
         _ if snapshot.exists(zone, owner) => Purpose::Known,
         Transport::Udp => Purpose::Invented,

@@ -1,41 +1,54 @@
 //! NSEC records, which prove that a name has no records of a type: Compact Denial of Existence (RFC 9824).
 //!
-//! Each covers only the queried name. For a name that does not exist, it says so by the type NXNAME.
+//! Each NSEC record covers only the queried name. If that name does not exist, the record has the type NXNAME.
 
 use crate::snapshot::answer::record_head;
 use crate::snapshot::zone::Zone;
+use crate::snapshot::NameData;
 use crate::snapshot::Snapshot;
 use crate::wire::kind;
 use crate::wire::name::Name;
+use crate::wire::response::record_ttl;
 
-/// The types at a name that exists, as an NSEC record lists them. `asked` is a type without records there.
-pub fn types_at(snapshot: &Snapshot, zone: &Zone, name: &[u8], asked: u16) -> Vec<u16> {
+/// The types at a name that exists, as an NSEC record lists them. The name has no records of the type `queried_kind`.
+pub fn types_at(snapshot: &Snapshot, zone: &Zone, name: &[u8], queried_kind: u16) -> Vec<u16> {
     let is_origin = snapshot.hosts(name);
-    let own = zone.node(name);
-    let mut types: Vec<u16> =
-        if name != zone.origin() && (is_origin || own.is_some_and(|node| node.find(kind::NS).is_some())) {
-            // At a delegation, other records belong to the other zone, even if this one has them.
-            let has_ds = own.is_some_and(|node| node.find(kind::DS).is_some());
-            [kind::NS].into_iter().chain(has_ds.then_some(kind::DS)).collect()
-        } else {
-            let here = snapshot.find(zone, name);
-            let own = here.and_then(|here| here.own).into_iter();
-            let steered = here.and_then(|here| here.steered).into_iter();
-            let mut types: Vec<u16> = own.flat_map(|node| node.kinds()).collect();
-            for steered in steered.flat_map(|node| node.iter()) {
-                types.push(steered.kind());
-                // Without CNAME, resolvers would deny other types from this record (RFC 8198). With it, validators do
-                // not accept the record as a proof that there is no KEY.
-                if steered.has_alias() && asked != kind::KEY {
-                    types.push(kind::CNAME);
-                }
-            }
-            types
-        };
+    let has_records = |kind| zone.node(name).is_some_and(|node| node.find(kind).is_some());
+    let is_delegation = name != zone.origin() && (is_origin || has_records(kind::NS));
+    let mut types = Vec::new();
+    if is_delegation {
+        // At a delegation, other records belong to the delegated zone, even if this zone has them.
+        types.push(kind::NS);
+        if has_records(kind::DS) {
+            types.push(kind::DS);
+        }
+    } else if let Some(data) = snapshot.find(zone, name) {
+        types = types_of(data, queried_kind);
+    }
     // A steered name may have no record of the type, or no CNAME, for this client only.
-    let has_cname = kind::coexists_with_cname(asked) && !is_origin;
-    types.retain(|&kind| kind != asked && (has_cname || kind != kind::CNAME));
+    let may_have_cname = kind::coexists_with_cname(queried_kind) && !is_origin;
+    types.retain(|&kind| kind != queried_kind && (may_have_cname || kind != kind::CNAME));
     types.extend([kind::RRSIG, kind::NSEC]);
+    types
+}
+
+/// The types of the fixed and the steered records of a name.
+fn types_of(data: NameData<'_>, queried_kind: u16) -> Vec<u16> {
+    let mut types = Vec::new();
+    if let Some(node) = data.zone_node {
+        types.extend(node.kinds());
+    }
+    let Some(steered_node) = data.steered else {
+        return types;
+    };
+    for steered in steered_node.iter() {
+        types.push(steered.kind());
+        // Without CNAME, resolvers would deny other types from this record (RFC 8198). With it, validators do not
+        // accept the record as a proof that there is no KEY.
+        if steered.has_alias() && queried_kind != kind::KEY {
+            types.push(kind::CNAME);
+        }
+    }
     types
 }
 
@@ -47,7 +60,7 @@ pub const NO_NAME: [u16; 3] = [kind::RRSIG, kind::NSEC, kind::NXNAME];
 /// Returns nothing if no name follows `name`, which is possible only for names of 254 or 255 bytes.
 pub fn nsec(zone: &Zone, name: &[u8], types: &[u16]) -> Option<Vec<u8>> {
     let soa = zone.soa_for_negatives().iter().next()?;
-    let ttl = u32::from_be_bytes(*soa.get(4..)?.first_chunk()?);
+    let ttl = record_ttl(soa.first_chunk()?);
     let mut rdata = next_name(name)?.as_wire().to_vec();
     rdata.extend(bitmap(types));
     let head = record_head(kind::NSEC, ttl, rdata.len() as u16);
@@ -73,7 +86,7 @@ fn bitmap(types: &[u16]) -> Vec<u8> {
     let mut sorted = types.to_vec();
     sorted.sort_unstable();
     let mut bitmap = Vec::new();
-    for block in sorted.chunk_by(|one, other| one >> 8 == other >> 8) {
+    for block in sorted.chunk_by(|kind, next| kind >> 8 == next >> 8) {
         let mut bits = [0u8; 32];
         let mut length = 0;
         for &kind in block {
@@ -122,8 +135,8 @@ mod tests {
             .concat()
         };
         for (last, next) in [(b'a', Some(b'b')), (b'@', Some(b'[')), (255, None)] {
-            let found = next_name(&long(last)).map(|name| name.as_wire().to_vec());
-            assert_eq!(found, next.map(long), "{last}");
+            let actual = next_name(&long(last)).map(|name| name.as_wire().to_vec());
+            assert_eq!(actual, next.map(long), "{last}");
         }
     }
 }

@@ -20,7 +20,7 @@ pub type Signature = [u8; SIGNATURE_LENGTH];
 pub struct SigningKey {
     /// The key tag (RFC 4034 appendix B).
     pub tag: u16,
-    /// Different for each key, also if two have the same tag: the first bytes of the public key.
+    /// The first bytes of the public key. They differ between keys, also if two keys have the same tag.
     pub id: u128,
     pair: EcdsaKeyPair,
 }

@@ -13,7 +13,7 @@
 //!   │  key          ECDSA
 //! ```
 //!
-//! Only queries for zones with keys come here: those with the flag DO, and those for the types NSEC and RRSIG.
+//! This module gets only queries for zones with keys, and only if they have the flag DO or the type NSEC or RRSIG.
 
 pub mod complete;
 pub mod denial;

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use crate::wire::name::{skip, Name};
-use crate::wire::response::Section;
+use crate::wire::response::{record_end, Section};
 use crate::wire::u16_at;
 
 const POINTER: u8 = 0xC0;
@@ -17,7 +17,7 @@ pub struct RecordSet<'m> {
     pub owner: Name,
     /// The offset of this name in the message: of the name itself, not of a pointer to it.
     pub owner_at: usize,
-    /// The part of the message with these records; empty for those that are not in it.
+    /// The part of the message with these records; empty if they are not in the message.
     pub range: Range<usize>,
     /// Type, class, TTL, length and data of each record; at least one.
     pub records: Vec<Cow<'m, [u8]>>,
@@ -33,8 +33,8 @@ impl RecordSet<'_> {
     }
 }
 
-/// The record sets of a message, of which `counts` are in the three sections. They begin at `at`. Stops at a malformed
-/// record, which this server never writes.
+/// Reads the record sets of a message from the offset `at` on. `counts` has the number of records in each of the three
+/// sections. Stops at a malformed record, which this server never writes.
 pub fn read(message: &[u8], counts: [u16; 3], mut at: usize) -> Vec<RecordSet<'_>> {
     let mut sets: Vec<RecordSet<'_>> = Vec::new();
     let sections = [Section::Answer, Section::Authority, Section::Additional];
@@ -56,8 +56,10 @@ pub fn read(message: &[u8], counts: [u16; 3], mut at: usize) -> Vec<RecordSet<'_
     sets
 }
 
-fn is_same(one: &RecordSet<'_>, other: &RecordSet<'_>) -> bool {
-    (one.section, one.kind()) == (other.section, other.kind()) && one.owner.as_wire() == other.owner.as_wire()
+fn is_same(first: &RecordSet<'_>, second: &RecordSet<'_>) -> bool {
+    first.section == second.section
+        && first.kind() == second.kind()
+        && first.owner.as_wire() == second.owner.as_wire()
 }
 
 /// A set with the record at `at`.
@@ -67,10 +69,11 @@ fn read_record(message: &[u8], section: Section, at: usize) -> Option<RecordSet<
         high @ POINTER.. => usize::from(high & !POINTER) << 8 | usize::from(*message.get(at + 1)?),
         _ => at,
     };
-    let end = start + 10 + usize::from(u16_at(message, start + 8)?);
+    let end = record_end(message, start)?;
+    let (owner, _) = Name::read(message, owner_at).ok()?;
     Some(RecordSet {
         section,
-        owner: Name::read(message, owner_at).ok()?.0,
+        owner,
         owner_at,
         range: at..end,
         records: vec![message.get(start..end)?.into()],

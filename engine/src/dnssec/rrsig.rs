@@ -5,14 +5,12 @@ use std::borrow::Cow;
 use crate::dnssec::key::{Signature, SigningKey, ALGORITHM, SIGNATURE_LENGTH};
 use crate::snapshot::answer::record_head;
 use crate::snapshot::name_hash::NameHash;
-use crate::wire::kind;
 use crate::wire::name::self_and_ancestors;
+use crate::wire::{kind, RECORD_HEAD_LENGTH};
 
-/// Type, class, TTL and length precede the data of a record.
-const BEFORE_RDATA: usize = 10;
-/// The data of an RRSIG record before the name of the signer.
-const BEFORE_SIGNER: usize = 18;
-/// The offset of the key tag in this data.
+/// The offset of the signer's name in the data of an RRSIG record.
+const SIGNER_AT: usize = 18;
+/// The offset of the key tag in the data of an RRSIG record.
 const TAG_AT: usize = 16;
 
 const HOUR: u32 = 3600;
@@ -25,8 +23,8 @@ const VALIDITY: u32 = 8 * DAY;
 #[derive(Debug, Default)]
 pub struct SignedData {
     bytes: Vec<u8>,
-    /// The length of the first part.
-    front: usize,
+    /// The length of the RRSIG record's data at the start of `bytes`.
+    rrsig_length: usize,
     ttl: u32,
 }
 
@@ -34,61 +32,70 @@ impl SignedData {
     /// For a record set of the zone `signer`. Both names are in lower case. `records` is not empty, and each record has
     /// type, class, TTL, length and data. `now` is in seconds since 1970.
     pub fn new(signer: &[u8], owner: &[u8], records: &[Cow<'_, [u8]>], now: u32) -> Option<Self> {
-        let (head, _) = records.first()?.split_first_chunk::<BEFORE_RDATA>()?;
-        let [t0, t1, _, _, ttl @ .., _, _] = *head;
-        let kind = u16::from_be_bytes([t0, t1]);
+        let (head, _) = records.first()?.split_first_chunk::<RECORD_HEAD_LENGTH>()?;
+        let [kind_high, kind_low, _, _, ttl @ .., _, _] = *head;
+        let kind = u16::from_be_bytes([kind_high, kind_low]);
         // The day begins at another time for each name, so that not all signatures expire at the same time.
-        let begin = now.wrapping_sub(now.wrapping_add(NameHash::of(owner).bucket() as u32 % DAY) % DAY);
+        let shift_of_name = NameHash::of(owner).bucket() as u32 % DAY;
+        let time_of_day = now.wrapping_add(shift_of_name) % DAY;
+        let start_of_day = now.wrapping_sub(time_of_day);
+        let expiration = start_of_day.wrapping_add(VALIDITY);
+        let inception = start_of_day.wrapping_sub(HOUR);
         let mut bytes = Vec::with_capacity(512);
-        bytes.extend([t0, t1, ALGORITHM, labels(owner)]);
+        bytes.extend([kind_high, kind_low, ALGORITHM, labels(owner)]);
         bytes.extend(ttl);
-        bytes.extend(begin.wrapping_add(VALIDITY).to_be_bytes());
-        bytes.extend(begin.wrapping_sub(HOUR).to_be_bytes());
+        bytes.extend(expiration.to_be_bytes());
+        bytes.extend(inception.to_be_bytes());
+        // `for_key` fills in the key tag.
         bytes.extend([0, 0]);
         bytes.extend(signer);
-        let front = bytes.len();
+        let rrsig_length = bytes.len();
         let mut rdatas: Vec<_> = records
             .iter()
-            .map(|record| canonical(kind, &record[BEFORE_RDATA..]))
+            .map(|record| canonical(kind, &record[RECORD_HEAD_LENGTH..]))
             .collect();
         rdatas.sort_unstable();
         rdatas.dedup();
         for rdata in rdatas {
             bytes.extend(owner);
-            bytes.extend(&head[..BEFORE_RDATA - 2]);
+            bytes.extend(&head[..RECORD_HEAD_LENGTH - 2]);
             bytes.extend((rdata.len() as u16).to_be_bytes());
             bytes.extend(rdata.iter());
         }
         Some(Self {
             bytes,
-            front,
+            rrsig_length,
             ttl: u32::from_be_bytes(ttl),
         })
     }
 
     /// The data to sign with this key.
     pub fn for_key(&mut self, key: &SigningKey) -> &[u8] {
-        self.bytes[TAG_AT..BEFORE_SIGNER].copy_from_slice(&key.tag.to_be_bytes());
+        self.bytes[TAG_AT..SIGNER_AT].copy_from_slice(&key.tag.to_be_bytes());
         &self.bytes
     }
 
     /// The RRSIG record with the signature of the last key, without its owner name.
     pub fn record(&self, signature: &Signature) -> Vec<u8> {
-        let length = self.front + SIGNATURE_LENGTH;
+        let length = self.rrsig_length + SIGNATURE_LENGTH;
         let head = record_head(kind::RRSIG, self.ttl, length as u16);
-        [&head[..], &self.bytes[..self.front], signature].concat()
+        [&head[..], &self.bytes[..self.rrsig_length], signature].concat()
     }
 }
 
 /// The length of an RRSIG record of the zone `signer`, without its owner name.
 pub fn record_length(signer: &[u8]) -> usize {
-    BEFORE_RDATA + BEFORE_SIGNER + signer.len() + SIGNATURE_LENGTH
+    RECORD_HEAD_LENGTH + SIGNER_AT + signer.len() + SIGNATURE_LENGTH
 }
 
 /// The number of labels, without the root and the asterisk of a wildcard.
 fn labels(name: &[u8]) -> u8 {
-    let count = self_and_ancestors(name).count() - 1;
-    (count - usize::from(name.starts_with(b"\x01*"))) as u8
+    let without_root = self_and_ancestors(name).count() as u8 - 1;
+    if name.starts_with(b"\x01*") {
+        without_root - 1
+    } else {
+        without_root
+    }
 }
 
 /// The data with its names in lower case, for the types of RFC 4034 section 6.2.
@@ -118,9 +125,12 @@ fn canonical(kind: u16, rdata: &[u8]) -> Cow<'_, [u8]> {
 }
 
 /// The offset after `count` strings that begin at `at`.
-fn after_strings(rdata: &[u8], at: usize, count: usize) -> usize {
-    let next = |at: usize, _| at + 1 + usize::from(rdata.get(at).copied().unwrap_or(0));
-    (0..count).fold(at, next).min(rdata.len())
+fn after_strings(rdata: &[u8], mut at: usize, count: usize) -> usize {
+    for _ in 0..count {
+        let length = rdata.get(at).copied().unwrap_or(0);
+        at += 1 + usize::from(length);
+    }
+    at.min(rdata.len())
 }
 
 #[cfg(test)]
@@ -173,14 +183,14 @@ mod tests {
             (begin, end)
         };
         let start = 1_800_000_000;
-        let all: Vec<_> = (start..start + DAY)
+        let samples: Vec<_> = (start..start + DAY)
             .step_by(600)
             .map(|now| (now, times(now)))
             .collect();
-        assert!(all
+        assert!(samples
             .iter()
             .all(|(now, (begin, end))| begin + HOUR <= *now && now + 7 * DAY <= *end));
-        let changes = all.windows(2).filter(|pair| pair[0].1 != pair[1].1).count();
+        let changes = samples.windows(2).filter(|pair| pair[0].1 != pair[1].1).count();
         assert_eq!(changes, 1);
     }
 }

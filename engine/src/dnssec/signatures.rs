@@ -1,8 +1,9 @@
 //! Remembers signatures: making one takes a hundred times as long as finding one.
 //!
 //! Clients can invent any number of names that do not exist or that a wildcard matches, and each needs a signature of
-//! its own. So these have a cache of their own, and each thread makes only a limited number of them per second. Above
-//! it, responses over UDP are truncated. Real clients then ask again over TCP, and forged addresses cost little.
+//! its own. So these names have a separate cache, and each thread makes only a limited number of their signatures per
+//! second. Above the limit, responses over UDP are truncated. Real clients then ask again over TCP, and forged addresses
+//! cost little.
 
 use std::collections::hash_map::RandomState;
 use std::hash::BuildHasher;
@@ -12,9 +13,9 @@ use siphasher::sip128::SipHasher24;
 use crate::dnssec::key::{Signature, SigningKey, SIGNATURE_LENGTH};
 
 /// The number of signatures in each cache, a power of two. Each takes 80 bytes.
-const SIZE: usize = 65_536;
-/// A signature can be in one of so many places.
-const WAYS: usize = 4;
+const CACHE_SIZE: usize = 65_536;
+/// A signature can be in one of so many slots of a cache.
+const SLOTS_PER_SET: usize = 4;
 /// New signatures for invented names per second.
 const MAX_INVENTED_PER_SECOND: u32 = 4000;
 
@@ -25,7 +26,7 @@ pub enum Purpose {
     Known,
     /// A name that the client may have invented, in a response that can be truncated.
     Invented,
-    /// The same, in a response that cannot be truncated.
+    /// A name that the client may have invented, in a response that cannot be truncated.
     InventedOverTcp,
 }
 
@@ -36,8 +37,10 @@ pub struct Signatures {
     invented: Cache,
     /// Its key is random, so nobody can find data with the same hash as other data.
     hasher: SipHasher24,
-    /// The last second in which signatures for invented names were made, and their number.
-    made: (u32, u32),
+    /// The last second in which signatures for invented names were made.
+    counted_second: u32,
+    /// The number of signatures for invented names in that second.
+    invented_count: u32,
 }
 
 impl Default for Signatures {
@@ -45,10 +48,11 @@ impl Default for Signatures {
         // The standard library seeds its hashers from the operating system.
         let [first, second] = [0u8; 2].map(|zero| RandomState::new().hash_one(zero));
         Self {
-            known: Cache::new(SIZE),
-            invented: Cache::new(SIZE),
+            known: Cache::new(CACHE_SIZE),
+            invented: Cache::new(CACHE_SIZE),
             hasher: SipHasher24::new_with_keys(first, second),
-            made: (0, 0),
+            counted_second: 0,
+            invented_count: 0,
         }
     }
 }
@@ -66,12 +70,14 @@ impl Signatures {
             return Some(*signature);
         }
         if purpose == Purpose::Invented {
-            let (second, count) = self.made;
-            let count = if second == now { count } else { 0 };
-            if count == MAX_INVENTED_PER_SECOND {
+            if self.counted_second != now {
+                self.counted_second = now;
+                self.invented_count = 0;
+            }
+            if self.invented_count == MAX_INVENTED_PER_SECOND {
                 return None;
             }
-            self.made = (now, count + 1);
+            self.invented_count += 1;
         }
         let signature = key.sign(data)?;
         cache.put(hash, signature);
@@ -83,7 +89,7 @@ impl Signatures {
 #[derive(Debug)]
 struct Cache {
     size: usize,
-    /// Empty until the first signature: threads that never sign need no memory. 0 is a free place.
+    /// Empty until the first signature: threads that never sign need no memory. 0 marks a free slot.
     hashes: Vec<u128>,
     signatures: Vec<Signature>,
 }
@@ -97,15 +103,15 @@ impl Cache {
         }
     }
 
-    fn first_place(&self, hash: u128) -> usize {
-        hash as usize % (self.size / WAYS) * WAYS
+    fn first_slot(&self, hash: u128) -> usize {
+        hash as usize % (self.size / SLOTS_PER_SET) * SLOTS_PER_SET
     }
 
     fn get(&self, hash: u128) -> Option<&Signature> {
-        let first = self.first_place(hash);
-        let places = self.hashes.get(first..first + WAYS)?;
-        let place = places.iter().position(|&known| known == hash)?;
-        self.signatures.get(first + place)
+        let first = self.first_slot(hash);
+        let slots = self.hashes.get(first..first + SLOTS_PER_SET)?;
+        let slot = slots.iter().position(|&known| known == hash)?;
+        self.signatures.get(first + slot)
     }
 
     fn put(&mut self, hash: u128, signature: Signature) {
@@ -113,11 +119,12 @@ impl Cache {
             self.hashes = vec![0; self.size];
             self.signatures = vec![[0; SIGNATURE_LENGTH]; self.size];
         }
-        let first = self.first_place(hash);
-        // The oldest one of these places is the last.
-        self.hashes[first..first + WAYS].rotate_right(1);
-        self.signatures[first..first + WAYS].rotate_right(1);
-        (self.hashes[first], self.signatures[first]) = (hash, signature);
+        let first = self.first_slot(hash);
+        // The last of these slots has the oldest signature.
+        self.hashes[first..first + SLOTS_PER_SET].rotate_right(1);
+        self.signatures[first..first + SLOTS_PER_SET].rotate_right(1);
+        self.hashes[first] = hash;
+        self.signatures[first] = signature;
     }
 }
 
@@ -128,11 +135,13 @@ mod tests {
 
     #[test]
     fn a_signature_is_made_once() {
-        let (mut signatures, key) = (Signatures::default(), key());
+        let mut signatures = Signatures::default();
+        let key = key();
         for purpose in [Purpose::Known, Purpose::Invented] {
             // ECDSA signatures of the same data differ.
             let mut find = |data: &[u8]| signatures.find(&key, data, purpose, 7).unwrap();
-            let (first, other) = (find(b"a"), find(b"b"));
+            let first = find(b"a");
+            let other = find(b"b");
             assert!(first != other && find(b"a") == first && find(b"b") == other);
         }
     }
@@ -145,14 +154,16 @@ mod tests {
             assert_eq!(cache.get(number), Some(&[number as u8; SIGNATURE_LENGTH]));
         }
         assert_eq!(cache.signatures.len(), 8);
-        let kept = (1..1000).filter(|&number| cache.get(number).is_some());
-        assert_eq!(kept.collect::<Vec<_>>(), (992..1000).collect::<Vec<_>>());
+        let cached = (1..1000).filter(|&number| cache.get(number).is_some());
+        assert_eq!(cached.collect::<Vec<_>>(), (992..1000).collect::<Vec<_>>());
     }
 
     #[test]
     fn only_invented_names_over_udp_are_limited() {
-        let (mut signatures, key) = (Signatures::default(), key());
-        signatures.made = (7, MAX_INVENTED_PER_SECOND - 1);
+        let mut signatures = Signatures::default();
+        let key = key();
+        signatures.counted_second = 7;
+        signatures.invented_count = MAX_INVENTED_PER_SECOND - 1;
         let mut find = |data: &[u8], purpose, now| signatures.find(&key, data, purpose, now).is_some();
         assert!(find(b"a", Purpose::Invented, 7));
         assert!(!find(b"b", Purpose::Invented, 7));

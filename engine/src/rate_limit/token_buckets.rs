@@ -6,14 +6,14 @@
 
 /// The table is organized like a CPU cache: a hash selects a set, and its bucket can be any of the four in that set.
 /// There are 65,536 buckets in all, which take one MiB for each thread that limits responses.
-pub const SETS: usize = 1 << 14;
-const WAYS: usize = 4;
-const SECOND: u64 = 1_000_000_000;
+pub const SET_COUNT: usize = 1 << 14;
+const BUCKETS_PER_SET: usize = 4;
+const NANOSECONDS_PER_SECOND: u64 = 1_000_000_000;
 
 /// The tokens of one network for one kind of response.
 #[derive(Debug, Clone, Copy, Default)]
 struct TokenBucket {
-    /// In nanoseconds.
+    /// The time in nanoseconds until which the tokens are spent.
     spent_until: u64,
     /// The part of the hash that tells buckets in one set apart.
     tag: u32,
@@ -24,11 +24,11 @@ struct TokenBucket {
 /// Buckets with the same first part of the hash: one cache line.
 #[derive(Debug, Clone, Copy, Default)]
 #[repr(align(64))]
-struct Set([TokenBucket; WAYS]);
+struct Set([TokenBucket; BUCKETS_PER_SET]);
 
 /// The cost of one response in nanoseconds at this rate per second; 0 without a limit.
 pub fn cost_at_rate(rate: u32) -> u64 {
-    SECOND.checked_div(rate.into()).unwrap_or(0)
+    NANOSECONDS_PER_SECOND.checked_div(rate.into()).unwrap_or(0)
 }
 
 /// The buckets of one thread. The table exists only while responses are limited.
@@ -38,10 +38,10 @@ pub struct TokenBuckets(Box<[Set]>);
 impl TokenBuckets {
     /// Allocates or frees the table.
     pub fn enable(&mut self, wanted: bool) {
-        match (wanted, self.0.is_empty()) {
-            (true, true) => self.0 = vec![Set::default(); SETS].into(),
-            (false, false) => self.0 = Box::default(),
-            _ => {}
+        if !wanted {
+            self.0 = Box::default();
+        } else if self.0.is_empty() {
+            self.0 = vec![Set::default(); SET_COUNT].into();
         }
     }
 
@@ -50,11 +50,11 @@ impl TokenBuckets {
     ///
     /// 14 bits of `hash` select a set, and 32 others are compared within the set.
     pub fn take(&mut self, hash: u64, cost: u64, now: u64) -> Option<u32> {
-        let set = self.0.get_mut(hash as usize % SETS)?;
+        let set = self.0.get_mut(hash as usize % SET_COUNT)?;
         let bucket = set.bucket((hash >> 32) as u32);
-        let taken = bucket.spent_until.max(now) + cost;
-        if taken <= now + SECOND {
-            bucket.spent_until = taken;
+        let spent_until = bucket.spent_until.max(now) + cost;
+        if spent_until <= now + NANOSECONDS_PER_SECOND {
+            bucket.spent_until = spent_until;
             return None;
         }
         bucket.refused = bucket.refused.wrapping_add(1);
@@ -63,18 +63,17 @@ impl TokenBuckets {
 }
 
 impl Set {
-    /// The bucket with this tag. If there is none, the one with the most tokens is replaced: the least is lost with it.
+    /// The bucket with this tag. If there is none, it replaces the fullest bucket, which differs least from a new one.
     fn bucket(&mut self, tag: u32) -> &mut TokenBucket {
-        let found = self.0.iter().position(|bucket| bucket.tag == tag);
-        let fullest = || (0..WAYS).min_by_key(|&at| self.0[at].spent_until).unwrap_or(0);
-        let at = found.unwrap_or_else(fullest);
-        let bucket = &mut self.0[at];
-        if found.is_none() {
-            *bucket = TokenBucket {
-                tag,
-                ..TokenBucket::default()
-            };
+        if let Some(index) = self.0.iter().position(|bucket| bucket.tag == tag) {
+            return &mut self.0[index];
         }
+        let fullest = (0..BUCKETS_PER_SET).min_by_key(|&index| self.0[index].spent_until);
+        let bucket = &mut self.0[fullest.unwrap_or(0)];
+        *bucket = TokenBucket {
+            tag,
+            ..TokenBucket::default()
+        };
         bucket
     }
 }
@@ -104,13 +103,13 @@ mod tests {
             (0, 10),      // a whole second at once
             (50, 0),      // not yet one more
             (100, 1),     // one each 100 ms
-            (450, 3),     // of 3.5, the half stays for later
-            (500, 1),     // and here it is
-            (60_000, 10), // never more than a second's worth, however long nothing was said
+            (450, 3),     // 3.5 tokens: the half stays for later
+            (500, 1),     // the half token is complete now
+            (60_000, 10), // never more than a second's worth, however long the pause was
         ];
         for (at, expected) in table {
-            let found = taken(&mut buckets, 7, 10, at * MS, 100);
-            assert_eq!(found, expected, "at {at} ms");
+            let available = taken(&mut buckets, 7, 10, at * MS, 100);
+            assert_eq!(available, expected, "at {at} ms");
         }
     }
 
@@ -118,11 +117,11 @@ mod tests {
     fn the_rate_is_kept_over_time() {
         for rate in [1, 3, 7, 1000] {
             let mut buckets = enabled();
-            let all = (0..10_000).map(|ms| taken(&mut buckets, 7, rate, ms * MS, 2));
+            let per_millisecond = (0..10_000).map(|ms| taken(&mut buckets, 7, rate, ms * MS, 2));
+            let total = per_millisecond.sum();
             // One second's worth at the start, then ten more seconds.
-            let most = 11 * rate as usize;
-            let all = all.sum();
-            assert!((most - 1..=most).contains(&all), "{all} at {rate}");
+            let limit = 11 * rate as usize;
+            assert!((limit - 1..=limit).contains(&total), "{total} at {rate}");
         }
     }
 
@@ -148,7 +147,7 @@ mod tests {
         let mut buckets = enabled();
         let mut rng = crate::rng::Rng::from_seed(1);
         let mut fresh = taken(&mut buckets, 7, 10, 0, 100);
-        for number in 0..20 * SETS as u64 {
+        for number in 0..20 * SET_COUNT as u64 {
             buckets.take(rng.below(u64::MAX), cost_at_rate(10), number);
             fresh += taken(&mut buckets, 7, 10, number, 1);
         }

@@ -56,7 +56,7 @@ pub fn answer_batch(
     response: &mut Vec<u8>,
 ) {
     worker.begin_batch();
-    let snapshot = context.published.present();
+    let snapshot = context.published.current();
     let responder = Responder::for_datagrams(context, &snapshot, overload, worker);
     let mut started_count = 0;
     while started_count < batch.received() {

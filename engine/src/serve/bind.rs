@@ -9,19 +9,19 @@ use std::sync::Arc;
 use crate::serve::overflow::Overflow;
 use crate::serve::syscalls::{bound, duplicate, listen, local_port, set_receive_buffer};
 
-const BACKLOG: libc::c_int = 1024;
-/// In bytes: queries that wait while a thread is busy. Further ones are lost.
-const RECEIVE_BUFFER: libc::c_int = 4 << 20;
+const LISTEN_BACKLOG: libc::c_int = 1024;
+/// The space for queries that wait while a thread is busy. Further queries are lost.
+const RECEIVE_BUFFER_BYTES: libc::c_int = 4 << 20;
 /// With port 0, a port that is free for TCP may be in use for UDP. This is how often another one is tried.
-const TRIES: usize = 16;
+const MAX_BIND_ATTEMPTS: usize = 16;
 
 /// The sockets of one address.
 pub struct Bound {
-    /// With the port that was assigned.
+    /// The address, with the port that was assigned.
     pub address: SocketAddr,
     /// One socket for each thread.
     pub udp: Vec<Arc<OwnedFd>>,
-    /// The losses at each of them when this process got it.
+    /// The losses at each UDP socket when this process got the socket.
     pub overflows: Vec<Overflow>,
     /// The listening socket.
     pub tcp: TcpListener,
@@ -31,7 +31,7 @@ pub struct Bound {
 pub struct Descriptors {
     /// The address that they are bound to.
     pub address: SocketAddr,
-    /// One for each thread.
+    /// One UDP socket for each thread.
     pub udp: Vec<RawFd>,
     /// The listening socket.
     pub tcp: RawFd,
@@ -57,10 +57,10 @@ impl Bound {
     }
 
     /// Duplicates the descriptors, so that the caller can close its own.
-    pub fn adopt(given: &Descriptors) -> io::Result<Self> {
-        let udp = given.udp.iter().map(|&raw| duplicate(raw));
+    pub fn adopt(descriptors: &Descriptors) -> io::Result<Self> {
+        let udp = descriptors.udp.iter().map(|&raw| duplicate(raw));
         let udp = udp.collect::<Result<_, _>>()?;
-        Ok(Self::new(given.address, udp, duplicate(given.tcp)?))
+        Ok(Self::new(descriptors.address, udp, duplicate(descriptors.tcp)?))
     }
 }
 
@@ -77,7 +77,8 @@ pub struct CannotBind {
 
 impl fmt::Display for CannotBind {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (address, transport) = (self.address.ip(), self.transport);
+        let address = self.address.ip();
+        let transport = self.transport;
         let port = self.address.port();
         match self.error.kind() {
             io::ErrorKind::AddrInUse => write!(
@@ -107,27 +108,26 @@ impl std::error::Error for CannotBind {}
 
 /// Binds both transports. Port 0 chooses a port that is free for both.
 pub fn bind(address: SocketAddr, threads: usize) -> Result<Bound, CannotBind> {
-    let mut result = bind_once(address, threads);
-    for _ in 1..TRIES {
-        match &result {
-            Err(cannot) if address.port() == 0 && cannot.error.kind() == io::ErrorKind::AddrInUse => {
-                result = bind_once(address, threads);
+    for _ in 1..MAX_BIND_ATTEMPTS {
+        match bind_once(address, threads) {
+            Err(failure) if address.port() == 0 && failure.error.kind() == io::ErrorKind::AddrInUse => {
+                continue
             }
-            _ => break,
+            result => return result,
         }
     }
-    result
+    bind_once(address, threads)
 }
 
 fn bind_once(mut address: SocketAddr, threads: usize) -> Result<Bound, CannotBind> {
-    let tcp = take_tcp(address).map_err(cannot(address, "TCP"))?;
-    let port = local_port(&tcp).map_err(cannot(address, "TCP"))?;
+    let tcp = bind_tcp(address).map_err(cannot_bind(address, "TCP"))?;
+    let port = local_port(&tcp).map_err(cannot_bind(address, "TCP"))?;
     address.set_port(port);
-    let udp = take_udp(address, threads).map_err(cannot(address, "UDP"))?;
+    let udp = bind_udp(address, threads).map_err(cannot_bind(address, "UDP"))?;
     Ok(Bound::new(address, udp, tcp))
 }
 
-fn cannot(address: SocketAddr, transport: &'static str) -> impl FnOnce(io::Error) -> CannotBind {
+fn cannot_bind(address: SocketAddr, transport: &'static str) -> impl FnOnce(io::Error) -> CannotBind {
     move |error| CannotBind {
         address,
         transport,
@@ -135,20 +135,20 @@ fn cannot(address: SocketAddr, transport: &'static str) -> impl FnOnce(io::Error
     }
 }
 
-fn take_tcp(address: SocketAddr) -> io::Result<OwnedFd> {
+fn bind_tcp(address: SocketAddr) -> io::Result<OwnedFd> {
     // Old connections in TIME_WAIT must not block the port. Another listening socket still does.
     let socket = bound(address, libc::SOCK_STREAM, &[libc::SO_REUSEADDR])?;
-    listen(&socket, BACKLOG)?;
+    listen(&socket, LISTEN_BACKLOG)?;
     Ok(socket)
 }
 
-fn take_udp(address: SocketAddr, threads: usize) -> io::Result<Vec<OwnedFd>> {
+fn bind_udp(address: SocketAddr, threads: usize) -> io::Result<Vec<OwnedFd>> {
     // Several processes can share a port if all of them set SO_REUSEPORT. A socket without it detects them.
     drop(bound(address, libc::SOCK_DGRAM, &[])?);
-    let shared = || {
+    let shared_socket = || {
         let socket = bound(address, libc::SOCK_DGRAM, &[libc::SO_REUSEPORT])?;
-        set_receive_buffer(&socket, RECEIVE_BUFFER)?;
+        set_receive_buffer(&socket, RECEIVE_BUFFER_BYTES)?;
         Ok(socket)
     };
-    (0..threads.max(1)).map(|_| shared()).collect()
+    (0..threads.max(1)).map(|_| shared_socket()).collect()
 }

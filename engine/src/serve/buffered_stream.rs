@@ -1,9 +1,9 @@
-//! A TCP stream with the bytes that wait: received ones for an answer, and responses for the client to read them.
+//! A TCP stream with two buffers: received bytes that wait for an answer, and responses that wait for the client.
 
 use std::io::{self, ErrorKind, Read, Write};
 
 /// The size in bytes of unsent responses above which no further queries are answered.
-pub const MAX_OUTPUT: usize = 16 * 1024;
+pub const MAX_OUTPUT_BYTES: usize = 16 * 1024;
 /// How many bytes are received at once, at most.
 pub const READ_SIZE: usize = 4096;
 
@@ -11,14 +11,14 @@ pub const READ_SIZE: usize = 4096;
 pub struct BufferedStream<S> {
     /// Where the bytes come from and go to.
     pub socket: S,
-    /// Received, but not answered.
+    /// Bytes that were received, but not answered.
     pub input: Vec<u8>,
     /// Responses that are not yet sent.
     pub output: Vec<u8>,
 }
 
 impl<S: Read + Write> BufferedStream<S> {
-    /// With nothing received or to send.
+    /// A stream with empty buffers.
     pub fn new(socket: S) -> Self {
         Self {
             socket,
@@ -29,11 +29,11 @@ impl<S: Read + Write> BufferedStream<S> {
 
     /// Adds what has arrived to the input. Returns whether the client has closed its side.
     pub fn receive(&mut self) -> io::Result<bool> {
-        let before = self.input.len();
-        self.input.resize(before + READ_SIZE, 0);
-        let result = self.socket.read(&mut self.input[before..]);
-        self.input
-            .truncate(before + result.as_ref().copied().unwrap_or(0));
+        let old_length = self.input.len();
+        self.input.resize(old_length + READ_SIZE, 0);
+        let result = self.socket.read(&mut self.input[old_length..]);
+        let received = *result.as_ref().unwrap_or(&0);
+        self.input.truncate(old_length + received);
         match result {
             Ok(count) => Ok(count == 0),
             Err(error) if would_block(&error) => Ok(false),
@@ -41,7 +41,8 @@ impl<S: Read + Write> BufferedStream<S> {
         }
     }
 
-    /// Returns whether all output was sent. A client that reads byte by byte makes no progress.
+    /// Sends as much as possible. Returns whether that emptied the output, so a client that reads byte by byte makes no
+    /// progress.
     pub fn send(&mut self) -> io::Result<bool> {
         let mut written = 0;
         while written < self.output.len() {
@@ -60,10 +61,10 @@ impl<S: Read + Write> BufferedStream<S> {
 
     /// Whether there is space for another response.
     pub fn has_room(&self) -> bool {
-        self.output.len() < MAX_OUTPUT
+        self.output.len() < MAX_OUTPUT_BYTES
     }
 
-    /// Idle connections should use no memory.
+    /// Frees unused buffer space, so that idle connections use no memory.
     pub fn free_memory(&mut self) {
         self.input.shrink_to_fit();
         self.output.shrink_to_fit();

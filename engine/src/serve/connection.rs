@@ -17,7 +17,7 @@ use crate::wire::QUESTION_AT;
 use crate::worker::Worker;
 
 /// In bytes. Real queries are shorter, and a partial message has to be kept until it is complete.
-pub const LONGEST_QUERY: usize = 4096;
+pub const MAX_QUERY_LENGTH: usize = 4096;
 
 /// A connection with its unprocessed input and unsent output.
 ///
@@ -124,7 +124,7 @@ impl<S: Read + Write> Connection<S> {
             let Some(message) = first_message(&self.stream.input[processed_bytes..]) else {
                 break;
             };
-            let snapshot = context.published.present();
+            let snapshot = context.published.current();
             let responder = Responder::without_limits(context, &snapshot, worker);
             match responder.answer(message, client, worker, scratch) {
                 Disposition::Send => {
@@ -147,8 +147,8 @@ impl<S: Read + Write> Connection<S> {
             }
         }
         self.stream.input.drain(..processed_bytes);
-        if message_length(&self.stream.input).is_some_and(|length| length > LONGEST_QUERY) {
-            self.examine_long_message(context.published.present().server_options().requests);
+        if message_length(&self.stream.input).is_some_and(|length| length > MAX_QUERY_LENGTH) {
+            self.examine_long_message(context.published.current().server_options().requests);
         }
         Ok(processed_bytes > 0)
     }
@@ -190,7 +190,7 @@ impl Connection {
 mod tests {
     use super::*;
     use crate::example::change_of;
-    use crate::serve::buffered_stream::{MAX_OUTPUT, READ_SIZE};
+    use crate::serve::buffered_stream::{MAX_OUTPUT_BYTES, READ_SIZE};
     use std::net::TcpListener;
 
     const QUERY: &[u8] = b"\x00\x11\x00\x07\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01";
@@ -224,12 +224,12 @@ mod tests {
     fn queries_wait_until_responses_have_been_sent() {
         let (mut client, mut connection) = connected();
         connection.stream.input = QUERY.to_vec();
-        connection.stream.output = vec![0; MAX_OUTPUT];
+        connection.stream.output = vec![0; MAX_OUTPUT_BYTES];
         connection.closing = true;
         let reader = std::thread::spawn(move || client.read_to_end(&mut Vec::new()).unwrap());
         while converse(&mut connection).is_ok() {}
         drop(connection);
-        assert_eq!(reader.join().unwrap(), MAX_OUTPUT + QUERY.len());
+        assert_eq!(reader.join().unwrap(), MAX_OUTPUT_BYTES + QUERY.len());
     }
 
     #[test]
@@ -246,9 +246,10 @@ mod tests {
 
     impl Read for Script {
         fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-            match self.0.is_empty() {
-                true => Err(ErrorKind::WouldBlock.into()),
-                false => self.0.remove(0).read(buffer),
+            if self.0.is_empty() {
+                Err(ErrorKind::WouldBlock.into())
+            } else {
+                self.0.remove(0).read(buffer)
             }
         }
     }
@@ -315,7 +316,10 @@ mod tests {
             converse(&mut connection).unwrap();
             connection.stream.socket.0.clear();
             let capacity = connection.stream.output.capacity();
-            assert!(capacity <= MAX_OUTPUT + QUERY.len(), "{capacity} bytes are kept");
+            assert!(
+                capacity <= MAX_OUTPUT_BYTES + QUERY.len(),
+                "{capacity} bytes are kept"
+            );
         }
     }
 

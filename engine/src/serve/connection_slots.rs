@@ -7,7 +7,7 @@ use std::time::Duration;
 use crate::network::Network;
 
 /// The number of connections that are compared to find the one to close. More would make accepting too expensive.
-const MAX_COMPARED: usize = 32;
+const MAX_COMPARED_CONNECTIONS: usize = 32;
 
 /// The state of a connection, in the order in which connections are closed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,9 +25,9 @@ const STAGES: [Stage; 3] = [Stage::Silent, Stage::Asking, Stage::Idle];
 /// How long a connection may stay in a stage.
 #[derive(Debug, Clone, Copy)]
 pub struct Timeouts {
-    /// For receiving a whole query.
+    /// The time for receiving a whole query.
     pub query: Duration,
-    /// For the next query to begin.
+    /// The time for the next query to begin.
     pub idle: Duration,
 }
 
@@ -71,7 +71,7 @@ pub struct ConnectionSlots {
 pub struct Admitted {
     /// The number of the slot.
     pub slot: usize,
-    /// Another connection had to be closed for it: the one in this slot.
+    /// The connection that had this slot must be closed.
     pub displaced: bool,
 }
 
@@ -82,19 +82,26 @@ impl ConnectionSlots {
     }
 
     /// Assigns a slot to a new connection from `network`. There may be `per_network` connections from one network,
-    /// and `most` in total.
+    /// and `max_total` in all.
     ///
     /// If the network has reached its limit, one of its own connections is closed. If the total is reached,
-    /// connections that have never sent a whole query go first, and of the oldest ones one from the network with the
-    /// most connections.
-    pub fn admit(&mut self, network: Network, now: Duration, most: usize, per_network: usize) -> Admitted {
-        let own = self.networks.get(&network);
-        let gives_way = match own {
-            Some(own) if own.len() >= per_network.max(1) => own.first().copied(),
-            _ if self.taken() >= most => self.first_to_close(),
+    /// `first_to_close` chooses the connection.
+    pub fn admit(
+        &mut self,
+        network: Network,
+        now: Duration,
+        max_total: usize,
+        per_network: usize,
+    ) -> Admitted {
+        let ranks_of_network = self.networks.get(&network);
+        let displaced = match ranks_of_network {
+            Some(ranks_of_network) if ranks_of_network.len() >= per_network.max(1) => {
+                ranks_of_network.first().copied()
+            }
+            _ if self.taken() >= max_total => self.first_to_close(),
             _ => None,
         };
-        if let Some(rank) = gives_way {
+        if let Some(rank) = displaced {
             self.release(rank.slot);
         }
         let slot = self.free.pop().unwrap_or_else(|| {
@@ -104,53 +111,68 @@ impl ConnectionSlots {
         self.put(slot, network, Stage::Silent, now);
         Admitted {
             slot,
-            displaced: gives_way.is_some(),
+            displaced: displaced.is_some(),
         }
     }
 
     /// Sets the stage of a connection, which begins now.
     pub fn set_stage(&mut self, slot: usize, stage: Stage, now: Duration) {
-        if let Some(holder) = self.take(slot) {
-            self.put(slot, holder.network, stage, now);
+        if let Some(occupant) = self.take(slot) {
+            self.put(slot, occupant.network, stage, now);
         }
     }
 
     /// The stage of a connection.
     pub fn stage(&self, slot: usize) -> Option<Stage> {
-        let holder = self.occupants.get(slot).copied().flatten()?;
-        Some(holder.rank.stage)
+        let occupant = self.occupants.get(slot).copied().flatten()?;
+        Some(occupant.rank.stage)
     }
 
-    /// The connection has been closed.
+    /// Frees the slot of a connection that has been closed.
     pub fn release(&mut self, slot: usize) {
         if self.take(slot).is_some() {
             self.free.push(slot);
         }
     }
 
-    /// A connection that has timed out, or that exceeds the total of `most`.
-    pub fn overdue(&self, now: Duration, timeouts: Timeouts, most: usize) -> Option<usize> {
-        let late = |&stage: &Stage| {
-            let first = Rank {
-                stage,
-                since: Duration::ZERO,
-                order: 0,
-                slot: 0,
+    /// The slot of a connection that has timed out, or that exceeds `max_total`.
+    pub fn overdue(&self, now: Duration, timeouts: Timeouts, max_total: usize) -> Option<usize> {
+        for stage in STAGES {
+            let Some(oldest) = self.oldest_in(stage) else {
+                continue;
             };
-            let rank = self.by_rank.range(first..).next()?;
-            let lasts = now.saturating_sub(rank.since);
-            (rank.stage == stage && lasts >= timeouts.of(stage)).then_some(rank.slot)
-        };
-        let too_many = || self.first_to_close().filter(|_| self.taken() > most);
-        let slot = STAGES.iter().find_map(late);
-        slot.or_else(|| too_many().map(|rank| rank.slot))
+            if now.saturating_sub(oldest.since) >= timeouts.of(stage) {
+                return Some(oldest.slot);
+            }
+        }
+        if self.taken() > max_total {
+            return self.first_to_close().map(|rank| rank.slot);
+        }
+        None
     }
 
+    /// The connection that has been in this stage for the longest time.
+    fn oldest_in(&self, stage: Stage) -> Option<&Rank> {
+        let lowest_rank = Rank {
+            stage,
+            since: Duration::ZERO,
+            order: 0,
+            slot: 0,
+        };
+        let next = self.by_rank.range(lowest_rank..).next();
+        next.filter(|rank| rank.stage == stage)
+    }
+
+    /// Takes the oldest connections of the earliest stage, and chooses one from the network with the most connections.
+    /// So connections that have never sent a whole query are closed first.
     fn first_to_close(&self) -> Option<Rank> {
-        let lowest = self.by_rank.first()?.stage;
-        let same_stage = self.by_rank.iter().take_while(|rank| rank.stage == lowest);
+        let earliest_stage = self.by_rank.first()?.stage;
+        let same_stage = self
+            .by_rank
+            .iter()
+            .take_while(|rank| rank.stage == earliest_stage);
         // `max_by_key` returns the last of equal items, so the oldest has to come last.
-        let compared: Vec<_> = same_stage.take(MAX_COMPARED).collect();
+        let compared: Vec<_> = same_stage.take(MAX_COMPARED_CONNECTIONS).collect();
         compared
             .into_iter()
             .rev()
@@ -160,8 +182,8 @@ impl ConnectionSlots {
 
     /// The number of connections from the same network.
     fn held_by_same_network(&self, rank: &Rank) -> usize {
-        let holder = self.occupants.get(rank.slot).copied().flatten();
-        let network = holder.and_then(|holder| self.networks.get(&holder.network));
+        let occupant = self.occupants.get(rank.slot).copied().flatten();
+        let network = occupant.and_then(|occupant| self.networks.get(&occupant.network));
         network.map_or(0, BTreeSet::len)
     }
 
@@ -179,15 +201,15 @@ impl ConnectionSlots {
     }
 
     fn take(&mut self, slot: usize) -> Option<Occupant> {
-        let holder = self.occupants.get_mut(slot)?.take()?;
-        self.by_rank.remove(&holder.rank);
-        if let Some(own) = self.networks.get_mut(&holder.network) {
-            own.remove(&holder.rank);
-            if own.is_empty() {
-                self.networks.remove(&holder.network);
+        let occupant = self.occupants.get_mut(slot)?.take()?;
+        self.by_rank.remove(&occupant.rank);
+        if let Some(ranks_of_network) = self.networks.get_mut(&occupant.network) {
+            ranks_of_network.remove(&occupant.rank);
+            if ranks_of_network.is_empty() {
+                self.networks.remove(&occupant.network);
             }
         }
-        Some(holder)
+        Some(occupant)
     }
 }
 
@@ -195,7 +217,7 @@ impl ConnectionSlots {
 mod tests {
     use super::*;
 
-    const PATIENCE: Timeouts = Timeouts {
+    const TIMEOUTS: Timeouts = Timeouts {
         query: Duration::from_secs(5),
         idle: Duration::from_secs(10),
     };
@@ -226,7 +248,7 @@ mod tests {
         }
     }
 
-    fn of(slot: usize) -> Admitted {
+    fn displacing(slot: usize) -> Admitted {
         Admitted {
             slot,
             displaced: true,
@@ -247,9 +269,9 @@ mod tests {
     #[test]
     fn a_network_at_its_limit_loses_its_own_connections() {
         let (mut slots, admitted) = admitted(&[1, 1, 2, 1]);
-        assert_eq!(admitted[3], of(0));
+        assert_eq!(admitted[3], displacing(0));
         slots.set_stage(0, Stage::Idle, at(5));
-        assert_eq!(slots.admit(network(1), at(6), 4, 2), of(1));
+        assert_eq!(slots.admit(network(1), at(6), 4, 2), displacing(1));
         assert_eq!(slots.taken(), 3);
     }
 
@@ -264,9 +286,9 @@ mod tests {
     fn at_the_limit_an_unused_connection_of_the_largest_network_is_closed() {
         // (networks, slots that have sent a query since, slot that is reused)
         let table: [(&[u8], &[usize], usize); 4] = [
-            (&[1, 2, 3, 4], &[], 0),     // all hold one: the oldest
-            (&[1, 2, 2, 3], &[], 1),     // the network of two, its older one
-            (&[1, 2, 2, 3], &[1, 2], 0), // but first who never asked
+            (&[1, 2, 3, 4], &[], 0),     // each network has one connection: the oldest is closed
+            (&[1, 2, 2, 3], &[], 1),     // the older connection of the network that has two
+            (&[1, 2, 2, 3], &[1, 2], 0), // connections without a query are closed first
             (&[1, 2, 2, 3], &[0, 1, 2, 3], 1),
         ];
         for (from, asked, closed) in table {
@@ -276,7 +298,7 @@ mod tests {
             }
             assert_eq!(
                 slots.admit(network(9), at(20), 4, 2),
-                of(closed),
+                displacing(closed),
                 "{from:?} {asked:?}"
             );
             assert_eq!(slots.taken(), 4);
@@ -295,8 +317,8 @@ mod tests {
         for (stage, since, now, expected) in table {
             let (mut slots, _) = admitted(&[1]);
             slots.set_stage(0, stage, at(since));
-            let found = slots.overdue(at(now), PATIENCE, 4);
-            assert_eq!(found, expected, "{stage:?} at {now}");
+            let overdue = slots.overdue(at(now), TIMEOUTS, 4);
+            assert_eq!(overdue, expected, "{stage:?} at {now}");
             assert_eq!(slots.stage(0), Some(stage));
         }
     }
@@ -307,16 +329,16 @@ mod tests {
         slots.set_stage(0, Stage::Idle, at(1));
         slots.set_stage(1, Stage::Asking, at(9));
         slots.set_stage(2, Stage::Silent, at(9));
-        assert_eq!(slots.overdue(at(11), PATIENCE, 4), Some(0));
+        assert_eq!(slots.overdue(at(11), TIMEOUTS, 4), Some(0));
         slots.release(0);
-        assert_eq!(slots.overdue(at(11), PATIENCE, 4), None);
+        assert_eq!(slots.overdue(at(11), TIMEOUTS, 4), None);
     }
 
     #[test]
     fn connections_above_a_lowered_limit_are_closed() {
         let (mut slots, _) = admitted(&[1, 2, 2]);
-        assert_eq!(slots.overdue(at(4), PATIENCE, 2), Some(1));
+        assert_eq!(slots.overdue(at(4), TIMEOUTS, 2), Some(1));
         slots.release(1);
-        assert_eq!(slots.overdue(at(4), PATIENCE, 2), None);
+        assert_eq!(slots.overdue(at(4), TIMEOUTS, 2), None);
     }
 }

@@ -11,9 +11,10 @@ use crate::serve::bind::Bound;
 use crate::serve::syscalls::duplicate;
 use crate::serve::xdp::{QueueCounts, QueueThread};
 
-/// Until its threads run and destinations are selected, all queries reach the sockets.
+/// An interface with its filter and queues. Until its threads run and destinations are selected, all queries reach the
+/// sockets.
 pub struct Interface {
-    /// As the operator gave it.
+    /// The name, as the operator gave it.
     pub name: String,
     index: u32,
     filter: Arc<Filter>,
@@ -34,9 +35,9 @@ pub struct InterfaceDescriptors {
     pub layout: u32,
     /// The filter runs in the driver.
     pub is_native: bool,
-    /// Those of the filter.
+    /// The descriptors of the filter.
     pub filter: [RawFd; 3],
-    /// Those of each queue.
+    /// The descriptors of each queue.
     pub queues: Vec<[RawFd; 2]>,
 }
 
@@ -62,27 +63,27 @@ impl Interface {
     /// permitted and the driver has them.
     pub fn attach(name: String, index: u32, queues: u32, native: bool, zero_copy: bool) -> io::Result<Self> {
         let filter = Filter::attach(index, queues, native)?;
-        let open = |number| Ok(Rings::open(index, number, zero_copy && filter.is_native, 0)?.0);
-        let rings = (0..queues).map(open).collect::<io::Result<_>>()?;
+        let mut rings = Vec::new();
+        for number in 0..queues {
+            let (queue_rings, _no_spare_frames) =
+                Rings::open(index, number, zero_copy && filter.is_native, 0)?;
+            rings.push(queue_rings);
+        }
         Ok(Self::of(name, index, filter, rings))
     }
 
     /// Duplicates the descriptors, so that the caller can close its own. It must do so before the start: closing one
     /// releases this process's locks.
-    pub fn adopt(given: InterfaceDescriptors) -> io::Result<Self> {
-        if given.layout != LAYOUT {
+    pub fn adopt(descriptors: InterfaceDescriptors) -> io::Result<Self> {
+        if descriptors.layout != LAYOUT {
             return Err(io::Error::other("cannot take over the filter of another version"));
         }
-        let filter = Filter::adopt(duplicates(given.filter)?, given.is_native)?;
-        let rings = (0..)
-            .zip(given.queues)
-            .map(|(number, queue)| Rings::adopt(number, duplicates(queue)?));
-        Ok(Self::of(
-            given.name,
-            given.index,
-            filter,
-            rings.collect::<io::Result<_>>()?,
-        ))
+        let filter = Filter::adopt(duplicates(descriptors.filter)?, descriptors.is_native)?;
+        let mut rings = Vec::new();
+        for (number, queue) in (0..).zip(descriptors.queues) {
+            rings.push(Rings::adopt(number, duplicates(queue)?)?);
+        }
+        Ok(Self::of(descriptors.name, descriptors.index, filter, rings))
     }
 
     fn of(name: String, index: u32, filter: Filter, rings: Vec<Rings>) -> Self {
@@ -94,7 +95,7 @@ impl Interface {
             has_destinations: false,
             queues: rings
                 .iter()
-                .map(|one| (Arc::clone(one.queue()), Arc::default()))
+                .map(|rings| (Arc::clone(rings.queue()), Arc::default()))
                 .collect(),
             rings,
         }
@@ -105,7 +106,7 @@ impl Interface {
         self.filter.native_error.as_ref()
     }
 
-    /// They remain open in this process.
+    /// The descriptors for another process. They remain open in this process.
     pub fn descriptors(&self) -> InterfaceDescriptors {
         InterfaceDescriptors {
             name: self.name.clone(),
@@ -124,19 +125,25 @@ impl Interface {
         self.filter.set_destinations(destinations)
     }
 
-    /// The work for a thread, for each queue that has none yet.
+    /// Prepares a thread for each queue that has none yet.
     pub fn threads(&mut self, bound: &[Bound]) -> Vec<QueueThread> {
-        let sockets = bound
-            .iter()
-            .filter_map(|one| Some((one.address, Arc::clone(one.udp.first()?))));
-        let thread = |(rings, (_, counts)): (Rings, &(_, Arc<QueueCounts>))| QueueThread {
-            rings,
-            filter: Arc::clone(&self.filter),
-            mtu: Arc::clone(&self.mtu),
-            counts: Arc::clone(counts),
-            sockets: sockets.clone().collect(),
-        };
-        self.rings.drain(..).zip(&self.queues).map(thread).collect()
+        let mut sockets = Vec::new();
+        for bound in bound {
+            if let Some(socket) = bound.udp.first() {
+                sockets.push((bound.address, Arc::clone(socket)));
+            }
+        }
+        let mut threads = Vec::new();
+        for (rings, (_, counts)) in self.rings.drain(..).zip(&self.queues) {
+            threads.push(QueueThread {
+                rings,
+                filter: Arc::clone(&self.filter),
+                mtu: Arc::clone(&self.mtu),
+                counts: Arc::clone(counts),
+                sockets: sockets.clone(),
+            });
+        }
+        threads
     }
 
     /// The current state.
@@ -147,7 +154,9 @@ impl Interface {
             ..InterfaceState::default()
         };
         for (queue, counts) in &self.queues {
-            state.queues += usize::from(self.has_destinations && counts.is_serving.load(Relaxed));
+            if self.has_destinations && counts.is_serving.load(Relaxed) {
+                state.queues += 1;
+            }
             state.queries += counts.queries.load(Relaxed);
             state.damaged += counts.damaged.load(Relaxed);
             state.overflowed += queue.overflowed();
@@ -156,7 +165,10 @@ impl Interface {
     }
 }
 
-fn duplicates<const N: usize>(given: [RawFd; N]) -> io::Result<[OwnedFd; N]> {
-    let copies = given.into_iter().map(duplicate).collect::<io::Result<Vec<_>>>()?;
+fn duplicates<const N: usize>(descriptors: [RawFd; N]) -> io::Result<[OwnedFd; N]> {
+    let copies = descriptors
+        .into_iter()
+        .map(duplicate)
+        .collect::<io::Result<Vec<_>>>()?;
     copies.try_into().map_err(|_| io::ErrorKind::InvalidInput.into())
 }

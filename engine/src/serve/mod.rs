@@ -25,7 +25,7 @@ use crate::serve::bind::{bind, Bound, CannotBind, Descriptors};
 use crate::serve::interface::Interface;
 use crate::serve::syscalls::{SignalsBlocked, Waker};
 
-/// How often a stopping thread still answers what is waiting.
+/// How many more rounds of receiving and answering a stopping thread makes, at most.
 ///
 /// This is more than fits into a receive buffer: queries that arrived before the stop are answered, and a flood
 /// cannot delay the stop for ever.
@@ -41,17 +41,13 @@ pub struct ServeContext {
 }
 
 impl ServeContext {
-    /// For tests and fuzzing: never stops.
+    /// A context for tests and fuzzing, whose thread is never asked to stop.
     #[doc(hidden)]
     pub fn without_stop(published: Arc<Published>) -> io::Result<Self> {
-        let end = Stop {
-            requested: AtomicBool::new(false),
-            waker: Waker::new()?,
-        };
         Ok(Self {
             published,
             counts: Arc::default(),
-            stop: Arc::new(end),
+            stop: Stop::new()?,
         })
     }
 
@@ -66,10 +62,19 @@ impl ServeContext {
     }
 }
 
-/// Shared by all threads. Busy threads read the flag, waiting ones are woken.
+/// The request to stop, which all threads share. Busy threads read the flag, waiting ones are woken.
 struct Stop {
     requested: AtomicBool,
     waker: Waker,
+}
+
+impl Stop {
+    fn new() -> io::Result<Arc<Self>> {
+        Ok(Arc::new(Self {
+            requested: AtomicBool::new(false),
+            waker: Waker::new()?,
+        }))
+    }
 }
 
 /// The sockets and the threads that serve them.
@@ -97,41 +102,38 @@ impl Service {
     }
 
     /// Takes over sockets that another process bound. Queries that wait in them are not lost.
-    pub fn adopt(&mut self, given: &[Descriptors]) -> io::Result<()> {
-        let adopted: Vec<_> = given.iter().map(Bound::adopt).collect::<Result<_, _>>()?;
+    pub fn adopt(&mut self, descriptors: &[Descriptors]) -> io::Result<()> {
+        let adopted: Vec<_> = descriptors.iter().map(Bound::adopt).collect::<Result<_, _>>()?;
         self.bound.extend(adopted);
         Ok(())
     }
 
     /// All sockets, in the order in which they were bound or adopted.
     pub fn descriptors(&self) -> Vec<Descriptors> {
-        let all = self.serving.iter().chain(&self.bound);
-        all.map(Bound::descriptors).collect()
+        let sockets = self.serving.iter().chain(&self.bound);
+        sockets.map(Bound::descriptors).collect()
     }
 
     /// Starts the threads.
     pub fn start(&mut self, published: &Arc<Published>, counters: &Counters) -> io::Result<()> {
-        let end = match &self.stop_signal {
-            Some(end) => Arc::clone(end),
-            None => Arc::new(Stop {
-                requested: AtomicBool::new(false),
-                waker: Waker::new()?,
-            }),
+        let stop = match &self.stop_signal {
+            Some(stop) => Arc::clone(stop),
+            None => Stop::new()?,
         };
-        self.stop_signal = Some(Arc::clone(&end));
+        self.stop_signal = Some(Arc::clone(&stop));
         let context = || ServeContext {
             published: Arc::clone(published),
             counts: counters.for_thread(),
-            stop: Arc::clone(&end),
+            stop: Arc::clone(&stop),
         };
         let _blocked = SignalsBlocked::new();
         let mut listeners = Vec::new();
         for bound in self.bound.drain(..) {
             for (socket, &overflow) in bound.udp.iter().zip(&bound.overflows) {
-                let (socket, context) = (Arc::clone(socket), context());
+                let socket = Arc::clone(socket);
+                let context = context();
                 let serve = move || drop(udp::serve(&socket, overflow, &context));
-                self.running
-                    .push(Builder::new().name("dns-udp".into()).spawn(serve)?);
+                self.running.push(spawn("dns-udp", serve)?);
             }
             listeners.push(bound.tcp.try_clone()?);
             self.serving.push(bound);
@@ -140,24 +142,22 @@ impl Service {
             for thread in interface.threads(&self.serving) {
                 let context = context();
                 let serve = move || thread.serve(&context);
-                self.running
-                    .push(Builder::new().name("dns-xdp".into()).spawn(serve)?);
+                self.running.push(spawn("dns-xdp", serve)?);
             }
         }
         if !listeners.is_empty() {
             let context = context();
             let serve = move || drop(tcp::serve(listeners, &context));
-            self.running
-                .push(Builder::new().name("dns-tcp".into()).spawn(serve)?);
+            self.running.push(spawn("dns-tcp", serve)?);
         }
         Ok(())
     }
 
     /// Answers the waiting queries, stops the threads and closes the sockets. Can be called repeatedly.
     pub fn stop(&mut self) {
-        if let Some(end) = self.stop_signal.take() {
-            end.requested.store(true, Ordering::Relaxed);
-            end.waker.wake();
+        if let Some(stop) = self.stop_signal.take() {
+            stop.requested.store(true, Ordering::Relaxed);
+            stop.waker.wake();
         }
         for thread in self.running.drain(..) {
             // A thread that panicked has stopped too.
@@ -173,4 +173,8 @@ impl Drop for Service {
     fn drop(&mut self) {
         self.stop();
     }
+}
+
+fn spawn(name: &str, serve: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
+    Builder::new().name(name.into()).spawn(serve)
 }

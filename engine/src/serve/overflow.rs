@@ -12,9 +12,9 @@ use crate::serve::syscalls::dropped_datagrams;
 
 /// A smaller batch has emptied the socket, so the kernel is not asked. With Linux's default size, a full socket holds
 /// about a hundred queries or more.
-const LARGE_BATCH: usize = 64;
+const LARGE_BATCH_SIZE: usize = 64;
 /// The kernel also counts datagrams with a wrong checksum. Fewer new losses than this are no sign of overload.
-const MIN_LOSS: u32 = 8;
+const MIN_LOST_DATAGRAMS: u32 = 8;
 /// For how long after a loss a large batch means overload. The socket then overflows once more if the flood continues.
 const OVERLOAD_DURATION: Duration = Duration::from_secs(1);
 
@@ -27,7 +27,7 @@ pub struct Overflow {
 }
 
 impl Overflow {
-    /// Losses before now do not count: the socket may be that of an earlier process.
+    /// Starts watching a socket. Earlier losses do not count, because the socket may come from an earlier process.
     pub fn of(socket: &OwnedFd) -> Self {
         Self {
             dropped: dropped_datagrams(socket).unwrap_or(0),
@@ -39,7 +39,7 @@ impl Overflow {
     /// answered under overload.
     #[inline(always)]
     pub fn check(&mut self, socket: &OwnedFd, received: usize, counts: &Counts) -> Option<Overload> {
-        if received < LARGE_BATCH {
+        if received < LARGE_BATCH_SIZE {
             return None;
         }
         let dropped = dropped_datagrams(socket).ok()?;
@@ -50,7 +50,7 @@ impl Overflow {
         let lost = dropped.wrapping_sub(self.dropped);
         self.dropped = dropped;
         counts.count_overflowed(lost);
-        if lost >= MIN_LOSS {
+        if lost >= MIN_LOST_DATAGRAMS {
             self.overloaded_until = now + OVERLOAD_DURATION;
         }
         (now < self.overloaded_until).then_some(Overload::Socket)

@@ -188,7 +188,7 @@ mod tests {
         let mut context = ServeContext::without_stop(Arc::clone(&published)).unwrap();
         context.counts = published.counters.for_thread();
         let mut worker = Worker::from_seed(1);
-        let snapshot = published.present();
+        let snapshot = published.current();
         let responder = match transport {
             Transport::Udp => Responder::for_datagrams(&context, &snapshot, None, &mut worker),
             Transport::Tcp => Responder::without_limits(&context, &snapshot, &mut worker),

@@ -22,45 +22,51 @@ use crate::worker::Worker;
 
 /// Only half of the process's file descriptors are used for connections: a flood must not stop the health checks.
 const DESCRIPTORS_PER_CONNECTION: usize = 2;
-/// The default idle timeout.
-const IDLE: Duration = Duration::from_secs(10);
+const DEFAULT_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// When more than three quarters of the slots are in use, the idle timeout is divided by this (RFC 7766 section
 /// 6.2.3).
 const IDLE_DIVISOR_WHEN_SCARCE: u32 = 4;
 /// How often timeouts are checked.
-const CHECK_INTERVAL: Duration = Duration::from_secs(1);
-const ERROR_DELAY: Duration = Duration::from_millis(10);
-const MAX_ACCEPTS: usize = 64;
-const EVENTS: usize = 64;
+const TIMEOUT_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+const DELAY_AFTER_ERROR: Duration = Duration::from_millis(10);
+const MAX_ACCEPTS_AT_ONCE: usize = 64;
+const MAX_EVENTS_AT_ONCE: usize = 64;
 
 /// Serves connections to `listeners`. When stopped, answers what has already been received.
 pub fn serve(listeners: Vec<TcpListener>, context: &ServeContext) -> io::Result<()> {
     let mut server = Server::new(listeners, context)?;
-    let mut events = [Event { events: 0, u64: 0 }; EVENTS];
-    let (began, mut last_round) = (Instant::now(), Duration::ZERO);
+    let mut events = [Event { events: 0, u64: 0 }; MAX_EVENTS_AT_ONCE];
+    let started = Instant::now();
+    let mut last_timeout_check = Duration::ZERO;
     let waker_number = server.listeners.len() as u64;
-    let mut last_turns = 0..MAX_DRAIN_ROUNDS;
+    let mut drain_rounds = 0..MAX_DRAIN_ROUNDS;
     loop {
         // Read before looking for events, so that everything from before the stop is found.
-        let over = context.is_stopping();
-        let timeouts = if over {
-            0
+        let is_stopping = context.is_stopping();
+        let wait_time = if is_stopping {
+            Duration::ZERO
         } else {
-            CHECK_INTERVAL.as_millis() as i32
+            TIMEOUT_CHECK_INTERVAL
         };
-        let ready: Vec<u64> = server.epoll.wait(&mut events, timeouts)?.collect();
-        if over && (ready.iter().all(|&number| number == waker_number) || last_turns.next().is_none()) {
-            context.counts.set_open(0);
-            return Ok(());
+        let ready: Vec<u64> = server
+            .epoll
+            .wait(&mut events, wait_time.as_millis() as i32)?
+            .collect();
+        if is_stopping {
+            let is_drained = ready.iter().all(|&number| number == waker_number);
+            if is_drained || drain_rounds.next().is_none() {
+                context.counts.set_open(0);
+                return Ok(());
+            }
         }
-        let now = began.elapsed();
+        let now = started.elapsed();
         server.worker.begin_batch();
         for number in ready {
             server.handle(number as usize, now);
         }
-        if now - last_round >= CHECK_INTERVAL {
+        if now - last_timeout_check >= TIMEOUT_CHECK_INTERVAL {
             server.close_overdue(now);
-            last_round = now;
+            last_timeout_check = now;
         }
         context.counts.set_open(server.slots.taken());
     }
@@ -73,7 +79,7 @@ struct Server<'d> {
     listeners: Vec<TcpListener>,
     slots: ConnectionSlots,
     connections: Vec<Option<Connection>>,
-    /// The limit by file descriptors, whatever the settings are.
+    /// The number of connections that the file descriptors allow, whatever the settings are.
     descriptor_limit: usize,
     worker: Worker,
     scratch: Vec<u8>,
@@ -103,6 +109,11 @@ impl<'d> Server<'d> {
         })
     }
 
+    /// The number that epoll reports for the connection in this slot.
+    fn event_number(&self, slot: usize) -> u64 {
+        (self.listeners.len() + 1 + slot) as u64
+    }
+
     fn handle(&mut self, number: usize, now: Duration) {
         if number < self.listeners.len() {
             self.accept(number, now);
@@ -113,13 +124,13 @@ impl<'d> Server<'d> {
 
     /// Accepts new connections, but not so many at once that existing ones have to wait.
     fn accept(&mut self, listener: usize, now: Duration) {
-        for _ in 0..MAX_ACCEPTS {
+        for _ in 0..MAX_ACCEPTS_AT_ONCE {
             match self.listeners[listener].accept() {
                 Ok((stream, address)) => self.add_connection(stream, address.ip(), now),
                 Err(error) if would_block(&error) => return,
                 // For example, no free file descriptor. The connection stays in the queue; an immediate retry would
                 // fail too.
-                Err(_) => return sleep(ERROR_DELAY),
+                Err(_) => return sleep(DELAY_AFTER_ERROR),
             }
         }
     }
@@ -133,7 +144,7 @@ impl<'d> Server<'d> {
             return;
         }
         let slot = self.slot_for(address, now);
-        let number = (self.listeners.len() + 1 + slot) as u64;
+        let number = self.event_number(slot);
         match self.epoll.add(stream.as_raw_fd(), number, Interest::READ) {
             Ok(()) => self.connections[slot] = Some(Connection::new(stream, address)),
             Err(_) => self.slots.release(slot),
@@ -142,7 +153,7 @@ impl<'d> Server<'d> {
 
     /// A free slot. If necessary, another connection is closed.
     fn slot_for(&mut self, address: IpAddr, now: Duration) -> usize {
-        let snapshot = self.context.published.present();
+        let snapshot = self.context.published.current();
         let limits = snapshot.limits();
         let per_network = if limits.exempts(address) {
             usize::MAX
@@ -170,23 +181,26 @@ impl<'d> Server<'d> {
     }
 
     fn advance(&mut self, slot: usize, now: Duration) {
+        let number = self.event_number(slot);
         let Some(Some(connection)) = self.connections.get_mut(slot) else {
             return;
         };
-        let (context, worker, scratch) = (self.context, &mut self.worker, &mut self.scratch);
+        let context = self.context;
+        let worker = &mut self.worker;
+        let scratch = &mut self.scratch;
         let result = catch_unwind(AssertUnwindSafe(|| connection.advance(context, worker, scratch)));
-        let number = (self.listeners.len() + 1 + slot) as u64;
-        let kept = match result {
-            Ok(Ok(progress)) => connection
-                .wait_for(&self.epoll, number, progress.interest)
-                .map(|()| progress),
+        let progress = match result {
+            Ok(Ok(progress)) => {
+                let is_waiting = connection.wait_for(&self.epoll, number, progress.interest);
+                is_waiting.map(|()| progress)
+            }
             Ok(Err(error)) => Err(error),
             Err(_) => {
                 self.context.counts.count_failure();
                 Err(ErrorKind::Other.into())
             }
         };
-        match kept {
+        match progress {
             Ok(progress) if progress.has_request => self.hand_over(slot),
             Ok(progress) => self.update_stage(slot, progress, now),
             Err(_) => self.close(slot),
@@ -222,24 +236,24 @@ impl<'d> Server<'d> {
     }
 
     fn close_overdue(&mut self, now: Duration) {
-        let snapshot = self.context.published.present();
-        let most = self.max_connections(snapshot.limits());
-        let timeouts = self.timeouts(&snapshot, most);
-        while let Some(slot) = self.slots.overdue(now, timeouts, most) {
+        let snapshot = self.context.published.current();
+        let max_connections = self.max_connections(snapshot.limits());
+        let timeouts = self.timeouts(&snapshot, max_connections);
+        while let Some(slot) = self.slots.overdue(now, timeouts, max_connections) {
             self.close(slot);
             self.context.counts.count_overdue();
         }
     }
 
-    fn timeouts(&self, snapshot: &Snapshot, most: usize) -> Timeouts {
+    fn timeouts(&self, snapshot: &Snapshot, max_connections: usize) -> Timeouts {
         let idle = match snapshot.server_options().tcp_idle {
-            0 => IDLE,
+            0 => DEFAULT_IDLE_TIMEOUT,
             tenths => Duration::from_millis(u64::from(tenths) * 100),
         };
-        let scarce = self.slots.taken() * 4 > most * 3;
+        let slots_are_scarce = self.slots.taken() * 4 > max_connections * 3;
         Timeouts {
             query: snapshot.limits().query_timeout,
-            idle: if scarce {
+            idle: if slots_are_scarce {
                 idle / IDLE_DIVISOR_WHEN_SCARCE
             } else {
                 idle
@@ -256,7 +270,7 @@ mod tests {
     const QUERY: &[u8] = b"\x00\x11\x00\x07\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01";
     const SECOND: Duration = Duration::from_secs(1);
 
-    fn endless() -> ServeContext {
+    fn context_without_stop() -> ServeContext {
         ServeContext::without_stop(Arc::default()).unwrap()
     }
 
@@ -276,25 +290,25 @@ mod tests {
     }
 
     /// Sends the bytes and lets the server handle them at this time.
-    fn say(server: &mut Server<'_>, client: &mut TcpStream, bytes: &[u8], now: Duration) {
+    fn send_and_handle(server: &mut Server<'_>, client: &mut TcpStream, bytes: &[u8], now: Duration) {
         client.write_all(bytes).unwrap();
-        let mut events = [Event { events: 0, u64: 0 }; EVENTS];
+        let mut events = [Event { events: 0, u64: 0 }; MAX_EVENTS_AT_ONCE];
         let ready: Vec<u64> = server.epoll.wait(&mut events, 1000).unwrap().collect();
-        ready
-            .iter()
-            .for_each(|&number| server.handle(number as usize, now));
+        for number in ready {
+            server.handle(number as usize, now);
+        }
     }
 
     #[test]
     fn all_waiting_connections_are_accepted() {
-        let context = endless();
-        let (server, _askers) = serving(&context, 20);
+        let context = context_without_stop();
+        let (server, _clients) = serving(&context, 20);
         assert_eq!(server.slots.taken(), 20);
     }
 
     #[test]
     fn a_silent_connection_is_closed() {
-        let context = endless();
+        let context = context_without_stop();
         let (mut server, mut clients) = serving(&context, 1);
         server.close_overdue(SECOND * 4);
         assert!(!has_ended(&mut clients[0]));
@@ -305,12 +319,12 @@ mod tests {
 
     #[test]
     fn a_slow_query_times_out_although_bytes_arrive() {
-        let context = endless();
+        let context = context_without_stop();
         let (mut server, mut clients) = serving(&context, 1);
-        say(&mut server, &mut clients[0], QUERY, SECOND);
+        send_and_handle(&mut server, &mut clients[0], QUERY, SECOND);
         for second in 2..7u32 {
             let byte = &QUERY[second as usize - 2..][..1];
-            say(&mut server, &mut clients[0], byte, SECOND * second);
+            send_and_handle(&mut server, &mut clients[0], byte, SECOND * second);
             server.close_overdue(SECOND * second);
         }
         assert_eq!(server.slots.stage(0), Some(Stage::Asking));
@@ -320,36 +334,36 @@ mod tests {
 
     #[test]
     fn a_used_connection_has_the_idle_timeout() {
-        let context = endless();
+        let context = context_without_stop();
         let (mut server, mut clients) = serving(&context, 1);
-        say(&mut server, &mut clients[0], QUERY, SECOND);
-        server.close_overdue(SECOND + IDLE - SECOND);
+        send_and_handle(&mut server, &mut clients[0], QUERY, SECOND);
+        server.close_overdue(SECOND + DEFAULT_IDLE_TIMEOUT - SECOND);
         assert_eq!(server.slots.taken(), 1);
-        server.close_overdue(SECOND + IDLE);
+        server.close_overdue(SECOND + DEFAULT_IDLE_TIMEOUT);
         assert_eq!(server.slots.taken(), 0);
     }
 
     #[test]
     fn the_idle_timeout_is_shorter_when_slots_are_scarce() {
-        let context = endless();
+        let context = context_without_stop();
         let (mut server, mut clients) = serving(&context, 4);
         for client in &mut clients {
-            say(&mut server, client, QUERY, SECOND);
+            send_and_handle(&mut server, client, QUERY, SECOND);
         }
         server.descriptor_limit = 6;
-        server.close_overdue(SECOND + IDLE / 4);
+        server.close_overdue(SECOND + DEFAULT_IDLE_TIMEOUT / 4);
         assert_eq!(server.slots.taken(), 4);
         server.descriptor_limit = 5;
-        server.close_overdue(SECOND + IDLE / 4);
+        server.close_overdue(SECOND + DEFAULT_IDLE_TIMEOUT / 4);
         assert_eq!(server.slots.taken(), 0);
     }
 
     #[test]
     fn at_the_limit_an_unused_connection_is_closed() {
-        let context = endless();
+        let context = context_without_stop();
         let (mut server, mut clients) = serving(&context, 3);
         for slot in [0, 2] {
-            say(&mut server, &mut clients[slot], QUERY, SECOND);
+            send_and_handle(&mut server, &mut clients[slot], QUERY, SECOND);
         }
         server.descriptor_limit = 3;
         let address = server.listeners[0].local_addr().unwrap();

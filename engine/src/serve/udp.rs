@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::thread::sleep;
 use std::time::Duration;
 
-use crate::datagram::LONGEST_QUERY;
+use crate::datagram::MAX_QUERY_LENGTH;
 use crate::serve::batch::answer_batch;
 use crate::serve::overflow::Overflow;
 use crate::serve::syscalls::{set_receive_timeout, wait_for_any, Batch};
@@ -14,42 +14,46 @@ use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
 use crate::worker::Worker;
 
 /// The number of datagrams per system call.
-const BATCH: usize = 256;
-const ERROR_DELAY: Duration = Duration::from_millis(1);
+const BATCH_SIZE: usize = 256;
+const DELAY_AFTER_ERROR: Duration = Duration::from_millis(1);
 /// After a query, the thread waits this long in the receiving system call itself, where the waker cannot interrupt
 /// it.
-const BUSY_TIMEOUT: Duration = Duration::from_millis(10);
+const RECEIVE_TIMEOUT: Duration = Duration::from_millis(10);
 
-/// Answers queries that arrive at `socket`. When stopped, answers those that wait in it.
+/// Answers queries that arrive at `socket`. When stopped, answers the queries that still wait in the socket.
 pub fn serve(socket: &Arc<OwnedFd>, mut overflow: Overflow, context: &ServeContext) -> io::Result<()> {
-    set_receive_timeout(socket, BUSY_TIMEOUT)?;
-    let mut batch = Batch::of(Arc::clone(socket), BATCH);
+    set_receive_timeout(socket, RECEIVE_TIMEOUT)?;
+    let mut batch = Batch::of(Arc::clone(socket), BATCH_SIZE);
     // The buffer for responses that the fast path cannot write.
-    let mut response = Vec::with_capacity(LONGEST_QUERY);
+    let mut response = Vec::with_capacity(MAX_QUERY_LENGTH);
     let mut worker = Worker::new(Arc::clone(&context.counts));
     let mut drain_rounds = 0..MAX_DRAIN_ROUNDS;
-    // The last call received something.
-    let mut busy = false;
+    // Whether the last call received something.
+    let mut is_busy = false;
     loop {
         // Read before receiving, so that everything from before the stop is found.
-        let stopping = context.is_stopping();
-        if stopping && drain_rounds.next().is_none() {
+        let is_stopping = context.is_stopping();
+        if is_stopping && drain_rounds.next().is_none() {
             break;
         }
-        match batch.receive(busy && !stopping) {
+        match batch.receive(is_busy && !is_stopping) {
             Ok(received) => {
                 let overload = overflow.check(socket, received, &context.counts);
                 answer_batch(&mut batch, overload, context, &mut worker, &mut response);
                 batch.send();
-                busy = true;
+                is_busy = true;
             }
-            Err(error) if error.kind() == io::ErrorKind::WouldBlock => match (stopping, busy) {
-                (true, _) => break,
-                (_, true) => busy = false,
-                (_, false) => wait_for_any([socket.as_raw_fd(), context.waker().as_raw_fd()])?,
-            },
+            Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
+                if is_stopping {
+                    break;
+                }
+                if !is_busy {
+                    wait_for_any([socket.as_raw_fd(), context.waker().as_raw_fd()])?;
+                }
+                is_busy = false;
+            }
             // An error caused by an earlier response, such as an unreachable client. It is reported once.
-            Err(_) => sleep(ERROR_DELAY),
+            Err(_) => sleep(DELAY_AFTER_ERROR),
         }
     }
     Ok(())

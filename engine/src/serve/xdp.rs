@@ -9,28 +9,28 @@ use std::sync::Arc;
 use std::thread::sleep;
 use std::time::Duration;
 
-use trunkline_xdp::{Envelope, Filter, Frame, Rings, WAITING};
+use trunkline_xdp::{Envelope, Filter, Frame, Rings, MAX_WAITING_FRAMES};
 
 use crate::counters::Overload;
-use crate::datagram::{Datagram, LONGEST_QUERY};
+use crate::datagram::{Datagram, MAX_QUERY_LENGTH};
 use crate::serve::batch::{answer_batch, Datagrams, Sender};
 use crate::serve::syscalls::ReturnPath;
 use crate::serve::{ServeContext, MAX_DRAIN_ROUNDS};
 use crate::worker::Worker;
 
 /// The number of frames that are answered before their responses are sent.
-const BATCH: usize = 64;
+const BATCH_SIZE: usize = 64;
 /// With more waiting frames the queue is overloaded. Sending costs most, so dropping responses lets it catch up.
-const OVERLOAD: usize = WAITING as usize / 2;
+const MAX_BACKLOG: usize = MAX_WAITING_FRAMES as usize / 2;
 /// With so many unsent responses the interface is congested, and queries have to wait. Otherwise responses would take
 /// up all frames: the overload would go unnoticed, and with zero copy no other traffic could be received.
-const CONGESTION: u32 = WAITING / 4;
+const MAX_UNSENT_RESPONSES: u32 = MAX_WAITING_FRAMES / 4;
 /// How often a congested interface is asked to send more.
 const CONGESTION_INTERVAL: Duration = Duration::from_micros(200);
 /// How often a new process asks whether the old one has left the queue. Queries wait in the queue meanwhile.
 const TURN_INTERVAL: Duration = Duration::from_micros(500);
 /// Frames that had passed the filter when it was disconnected arrive within this time.
-const LAST_FRAMES: Duration = Duration::from_millis(10);
+const LAST_FRAMES_DELAY: Duration = Duration::from_millis(10);
 
 /// The counters of one queue. Only its thread writes them.
 #[derive(Debug, Default)]
@@ -59,11 +59,11 @@ pub struct QueueThread {
 }
 
 impl QueueThread {
-    /// Answers queries, as soon as no other process does. When stopped, it leaves those that wait to its successor, or
-    /// else answers them.
+    /// Answers queries, as soon as no other process does. When stopped, the thread leaves the waiting queries to its
+    /// successor; without a successor it answers them.
     pub fn serve(mut self, context: &ServeContext) {
         let mut batch = Batch::new(std::mem::take(&mut self.sockets));
-        let mut response = Vec::with_capacity(LONGEST_QUERY);
+        let mut response = Vec::with_capacity(MAX_QUERY_LENGTH);
         let mut worker = Worker::new(Arc::clone(&context.counts));
         while !self.rings.take_turn() {
             if context.is_stopping() {
@@ -73,31 +73,33 @@ impl QueueThread {
         }
         let is_connected = self.filter.connect(self.rings.queue()).is_ok();
         self.counts.is_serving.store(is_connected, Relaxed);
-        let mut answer = |this: &mut Self| {
-            let has_received = !this.is_congested() && batch.receive(&mut this.rings, &this.counts);
+        let mut answer = |thread: &mut Self| {
+            let has_received = !thread.is_congested() && batch.receive(&mut thread.rings, &thread.counts);
             if has_received {
-                let overload = (batch.backlog > OVERLOAD).then_some(Overload::XdpQueue);
+                let overload = (batch.backlog > MAX_BACKLOG).then_some(Overload::XdpQueue);
                 answer_batch(&mut batch, overload, context, &mut worker, &mut response);
-                batch.send(&mut this.rings, this.mtu.load(Relaxed), &mut worker);
+                batch.send(&mut thread.rings, thread.mtu.load(Relaxed), &mut worker);
             }
-            this.rings.reclaim(Rings::free);
-            this.rings.flush();
+            thread.rings.reclaim(Rings::free);
+            thread.rings.flush();
             has_received
         };
         while !context.is_stopping() {
             if answer(&mut self) {
                 continue;
             }
-            match self.is_congested() {
-                true => sleep(CONGESTION_INTERVAL),
-                false => self.rings.wait(Some(context.waker().as_raw_fd()), None),
+            if self.is_congested() {
+                sleep(CONGESTION_INTERVAL)
+            } else {
+                self.rings.wait(Some(context.waker().as_raw_fd()), None)
             }
         }
         if self.rings.queue().has_successor() {
-            return self.counts.is_serving.store(false, Relaxed);
+            self.counts.is_serving.store(false, Relaxed);
+            return;
         }
         self.disconnect();
-        sleep(LAST_FRAMES);
+        sleep(LAST_FRAMES_DELAY);
         for _ in 0..MAX_DRAIN_ROUNDS {
             if !answer(&mut self) && !self.rings.is_sending() && self.rings.waiting() == 0 {
                 break;
@@ -106,7 +108,7 @@ impl QueueThread {
     }
 
     fn is_congested(&self) -> bool {
-        self.rings.unsent() >= CONGESTION
+        self.rings.unsent() >= MAX_UNSENT_RESPONSES
     }
 
     fn disconnect(&self) {
@@ -126,50 +128,50 @@ impl Drop for QueueThread {
 /// The messages of frames that were received together.
 struct Batch {
     frames: Vec<Frame>,
-    /// One for each frame.
+    /// One slot for each frame.
     slots: Box<[Slot]>,
-    /// The number of frames that wait behind them.
+    /// The number of frames that still wait in the queue.
     backlog: usize,
     sockets: Vec<(SocketAddr, Arc<OwnedFd>)>,
 }
 
 #[repr(C, align(64))]
 struct Slot {
-    ends: Ends,
+    ends: Endpoints,
     envelope: Envelope,
     datagram: Datagram,
 }
 
-/// IP addresses and ports.
-struct Ends {
+/// The IP address and port of the client, and the local ones that it sent its query to.
+struct Endpoints {
     client: (IpAddr, u16),
-    own: (IpAddr, u16),
+    local: (IpAddr, u16),
 }
 
 impl Batch {
     fn new(sockets: Vec<(SocketAddr, Arc<OwnedFd>)>) -> Self {
-        let nowhere = (IpAddr::from([0; 4]), 0);
+        let unspecified = (IpAddr::from([0; 4]), 0);
         let slot = |_| Slot {
-            ends: Ends {
-                client: nowhere,
-                own: nowhere,
+            ends: Endpoints {
+                client: unspecified,
+                local: unspecified,
             },
             envelope: Envelope::default(),
             datagram: Datagram::default(),
         };
         Self {
-            frames: Vec::with_capacity(BATCH),
-            slots: (0..BATCH).map(slot).collect(),
+            frames: Vec::with_capacity(BATCH_SIZE),
+            slots: (0..BATCH_SIZE).map(slot).collect(),
             backlog: 0,
             sockets,
         }
     }
 
-    /// Takes the waiting frames, and frees those that are damaged. False if there were none.
+    /// Takes the waiting frames, and frees the damaged ones. Returns false if no frame was waiting.
     fn receive(&mut self, rings: &mut Rings, counts: &QueueCounts) -> bool {
-        rings.receive(BATCH, &mut self.frames);
+        rings.receive(BATCH_SIZE, &mut self.frames);
         self.backlog = rings.waiting();
-        let all = self.frames.len();
+        let received = self.frames.len();
         let mut intact = 0;
         while let Some(frame) = self.frames.get(intact) {
             match self.slots[intact].read(&rings.bytes(frame)[..frame.length]) {
@@ -177,22 +179,24 @@ impl Batch {
                 None => rings.free(self.frames.remove(intact)),
             }
         }
-        for (counter, more) in [(&counts.queries, intact), (&counts.damaged, all - intact)] {
-            counter.store(counter.load(Relaxed) + more as u64, Relaxed);
+        for (counter, increment) in [(&counts.queries, intact), (&counts.damaged, received - intact)] {
+            counter.store(counter.load(Relaxed) + increment as u64, Relaxed);
         }
-        all > 0
+        received > 0
     }
 
     /// Gives all frames back, with a response or as free ones.
     fn send(&mut self, rings: &mut Rings, mtu: usize, worker: &mut Worker) {
         for (frame, slot) in self.frames.drain(..).zip(&self.slots) {
-            let (envelope, response) = (slot.envelope, slot.datagram.response());
+            let envelope = slot.envelope;
+            let response = slot.datagram.response();
             let bytes = rings.bytes(&frame);
             let fits = envelope.packet_length(response) <= mtu
                 && envelope.message_at() + response.len() <= bytes.len();
             if fits && !response.is_empty() {
                 envelope.turn(bytes);
-                let length = envelope.seal(bytes, response, worker.rng.below(1 << 16) as u16);
+                let packet_id = worker.rng.below(1 << 16) as u16;
+                let length = envelope.seal(bytes, response, packet_id);
                 rings.send(frame, length);
                 continue;
             }
@@ -203,7 +207,9 @@ impl Batch {
                     sockets: &self.sockets,
                 };
                 // As with sockets, a response that cannot be sent is lost.
-                let _ = source.return_path().map(|path| path.send(response));
+                if let Some(path) = source.return_path() {
+                    let _ = path.send(response);
+                }
             }
         }
     }
@@ -215,9 +221,9 @@ impl Slot {
         let envelope = Envelope::of(frame)?;
         self.datagram.set_query(envelope.message(frame)?);
         self.envelope = envelope;
-        self.ends = Ends {
+        self.ends = Endpoints {
             client: envelope.source(frame),
-            own: envelope.destination(frame),
+            local: envelope.destination(frame),
         };
         Some(())
     }
@@ -236,24 +242,31 @@ impl Datagrams for Batch {
 }
 
 struct Source<'b> {
-    ends: &'b Ends,
+    ends: &'b Endpoints,
     sockets: &'b [(SocketAddr, Arc<OwnedFd>)],
 }
 
 impl Sender for Source<'_> {
     #[inline(always)]
     fn address(&self) -> IpAddr {
-        self.ends.client.0
+        let (address, _port) = self.ends.client;
+        address
     }
 
     fn return_path(&self) -> Option<ReturnPath> {
-        let (own, port) = self.ends.own;
-        let has_it =
-            |bound: IpAddr| bound == own || bound.is_unspecified() && bound.is_ipv4() == own.is_ipv4();
+        let (local_address, local_port) = self.ends.local;
+        let covers_local_address = |bound: IpAddr| {
+            let is_same_family = bound.is_ipv4() == local_address.is_ipv4();
+            bound == local_address || (bound.is_unspecified() && is_same_family)
+        };
         let (_, socket) = self
             .sockets
             .iter()
-            .find(|(bound, _)| bound.port() == port && has_it(bound.ip()))?;
-        Some(ReturnPath::between(socket, own, self.ends.client.into()))
+            .find(|(bound, _)| bound.port() == local_port && covers_local_address(bound.ip()))?;
+        Some(ReturnPath::between(
+            socket,
+            local_address,
+            self.ends.client.into(),
+        ))
     }
 }

@@ -4,8 +4,8 @@ use std::collections::HashSet;
 
 use crate::error::Unreadable;
 use crate::rng::Rng;
-use crate::wire::response::RecordHead;
-use crate::wire::CLASS_IN;
+use crate::wire::response::{data_length, RecordHead};
+use crate::wire::{CLASS_IN, RECORD_HEAD_LENGTH};
 
 /// Records of one type as bytes: type, class, TTL, length and data. Only the owner name is missing.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -20,10 +20,10 @@ impl Records {
         let mut bytes = Vec::new();
         let mut count = 0u16;
         for rdata in rdatas {
-            let length = u16::try_from(rdata.len()).map_err(|_| too_many())?;
+            let length = u16::try_from(rdata.len()).map_err(|_| too_large())?;
             bytes.extend_from_slice(&record_head(kind, ttl, length));
             bytes.extend_from_slice(rdata);
-            count = count.checked_add(1).ok_or_else(too_many)?;
+            count = count.checked_add(1).ok_or_else(too_large)?;
         }
         Ok(Self {
             bytes: bytes.into(),
@@ -40,8 +40,8 @@ impl Records {
     pub fn iter(&self) -> impl Iterator<Item = &[u8]> + '_ {
         let mut rest = &self.bytes[..];
         std::iter::from_fn(move || {
-            let length = usize::from(u16::from_be_bytes([*rest.get(8)?, *rest.get(9)?]));
-            let (record, after) = rest.split_at_checked(10 + length)?;
+            let length = data_length(rest.first_chunk()?);
+            let (record, after) = rest.split_at_checked(RECORD_HEAD_LENGTH + length)?;
             rest = after;
             Some(record)
         })
@@ -54,12 +54,15 @@ impl Records {
 
 /// Type, class, TTL, and length of the data.
 pub fn record_head(kind: u16, ttl: u32, length: u16) -> RecordHead {
-    let ([a, b], [c, d], [e, f, g, h]) = (kind.to_be_bytes(), CLASS_IN.to_be_bytes(), ttl.to_be_bytes());
-    let [i, j] = length.to_be_bytes();
-    [a, b, c, d, e, f, g, h, i, j]
+    let mut head = RecordHead::default();
+    head[..2].copy_from_slice(&kind.to_be_bytes());
+    head[2..4].copy_from_slice(&CLASS_IN.to_be_bytes());
+    head[4..8].copy_from_slice(&ttl.to_be_bytes());
+    head[8..].copy_from_slice(&length.to_be_bytes());
+    head
 }
 
-fn too_many() -> Unreadable {
+fn too_large() -> Unreadable {
     Unreadable::new("a record set is larger than a DNS message")
 }
 
@@ -82,7 +85,7 @@ struct Span {
 }
 
 impl Draw {
-    /// One weight for each item of the list.
+    /// Selects by weight, with one weight for each item of the list.
     pub fn by_weight(weights: impl Iterator<Item = u32>) -> Self {
         let sums = weights.scan(0u64, |sum, weight| {
             *sum += u64::from(weight);
@@ -112,7 +115,7 @@ impl Draw {
 pub struct Group {
     /// How a query selects from the records.
     pub draw: Draw,
-    /// Never empty.
+    /// The records; never empty.
     pub records: Records,
     /// The records are CNAMEs although the query asks for another type: it is a pool of domain names.
     pub cname: bool,
@@ -176,7 +179,7 @@ impl Answer {
     pub fn select(&self, rotation: u32, rng: &mut Rng) -> Option<Selection<'_>> {
         let span = self.draw.select(self.groups.len(), rotation, rng);
         // If groups rotate, their records rotate once per round. So each record comes first equally often.
-        let inner_turn = match self.draw {
+        let inner_rotation = match self.draw {
             Draw::Rotate => rotation / self.groups.len().max(1) as u32,
             _ => rotation,
         };
@@ -184,16 +187,20 @@ impl Answer {
         Some(Selection {
             answer: self,
             span,
-            inner_rotation: inner_turn,
+            inner_rotation,
             cname: first.cname,
         })
     }
 }
 
+/// Whether there are several groups, and a record occurs more than once in them.
 fn overlap(groups: &[Group]) -> bool {
-    let mut all = HashSet::new();
+    if groups.len() < 2 {
+        return false;
+    }
+    let mut seen = HashSet::new();
     let mut records = groups.iter().flat_map(|group| group.records.iter());
-    groups.len() > 1 && !records.all(|record| all.insert(record))
+    records.any(|record| !seen.insert(record))
 }
 
 /// The selection for one query.
@@ -207,11 +214,18 @@ pub struct Selection<'a> {
 }
 
 impl<'a> Selection<'a> {
-    /// The selected records, `most` at most, without duplicates: pools may share an address, but a record set has
+    /// The selected records, at most `max_count`, without duplicates: pools may share an address, but a record set has
     /// each record once (RFC 2181 section 5).
-    pub fn records<'c>(&self, most: usize, rng: &'c mut Rng) -> impl Iterator<Item = &'a [u8]> + use<'a, 'c> {
-        let (span, rotation, cname) = (self.span, self.inner_rotation, self.cname);
-        let (groups, overlaps) = (&self.answer.groups, self.answer.overlaps);
+    pub fn records<'c>(
+        &self,
+        max_count: usize,
+        rng: &'c mut Rng,
+    ) -> impl Iterator<Item = &'a [u8]> + use<'a, 'c> {
+        let span = self.span;
+        let rotation = self.inner_rotation;
+        let cname = self.cname;
+        let groups = &self.answer.groups;
+        let overlaps = self.answer.overlaps;
         let mut seen: Vec<&[u8]> = Vec::new();
         (0..span.count)
             .map(move |step| &groups[(span.start + step) % groups.len()])
@@ -221,13 +235,16 @@ impl<'a> Selection<'a> {
                 group.records.span(span)
             })
             .filter(move |record| {
-                let first = !overlaps || !seen.contains(record);
-                if overlaps && first {
+                if !overlaps {
+                    return true;
+                }
+                let is_new = !seen.contains(record);
+                if is_new {
                     seen.push(*record);
                 }
-                first
+                is_new
             })
-            .take(most)
+            .take(max_count)
     }
 }
 
@@ -285,10 +302,10 @@ mod tests {
             let groups = [group(drawn.clone(), &[1, 2]), group(shared, &[2, 1])];
             let answer = Answer::new(Draw::Rotate, groups.into());
             for rotation in 0..40 {
-                let found = selection(&answer, rotation);
+                let selected = selection(&answer, rotation);
                 assert!(
-                    found == [1] || found == [2] || found == [1, 2] || found == [2, 1],
-                    "{found:?}"
+                    selected == [1] || selected == [2] || selected == [1, 2] || selected == [2, 1],
+                    "{selected:?}"
                 );
             }
         }

@@ -11,24 +11,28 @@ use crate::snapshot::steered::Steered;
 /// Assigned and free counters, and the counts of names that are no longer steered.
 #[derive(Debug, Default)]
 pub struct CounterSlots {
+    /// The first counter that has never been assigned.
     next: u32,
+    /// The first counters of free ranges, by the length of the range.
     free: HashMap<u32, Vec<u32>>,
-    /// Assigned or released by a change that is not published yet.
+    /// The ranges that a change assigns, until it is published.
     assigning: Vec<CounterRange>,
+    /// The ranges that a change releases, until it is published.
     releasing: Vec<(CounterRange, Arc<Plan>)>,
-    /// Released, but a serving thread may still use an older snapshot and count there.
+    /// Released ranges in which a serving thread may still count, because it uses an older snapshot.
     released: Vec<(CounterRange, Arc<Plan>)>,
     recycled_counts: HashMap<Box<str>, u64>,
 }
 
 impl CounterSlots {
-    /// Uses the counters of `known` if its lines are the same, otherwise new ones.
-    pub fn assign(&mut self, steered: &mut Steered, known: Option<&Steered>) {
-        if let Some(known) = known.filter(|known| known.lines() == steered.lines()) {
-            return steered.set_counters(known.counters());
-        }
-        if let Some(known) = known {
-            self.release(known);
+    /// Gives `steered` the counters of its `previous` version if the lines are the same, and otherwise new counters.
+    pub fn assign(&mut self, steered: &mut Steered, previous: Option<&Steered>) {
+        if let Some(previous) = previous {
+            if previous.lines() == steered.lines() {
+                steered.set_counters(previous.counters());
+                return;
+            }
+            self.release(previous);
         }
         let range = self.take(steered.lines().len() as u32);
         self.assigning.push(range);
@@ -48,7 +52,7 @@ impl CounterSlots {
         }
     }
 
-    /// The change has been published.
+    /// Confirms everything since the last `commit`: the change has been published.
     pub fn commit(&mut self) {
         self.assigning.clear();
         self.released.append(&mut self.releasing);
@@ -57,7 +61,7 @@ impl CounterSlots {
     /// Resets the released counters and makes them available. Call this only when no thread uses an older snapshot.
     pub fn recycle(&mut self, counters: &Counters) {
         for (range, plan) in std::mem::take(&mut self.released) {
-            add(&mut self.recycled_counts, range, &plan, counters);
+            add_to_sums(&mut self.recycled_counts, range, &plan, counters);
             counters.clear_range(range);
             self.set_free(range);
         }
@@ -67,18 +71,18 @@ impl CounterSlots {
     pub fn released_counts(&self, counters: &Counters) -> HashMap<Box<str>, u64> {
         let mut sums = self.recycled_counts.clone();
         for (range, plan) in &self.released {
-            add(&mut sums, *range, plan, counters);
+            add_to_sums(&mut sums, *range, plan, counters);
         }
         sums
     }
 
     fn take(&mut self, count: u32) -> CounterRange {
-        let again = self.free.get_mut(&count).and_then(Vec::pop);
-        let first = again.unwrap_or(self.next);
+        let reusable = self.free.get_mut(&count).and_then(Vec::pop);
+        let first = reusable.unwrap_or(self.next);
         if first + count > NameCounters::END {
             return CounterRange::NONE;
         }
-        if again.is_none() {
+        if reusable.is_none() {
             self.next += count;
         }
         CounterRange { first, count }
@@ -91,7 +95,7 @@ impl CounterSlots {
     }
 }
 
-fn add(sums: &mut HashMap<Box<str>, u64>, range: CounterRange, plan: &Plan, counters: &Counters) {
+fn add_to_sums(sums: &mut HashMap<Box<str>, u64>, range: CounterRange, plan: &Plan, counters: &Counters) {
     for (line, count) in plan.lines.iter().zip(counters.read_range(range)) {
         *sums.entry(line.clone()).or_default() += count;
     }
@@ -116,46 +120,47 @@ mod tests {
         Steered::new(plan, answers.take(1)).unwrap()
     }
 
-    fn assigned(slots: &mut CounterSlots, line: &str, known: Option<&Steered>) -> Steered {
-        let mut made = steered(line);
-        slots.assign(&mut made, known);
-        made
+    fn assigned(slots: &mut CounterSlots, line: &str, previous: Option<&Steered>) -> Steered {
+        let mut name = steered(line);
+        slots.assign(&mut name, previous);
+        name
     }
 
     #[test]
     fn a_name_keeps_its_counters_while_its_lines_stay_the_same() {
         let mut slots = CounterSlots::default();
-        let one = assigned(&mut slots, "default", None);
-        let same = assigned(&mut slots, "default", Some(&one));
-        let other = assigned(&mut slots, "cn", Some(&one));
-        assert_eq!(one.counters(), same.counters());
-        assert_ne!(one.counters(), other.counters());
+        let first = assigned(&mut slots, "default", None);
+        let same = assigned(&mut slots, "default", Some(&first));
+        let other = assigned(&mut slots, "cn", Some(&first));
+        assert_eq!(first.counters(), same.counters());
+        assert_ne!(first.counters(), other.counters());
     }
 
     #[test]
     fn a_released_counter_is_added_to_its_line_before_reuse() {
-        let (mut slots, counters) = (CounterSlots::default(), Counters::default());
+        let mut slots = CounterSlots::default();
+        let counters = Counters::default();
         let counts = counters.for_thread();
-        let one = assigned(&mut slots, "cn", None);
-        counts.by_name.count(one.counters().first);
-        slots.release(&one);
+        let first = assigned(&mut slots, "cn", None);
+        counts.by_name.count(first.counters().first);
+        slots.release(&first);
         slots.commit();
-        assert_ne!(assigned(&mut slots, "default", None).counters(), one.counters());
+        assert_ne!(assigned(&mut slots, "default", None).counters(), first.counters());
         slots.recycle(&counters);
         assert_eq!(slots.released_counts(&counters).get("cn"), Some(&1));
         let next = assigned(&mut slots, "default", None);
         assert_eq!(
             (next.counters(), counters.read_range(next.counters())),
-            (one.counters(), vec![0])
+            (first.counters(), vec![0])
         );
     }
 
     #[test]
     fn a_refused_change_neither_assigns_nor_releases_counters() {
         let mut slots = CounterSlots::default();
-        let one = assigned(&mut slots, "cn", None);
+        let first = assigned(&mut slots, "cn", None);
         slots.commit();
-        let refused = assigned(&mut slots, "default", Some(&one));
+        let refused = assigned(&mut slots, "default", Some(&first));
         slots.roll_back();
         slots.commit();
         slots.recycle(&Counters::default());

@@ -41,8 +41,8 @@ pub type ProbableEntry<'s> = &'s Entry<SteeredNode>;
 /// The data at a name.
 #[derive(Clone, Copy)]
 pub struct NameData<'s> {
-    /// The zone's own records.
-    pub own: Option<&'s Node>,
+    /// The zone's fixed records.
+    pub zone_node: Option<&'s Node>,
     /// The steered records.
     pub steered: Option<&'s SteeredNode>,
     /// If a wildcard matched, the length in bytes of the name above it.
@@ -89,7 +89,7 @@ impl Snapshot {
         self.steered.get(name)?.find_without_cname(kind)
     }
 
-    /// The same, if the hash of the name and its probable entry are known.
+    /// The steered data like `steered_without_cname`, for a name whose hash and probable entry are known.
     #[inline(always)]
     pub fn steered_without_cname_from<'s>(
         &'s self,
@@ -101,15 +101,15 @@ impl Snapshot {
         self.steered.get_from(entry, hash, name)?.find_without_cname(kind)
     }
 
-    /// Whether zone data cannot change the answer for a steered name. `asked` begins with this name, in any case, and
-    /// says whether the client wants signatures. It is called only if necessary.
+    /// Whether zone data cannot change the answer for a steered name. `question` returns bytes that begin with this name
+    /// in any case, and whether the client wants signatures. It is called only if necessary.
     #[inline(always)]
     pub fn is_unaffected_by_zones<'q>(
         &self,
         steered: &Steered,
-        asked: impl FnOnce() -> (&'q [u8], bool),
+        question: impl FnOnce() -> (&'q [u8], bool),
     ) -> bool {
-        steered.is_unaffected_by_zones(&self.zones, asked)
+        steered.is_unaffected_by_zones(&self.zones, question)
     }
 
     /// The steered data for this name and type.
@@ -140,24 +140,23 @@ impl Snapshot {
     ///
     /// An existing name, even an empty one, prevents wildcards from matching (RFC 4592 section 3.3.1).
     pub fn find<'s>(&'s self, zone: &'s Zone, name: &[u8]) -> Option<NameData<'s>> {
-        if let Some(here) = self.here(zone, name) {
-            return Some(here);
+        if let Some(data) = self.data_at(zone, name) {
+            return Some(data);
         }
-        let above = down_from(zone.origin(), name);
-        let encloser = above
-            .take_while(|above| self.here(zone, above).is_some())
-            .last()?;
+        let ancestors = down_from(zone.origin(), name);
+        let existing = ancestors.take_while(|ancestor| self.data_at(zone, ancestor).is_some());
+        let encloser = existing.last()?;
         let wildcard = Name::wildcard_under(encloser)?;
-        let here = self.here(zone, wildcard.as_wire())?;
+        let data = self.data_at(zone, wildcard.as_wire())?;
         Some(NameData {
             wildcard_of: Some(encloser.len()),
-            ..here
+            ..data
         })
     }
 
     /// Whether `name` exists without a wildcard.
     pub fn exists(&self, zone: &Zone, name: &[u8]) -> bool {
-        self.here(zone, name).is_some() || self.hosts_at_or_below(name)
+        self.data_at(zone, name).is_some() || self.hosts_at_or_below(name)
     }
 
     /// Whether the answer for this name and type is steered. A CNAME applies to all types.
@@ -166,10 +165,12 @@ impl Snapshot {
         node.is_some_and(|node| node.find(kind).is_some() || node.find(kind::CNAME).is_some())
     }
 
-    fn here<'s>(&'s self, zone: &'s Zone, name: &[u8]) -> Option<NameData<'s>> {
-        let (own, steered) = (zone.node(name), self.steered.get(name));
-        (own.is_some() || steered.is_some()).then_some(NameData {
-            own,
+    /// The data at exactly this name, without wildcards.
+    fn data_at<'s>(&'s self, zone: &'s Zone, name: &[u8]) -> Option<NameData<'s>> {
+        let zone_node = zone.node(name);
+        let steered = self.steered.get(name);
+        (zone_node.is_some() || steered.is_some()).then_some(NameData {
+            zone_node,
             steered,
             wildcard_of: None,
         })

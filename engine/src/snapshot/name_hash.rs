@@ -6,12 +6,12 @@ use std::mem;
 use rustc_hash::FxHasher;
 
 /// The number of bytes that are processed at once.
-const WORD: usize = 8;
+const WORD_LENGTH: usize = 8;
 /// Sets the bit that makes ASCII letters lower case. Other bytes may become equal too, but names are compared after
 /// the hash.
 const LOWER_CASE: u64 = 0x2020_2020_2020_2020;
-const ONES: u64 = 0x0101_0101_0101_0101;
-const HIGHEST_BITS: u64 = ONES << 7;
+const LOWEST_BITS: u64 = 0x0101_0101_0101_0101;
+const HIGHEST_BITS: u64 = LOWEST_BITS << 7;
 
 /// The hash of a name. Names that differ only in case have the same one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -29,7 +29,8 @@ impl NameHash {
     #[inline(always)]
     pub fn read(bytes: &[u8]) -> (Self, usize) {
         let mut hasher = FxHasher::default();
-        let (mut rest, mut length) = (bytes, 0);
+        let mut rest = bytes;
+        let mut length = 0;
         loop {
             let word = match rest.split_first_chunk() {
                 Some((word, after)) => {
@@ -39,10 +40,10 @@ impl NameHash {
                 None => last_word(mem::take(&mut rest)),
             };
             // The lowest set bit marks the first zero byte. Higher bits may be set by mistake.
-            let zeros = word.wrapping_sub(ONES) & !word & HIGHEST_BITS;
+            let zeros = word.wrapping_sub(LOWEST_BITS) & !word & HIGHEST_BITS;
             if zeros == 0 {
                 hasher.write_u64(word | LOWER_CASE);
-                length += WORD;
+                length += WORD_LENGTH;
                 continue;
             }
             let up_to_zero = zeros ^ (zeros - 1);
@@ -52,11 +53,12 @@ impl NameHash {
         }
     }
 
-    /// Mixes the bits again: the last bytes of a word affect only few bits, and names in a series differ just there.
+    /// Mixes the bits again: the last bytes of a word affect only few bits, and names in a series differ in just these
+    /// bytes.
     #[inline(always)]
-    fn mix(once: u64) -> Self {
+    fn mix(hash: u64) -> Self {
         let mut hasher = FxHasher::default();
-        hasher.write_u64(once ^ once >> 32);
+        hasher.write_u64(hash ^ hash >> 32);
         Self(hasher.finish())
     }
 
@@ -76,7 +78,7 @@ impl NameHash {
     }
 }
 
-/// Padded with zeros.
+/// The remaining bytes as a word, padded with zeros.
 fn last_word(rest: &[u8]) -> u64 {
     let bytes = rest.iter().rev();
     bytes.fold(0, |word, &byte| word << 8 | u64::from(byte))

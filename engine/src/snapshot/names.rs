@@ -14,13 +14,13 @@ use std::iter;
 use super::name_hash::NameHash;
 pub use super::shard::Entry;
 use super::shard::Shard;
-use crate::wire::name::MAX_NAME;
+use crate::wire::name::MAX_NAME_LENGTH;
 
 const MAX_SHARDS: usize = 1024;
 /// With more names per shard, on average, the number of shards grows.
-const MAX_MEAN_SIZE: usize = 64;
-/// The factor by which it grows. A power of two, like the number of shards.
-const GROWTH: usize = 4;
+const MAX_MEAN_SHARD_SIZE: usize = 64;
+/// The factor by which the number of shards grows. It is a power of two, like that number.
+const SHARD_GROWTH_FACTOR: usize = 4;
 
 /// Names are stored in wire format and lower case, and found in any case.
 #[derive(Debug, Clone)]
@@ -28,7 +28,7 @@ pub struct Names<V> {
     shards: Box<[Shard<V>]>,
     /// The number of names.
     count: usize,
-    /// Lengths of removed names stay: they only cost a search.
+    /// The lengths that names have. Lengths of removed names stay: they only cost a search.
     lengths: Lengths,
 }
 
@@ -52,7 +52,7 @@ impl<V> Names<V> {
         self.get_by_hash(NameHash::of(name), name)
     }
 
-    /// The same, with a known hash.
+    /// The value of `name`, whose hash is known.
     #[inline(always)]
     fn get_by_hash(&self, hash: NameHash, name: &[u8]) -> Option<&V> {
         self.shard(hash).get(hash, name)
@@ -95,14 +95,14 @@ impl<V> Names<V> {
 impl<V: Clone> Names<V> {
     /// Sets the value of `name`.
     pub fn put(&mut self, name: &[u8], value: V) {
-        if let Some(known) = self.get_mut(name) {
-            *known = value;
+        if let Some(old_value) = self.get_mut(name) {
+            *old_value = value;
             return;
         }
         self.lengths.add(name.len());
         self.count += 1;
         self.shard_mut(NameHash::of(name)).put(Entry::new(name, value));
-        if self.count > MAX_MEAN_SIZE * self.shards.len() && self.shards.len() < MAX_SHARDS {
+        if self.count > MAX_MEAN_SHARD_SIZE * self.shards.len() && self.shards.len() < MAX_SHARDS {
             self.grow();
         }
     }
@@ -127,7 +127,7 @@ impl<V: Clone> Names<V> {
 
     /// Splits each shard into several.
     fn grow(&mut self) {
-        let shards = self.shards.len() * GROWTH;
+        let shards = self.shards.len() * SHARD_GROWTH_FACTOR;
         let mut by_shard: Vec<Vec<Entry<V>>> = iter::repeat_with(Vec::new).take(shards).collect();
         for entry in self.shards.iter_mut().flat_map(Shard::take_all) {
             by_shard[entry.hash().shard(shards)].push(entry);
@@ -138,13 +138,12 @@ impl<V: Clone> Names<V> {
 
 /// The lengths in bytes that names in the map have. A name with another length needs no search.
 #[derive(Debug, Clone, Copy, Default)]
-struct Lengths([u64; MAX_NAME.div_ceil(64)]);
+struct Lengths([u64; MAX_NAME_LENGTH.div_ceil(64)]);
 
 impl Lengths {
     fn has(&self, length: usize) -> bool {
-        self.0
-            .get(length / 64)
-            .is_some_and(|bits| bits >> (length % 64) & 1 == 1)
+        let bits = self.0.get(length / 64);
+        bits.is_some_and(|bits| bits & (1 << (length % 64)) != 0)
     }
 
     fn add(&mut self, length: usize) {
@@ -245,7 +244,8 @@ mod tests {
         (0..50_000).for_each(|n| names.put(&name(n), n));
         let mut others = 0;
         for n in 0..50_000 {
-            let (name, hash) = (name(n), NameHash::of(&name(n)));
+            let name = name(n);
+            let hash = NameHash::of(&name);
             let entry = names.probable_entry(hash).unwrap();
             others += usize::from(entry.get(&name).is_none());
             assert_eq!(names.get_from(entry, hash, &name), Some(&n));

@@ -25,9 +25,9 @@ pub enum Selected<'a> {
 /// All answers of a steered name.
 #[derive(Debug, Clone)]
 pub enum Precomputed {
-    /// Stored together with the name.
+    /// Answers that are stored together with the name.
     Inline(Inline),
-    /// Too many, or too large for that.
+    /// Answers that are too many or too large to be stored with the name.
     Heap(Arc<Heap>),
 }
 
@@ -97,9 +97,9 @@ impl Precomputed {
         matches!(self, Self::Heap(heap) if heap.drawn(number).is_some_and(Answer::is_alias))
     }
 
-    /// Selects records for a query: at most `most`, by the number of earlier queries.
-    pub fn select(&self, number: u16, rotation: u64, most: usize) -> Selected<'_> {
-        match (self.records(number, most), self) {
+    /// Selects at most `max_count` records for a query, by the number of earlier queries.
+    pub fn select(&self, number: u16, rotation: u64, max_count: usize) -> Selected<'_> {
+        match (self.records(number, max_count), self) {
             (Some(records), _) => Selected::Copy(records.rotated(rotation)),
             (None, Self::Heap(heap)) => heap.drawn(number).map_or(Selected::Nothing, Selected::Draw),
             (None, Self::Inline(_)) => Selected::Nothing,
@@ -108,10 +108,10 @@ impl Precomputed {
 
     /// The records of an answer before rotation, if they only have to be copied.
     #[inline(always)]
-    pub fn records(&self, number: u16, most: usize) -> Option<PrecomputedRecords<'_>> {
+    pub fn records(&self, number: u16, max_count: usize) -> Option<PrecomputedRecords<'_>> {
         match self {
-            Self::Inline(inline) => inline.records(usize::from(number), most),
-            Self::Heap(heap) => heap.records(usize::from(number), most),
+            Self::Inline(inline) => inline.records(usize::from(number), max_count),
+            Self::Heap(heap) => heap.records(usize::from(number), max_count),
         }
     }
 }
@@ -126,12 +126,12 @@ impl Inline {
             data: [0; INLINE_BYTES],
         };
         inline.data.get_mut(..data.len())?.copy_from_slice(data);
-        for (number, one) in slots.iter().enumerate() {
+        for (number, slot) in slots.iter().enumerate() {
             let &Slot::Data {
                 first,
                 count,
                 rotated,
-            } = one
+            } = slot
             else {
                 return None;
             };
@@ -142,21 +142,22 @@ impl Inline {
     }
 
     #[inline(always)]
-    fn records(&self, number: usize, most: usize) -> Option<PrecomputedRecords<'_>> {
-        let (first, end) = (self.bounds[number], self.bounds[number + 1]);
+    fn records(&self, number: usize, max_count: usize) -> Option<PrecomputedRecords<'_>> {
+        let first = self.bounds[number];
+        let end = self.bounds[number + 1];
         let rotated = self.rotated >> number & 1 == 1;
         PrecomputedRecords::new(
             &self.record,
             &self.data,
             usize::from(first)..usize::from(end),
             rotated,
-            most,
+            max_count,
         )
     }
 }
 
 impl Heap {
-    fn records(&self, number: usize, most: usize) -> Option<PrecomputedRecords<'_>> {
+    fn records(&self, number: usize, max_count: usize) -> Option<PrecomputedRecords<'_>> {
         let Slot::Data {
             first,
             count,
@@ -171,7 +172,7 @@ impl Heap {
             &self.data,
             first..first + count as usize,
             rotated,
-            most,
+            max_count,
         )
     }
 
@@ -196,24 +197,27 @@ impl Builder {
     /// Adds the next answer of the name.
     pub fn add(&mut self, answer: Answer) {
         if answer.is_empty() && !answer.fails() {
-            return self.slots.push(Slot::Data {
+            self.slots.push(Slot::Data {
                 first: self.records(),
                 count: 0,
                 rotated: false,
             });
-        }
-        let simple = answer.simple().and_then(|(group, rotated)| {
-            let mut records = group.records.iter();
-            let (head, first) = records.next()?.split_first_chunk()?;
-            let uniform = records.all(|record| record.len() == head.len() + first.len());
-            uniform.then_some(())?;
-            let rdatas = group.records.iter().map(|record| &record[head.len()..]);
-            self.add_uniform(*head, rotated, rdatas)
-        });
-        if simple.is_none() {
+        } else if self.add_if_simple(&answer).is_none() {
             self.slots.push(Slot::Draw(self.drawn.len() as u32));
             self.drawn.push(answer);
         }
+    }
+
+    /// Adds an answer whose records only have to be copied. Returns nothing, and adds nothing, for other answers.
+    fn add_if_simple(&mut self, answer: &Answer) -> Option<()> {
+        let (group, rotated) = answer.simple()?;
+        let first = group.records.iter().next()?;
+        if group.records.iter().any(|record| record.len() != first.len()) {
+            return None;
+        }
+        let head = first.first_chunk()?;
+        let rdatas = group.records.iter().map(|record| &record[head.len()..]);
+        self.add_uniform(*head, rotated, rdatas)
     }
 
     /// Adds an answer with records that have the same head, and data of the same length. Returns nothing, and adds
@@ -231,7 +235,9 @@ impl Builder {
             return None;
         }
         let first = self.records();
-        rdatas.for_each(|rdata| self.data.extend_from_slice(rdata));
+        for rdata in rdatas {
+            self.data.extend_from_slice(rdata);
+        }
         self.slots.push(Slot::Data {
             first,
             count: self.records() - first,
@@ -244,19 +250,19 @@ impl Builder {
     pub fn take(&mut self, kind: u16) -> Precomputed {
         // With data, the type is already set.
         self.record[..2].copy_from_slice(&kind.to_be_bytes());
-        let inline = Inline::new(self.record, &self.slots, &self.data);
-        let ready = inline.map(Precomputed::Inline).unwrap_or_else(|| {
-            Precomputed::Heap(Arc::new(Heap {
+        let precomputed = match Inline::new(self.record, &self.slots, &self.data) {
+            Some(inline) => Precomputed::Inline(inline),
+            None => Precomputed::Heap(Arc::new(Heap {
                 record: self.record,
                 slots: self.slots[..].into(),
                 data: self.data[..].into(),
                 has_alias: self.drawn.iter().any(Answer::is_alias),
                 drawn: mem::take(&mut self.drawn).into(),
-            }))
-        });
+            })),
+        };
         self.slots.clear();
         self.data.clear();
-        ready
+        precomputed
     }
 
     /// The number of records so far.
@@ -272,7 +278,7 @@ mod tests {
     use crate::snapshot::answer::{record_head, Draw, Group, Records};
     use crate::wire::kind;
 
-    /// This many consecutive addresses.
+    /// An answer with `count` consecutive addresses.
     fn answer(draw: Draw, first: u8, count: u8) -> Answer {
         let rdatas: Vec<[u8; 4]> = (first..first + count).map(|last| [192, 0, 2, last]).collect();
         let records = Records::new(kind::A, 60, rdatas.iter().map(|rdata| &rdata[..])).unwrap();
@@ -318,24 +324,28 @@ mod tests {
                 builder.add(answer(Draw::Rotate, first, count));
                 first += count;
             }
-            let ready = builder.take(kind::A);
-            assert_eq!(matches!(ready, Precomputed::Inline(_)), inline, "{counts:?}");
-            assert_eq!(ready.count(), counts.len());
+            let precomputed = builder.take(kind::A);
+            assert_eq!(
+                matches!(precomputed, Precomputed::Inline(_)),
+                inline,
+                "{counts:?}"
+            );
+            assert_eq!(precomputed.count(), counts.len());
             let mut first = 0;
             for (number, &count) in counts.iter().enumerate() {
-                let one = [&record_head(kind::A, 60, 4)[..], &[192, 0, 2]].concat();
+                let record_start = [&record_head(kind::A, 60, 4)[..], &[192, 0, 2]].concat();
                 // For the second query the last record comes first.
                 let order = (first..first + count).cycle().skip(usize::from(count.max(1) - 1));
                 let expected: Vec<u8> = order
                     .take(usize::from(count))
-                    .flat_map(|last| [&one[..], &[last]].concat())
+                    .flat_map(|last| [&record_start[..], &[last]].concat())
                     .collect();
                 assert_eq!(
-                    written(ready.select(number as u16, 1, 999)),
+                    written(precomputed.select(number as u16, 1, 999)),
                     expected,
                     "{counts:?}"
                 );
-                assert_eq!(ready.is_empty(number as u16), count == 0);
+                assert_eq!(precomputed.is_empty(number as u16), count == 0);
                 first += count;
             }
         }
@@ -348,11 +358,11 @@ mod tests {
         for draw in [Draw::All, drawn, Draw::Rotate] {
             builder.add(answer(draw, 7, 1));
         }
-        let ready = builder.take(kind::A);
-        let copied = [0, 1, 2].map(|number| ready.records(number, 50).is_some());
+        let precomputed = builder.take(kind::A);
+        let copied = [0, 1, 2].map(|number| precomputed.records(number, 50).is_some());
         assert_eq!(copied, [true, false, true]);
-        let all = [0, 1, 2].map(|number| written(ready.select(number, 0, 50)));
-        assert!(all[0] == all[1] && all[1] == all[2] && !all[0].is_empty());
+        let responses = [0, 1, 2].map(|number| written(precomputed.select(number, 0, 50)));
+        assert!(responses[0] == responses[1] && responses[1] == responses[2] && !responses[0].is_empty());
         builder.add(answer(Draw::All, 1, 1));
         assert_eq!(builder.take(kind::A).count(), 1);
     }

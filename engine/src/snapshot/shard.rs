@@ -9,8 +9,9 @@ use smallvec::SmallVec;
 use super::name_hash::NameHash;
 
 /// Names up to this length are stored in the entry. Most names are shorter.
-const INLINE: usize = 2 * END;
-const END: usize = 16;
+const MAX_INLINE_NAME_LENGTH: usize = 2 * CHUNK_LENGTH;
+/// The number of bytes of a name that are compared at once.
+const CHUNK_LENGTH: usize = 16;
 
 /// The index of an entry and a few bits of its hash, so that other entries are rarely compared.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,7 +41,7 @@ impl Bucket {
 #[repr(C, align(64))]
 pub struct Entry<V> {
     value: Option<V>,
-    name: SmallVec<[u8; INLINE]>,
+    name: SmallVec<[u8; MAX_INLINE_NAME_LENGTH]>,
 }
 
 impl<V> Default for Entry<V> {
@@ -80,27 +81,27 @@ impl<V> Entry<V> {
     }
 }
 
-/// Whether `name`, in any case, equals `known`, which is in lower case.
+/// Whether `name`, in any case, equals `stored`, which is in lower case.
 ///
 /// For most names, comparing the first and the last 16 bytes is enough, which may overlap. Bytes with the length of a
 /// label are below 64, so they are not changed by the conversion to lower case.
 #[inline(always)]
-fn matches(known: &[u8], name: &[u8]) -> bool {
-    let small = |end: &[u8; END]| end.map(|byte| byte.to_ascii_lowercase());
-    match known.len() {
+fn matches(stored: &[u8], name: &[u8]) -> bool {
+    let lower_case = |chunk: &[u8; CHUNK_LENGTH]| chunk.map(|byte| byte.to_ascii_lowercase());
+    match stored.len() {
         length if length != name.len() => false,
-        END..=INLINE => {
-            known.first_chunk() == name.first_chunk().map(small).as_ref()
-                && known.last_chunk() == name.last_chunk().map(small).as_ref()
+        CHUNK_LENGTH..=MAX_INLINE_NAME_LENGTH => {
+            stored.first_chunk() == name.first_chunk().map(lower_case).as_ref()
+                && stored.last_chunk() == name.last_chunk().map(lower_case).as_ref()
         }
-        _ => known.eq_ignore_ascii_case(name),
+        _ => stored.eq_ignore_ascii_case(name),
     }
 }
 
 /// A part of the names.
 #[derive(Debug)]
 pub struct Shard<V> {
-    /// A power of two, of which at most three eighths are in use; empty without names.
+    /// The number of buckets is a power of two, and at most three eighths are in use; empty without names.
     buckets: Arc<[Bucket]>,
     /// Entries in use come first.
     entries: Arc<[Entry<V>]>,
@@ -125,7 +126,7 @@ impl<V> Default for Shard<V> {
 }
 
 impl<V> Shard<V> {
-    /// With space for further entries.
+    /// A shard with these entries, and space for further ones.
     pub fn of(mut entries: Vec<Entry<V>>) -> Self {
         let free_entries = entries.len() / 4 + 1;
         entries.resize_with(entries.len() + free_entries, Entry::default);
@@ -135,18 +136,18 @@ impl<V> Shard<V> {
         }
     }
 
-    /// The index of the first entry with this hash for which `is_it` returns true.
+    /// The index of the first entry with this hash for which `is_wanted` returns true.
     #[inline(always)]
-    fn find(&self, hash: NameHash, is_it: impl Fn(&Entry<V>) -> bool) -> Option<usize> {
-        let last = self.buckets.len().wrapping_sub(1);
+    fn find(&self, hash: NameHash, is_wanted: impl Fn(&Entry<V>) -> bool) -> Option<usize> {
+        let mask = self.buckets.len().wrapping_sub(1);
         let mut at = hash.bucket();
         loop {
             // There is always a free bucket, so the loop ends.
-            let bucket = *self.buckets.get(at & last)?;
+            let bucket = *self.buckets.get(at & mask)?;
             if bucket == Bucket::FREE {
                 return None;
             }
-            if bucket.may_match(hash) && is_it(&self.entries[bucket.number()]) {
+            if bucket.may_match(hash) && is_wanted(&self.entries[bucket.number()]) {
                 return Some(bucket.number());
             }
             at += 1;
@@ -155,7 +156,7 @@ impl<V> Shard<V> {
 
     #[inline(always)]
     fn number_of(&self, hash: NameHash, name: &[u8]) -> Option<usize> {
-        self.find(hash, |known| matches(&known.name, name))
+        self.find(hash, |entry| matches(&entry.name, name))
     }
 
     /// The value of `name`, which has this hash.
@@ -184,7 +185,7 @@ impl<V> Shard<V> {
         let taken = &self.entries[..self.count()];
         taken
             .iter()
-            .filter_map(|known| Some((known.name.as_slice(), known.value.as_ref()?)))
+            .filter_map(|entry| Some((entry.name.as_slice(), entry.value.as_ref()?)))
     }
 
     fn count(&self) -> usize {
@@ -203,8 +204,8 @@ impl<V: Clone> Shard<V> {
     pub fn put(&mut self, entry: Entry<V>) {
         let count = self.count();
         if count == self.entries.len() {
-            let all = self.take_all().chain([entry]).collect();
-            *self = Self::of(all);
+            let entries = self.take_all().chain([entry]).collect();
+            *self = Self::of(entries);
             return;
         }
         insert(Arc::make_mut(&mut self.buckets), entry.hash(), count);
@@ -235,17 +236,17 @@ impl<V: Clone> Shard<V> {
 
 fn buckets<V>(entries: &[Entry<V>]) -> Arc<[Bucket]> {
     let mut buckets = vec![Bucket::FREE; (entries.len() * 8 / 3 + 1).next_power_of_two()];
-    for (number, known) in entries.iter().take_while(|entry| entry.is_taken()).enumerate() {
-        insert(&mut buckets, known.hash(), number);
+    for (number, entry) in entries.iter().take_while(|entry| entry.is_taken()).enumerate() {
+        insert(&mut buckets, entry.hash(), number);
     }
     buckets.into()
 }
 
 fn insert(buckets: &mut [Bucket], hash: NameHash, number: usize) {
-    let last = buckets.len() - 1;
-    let mut at = hash.bucket() & last;
+    let mask = buckets.len() - 1;
+    let mut at = hash.bucket() & mask;
     while buckets[at] != Bucket::FREE {
-        at = (at + 1) & last;
+        at = (at + 1) & mask;
     }
     buckets[at] = Bucket::new(hash, number);
 }

@@ -1,7 +1,7 @@
 //! Steered names: those whose answer depends on the client's address.
 //!
-//! Each has a list of answers, and a plan with the index of the answer for every address. All names above a steered one
-//! exist too, without records (RFC 4592 section 2.2.2).
+//! Each steered name has a list of answers, and a plan with the index of the answer for every address. All names above a
+//! steered name exist too, without records (RFC 4592 section 2.2.2).
 
 use std::sync::Arc;
 
@@ -86,7 +86,7 @@ impl Steered {
     pub fn find_for_client(&self, client: ClientAddress) -> Match {
         match client.subnet.map(|subnet| self.plan.find(subnet)) {
             None => self.plan.find(client.sender),
-            Some(found) if !found.is_private => found,
+            Some(matched) if !matched.is_private => matched,
             // The answer is valid for all addresses of the ignored subnet's network. The scope around the source
             // address does not matter.
             Some(Match { scope, .. }) => Match {
@@ -96,15 +96,15 @@ impl Steered {
         }
     }
 
-    /// The same, if the `candidates` are already known.
+    /// The answer for `address`, its line and its scope, if the `candidates` are already known.
     #[inline(always)]
     pub fn find_among(&self, address: Ip, candidates: Candidates) -> Match {
         self.plan.find_among(address, candidates)
     }
 
     /// Whether there are no records: then the name is treated as not steered.
-    pub fn is_empty(&self, found: Match) -> bool {
-        self.answers.is_empty(found.answer)
+    pub fn is_empty(&self, matched: Match) -> bool {
+        self.answers.is_empty(matched.answer)
     }
 
     /// Whether some clients always get a CNAME in place of its type: they are served by a pool of domain names.
@@ -113,38 +113,38 @@ impl Steered {
     }
 
     /// Whether this client always gets a CNAME in place of its type.
-    pub fn is_alias(&self, found: Match) -> bool {
-        self.answers.is_alias(found.answer)
+    pub fn is_alias(&self, matched: Match) -> bool {
+        self.answers.is_alias(matched.answer)
     }
 
-    /// See `Snapshot::is_unaffected_by_zones`.
+    /// Whether zone data cannot change the answer; see `Snapshot::is_unaffected_by_zones`.
     #[inline(always)]
     pub fn is_unaffected_by_zones<'q>(
         &self,
         zones: &Zones,
-        asked: impl FnOnce() -> (&'q [u8], bool),
+        question: impl FnOnce() -> (&'q [u8], bool),
     ) -> bool {
-        self.unaffected_by_zones.holds(zones, |known| {
-            let (name, dnssec_ok) = asked();
-            let effect = known.unwrap_or_else(|| zones.effect_on(name, self.kind()));
+        self.unaffected_by_zones.holds(zones, |cached_effect| {
+            let (name, dnssec_ok) = question();
+            let effect = cached_effect.unwrap_or_else(|| zones.effect_on(name, self.kind()));
             (effect, dnssec_ok)
         })
     }
 
     /// The index of the counter for this line.
-    pub fn counter_of(&self, found: Match) -> u32 {
-        self.first_counter.saturating_add(u32::from(found.line))
+    pub fn counter_of(&self, matched: Match) -> u32 {
+        self.first_counter.saturating_add(u32::from(matched.line))
     }
 
     /// Selects records for a query, by the number of earlier queries.
-    pub fn select(&self, found: Match, rotation: u64) -> Selected<'_> {
-        self.answers.select(found.answer, rotation, self.max_records())
+    pub fn select(&self, matched: Match, rotation: u64) -> Selected<'_> {
+        self.answers.select(matched.answer, rotation, self.max_records())
     }
 
     /// The records before rotation, if they only have to be copied.
     #[inline(always)]
-    pub fn precomputed(&self, found: Match) -> Option<PrecomputedRecords<'_>> {
-        self.answers.records(found.answer, self.max_records())
+    pub fn precomputed(&self, matched: Match) -> Option<PrecomputedRecords<'_>> {
+        self.answers.records(matched.answer, self.max_records())
     }
 
     /// The largest number of records in a response. A name has only one CNAME (RFC 2181 section 10.1).
@@ -156,8 +156,8 @@ impl Steered {
     }
 
     /// The code of the line.
-    pub fn line_of(&self, found: Match) -> Option<&str> {
-        self.lines().get(usize::from(found.line)).map(AsRef::as_ref)
+    pub fn line_of(&self, matched: Match) -> Option<&str> {
+        self.lines().get(usize::from(matched.line)).map(AsRef::as_ref)
     }
 
     /// Codes of the lines that queries are counted under.
@@ -219,9 +219,9 @@ impl SteeredNode {
         self.entries.iter()
     }
 
-    fn replace(&mut self, kind: u16, with: Option<Steered>) {
+    fn replace(&mut self, kind: u16, replacement: Option<Steered>) {
         self.entries.retain(|steered| steered.kind() != kind);
-        self.entries.extend(with);
+        self.entries.extend(replacement);
         self.entries.sort_unstable_by_key(|steered| steered.kind());
         self.is_alias = self.find(kind::CNAME).is_some();
     }
@@ -244,7 +244,7 @@ impl SteeredNames {
         self.names.iter()
     }
 
-    /// The same as `get`, if the hash of the name and its probable entry are known.
+    /// The node of `name`, if the hash of the name and its probable entry are known.
     #[inline(always)]
     pub fn get_from<'n>(
         &'n self,
@@ -270,7 +270,8 @@ impl SteeredNames {
     /// Adds or replaces the data for its type.
     pub fn put(&mut self, name: &[u8], steered: Steered) {
         if let Some(node) = self.names.get_mut(name) {
-            return node.replace(steered.kind(), Some(steered));
+            node.replace(steered.kind(), Some(steered));
+            return;
         }
         self.count_child(name);
         let mut node = SteeredNode::default();
@@ -288,8 +289,8 @@ impl SteeredNames {
 
     /// Counts a new name at the node above it. Creates the nodes above that do not exist yet.
     fn count_child(&mut self, name: &[u8]) {
-        let mut here = name;
-        while let Some(above) = parent(here) {
+        let mut current = name;
+        while let Some(above) = parent(current) {
             if let Some(node) = self.names.get_mut(above) {
                 node.children += 1;
                 return;
@@ -299,24 +300,24 @@ impl SteeredNames {
                 ..SteeredNode::default()
             };
             self.names.put(above, node);
-            here = above;
+            current = above;
         }
     }
 
     /// Stores the changed node of `name`. If it is empty and nothing is below it, removes it, and so on upwards.
-    fn keep_or_prune(&mut self, name: &[u8], node: SteeredNode) {
-        let (mut here, mut node) = (name, node);
+    fn keep_or_prune(&mut self, name: &[u8], mut node: SteeredNode) {
+        let mut current = name;
         while node.entries.is_empty() && node.children == 0 {
-            self.names.remove(here);
-            let Some(above) = parent(here) else { return };
-            let Some(known) = self.names.get(above) else {
+            self.names.remove(current);
+            let Some(above) = parent(current) else { return };
+            let Some(node_above) = self.names.get(above) else {
                 return;
             };
-            node = known.clone();
+            node = node_above.clone();
             node.children = node.children.saturating_sub(1);
-            here = above;
+            current = above;
         }
-        self.names.put(here, node);
+        self.names.put(current, node);
     }
 
     /// The number of names, including those above steered ones.
@@ -350,8 +351,8 @@ mod tests {
         for kind in [0, kind::OPT, kind::NXNAME, 200, kind::AXFR] {
             let mut answers = Builder::default();
             answers.add(Answer::new(Draw::All, [].into()));
-            let made = Steered::new(Arc::clone(&plan), answers.take(kind));
-            assert!(made.is_err(), "{kind}");
+            let result = Steered::new(Arc::clone(&plan), answers.take(kind));
+            assert!(result.is_err(), "{kind}");
         }
     }
 

@@ -7,7 +7,8 @@ use crate::error::Unreadable;
 use crate::snapshot::answer::Records;
 use crate::snapshot::names::Names;
 use crate::wire::kind;
-use crate::wire::name::{down_from, is_within, self_and_ancestors};
+use crate::wire::name::{down_from, is_within, parent, self_and_ancestors};
+use crate::wire::response::record_ttl;
 
 /// The records of one name and type.
 #[derive(Debug, Clone)]
@@ -23,7 +24,7 @@ pub struct RecordSet {
 pub struct Node {
     sets: Box<[RecordSet]>,
     /// The number of existing names that are one label longer.
-    below: u32,
+    child_count: u32,
 }
 
 impl Node {
@@ -75,13 +76,14 @@ impl Zone {
         zone.with_soa()
     }
 
-    /// A copy with other record sets at these names. Those without any are removed.
+    /// A copy with other record sets at these names. A name without any record set is removed.
     pub fn with_names(&self, names: ZoneNames) -> Result<Self, Unreadable> {
         let mut zone = self.clone();
         for (name, sets) in names {
-            match sets.is_empty() {
-                true => zone.remove(name),
-                false => zone.put(name, sets)?,
+            if sets.is_empty() {
+                zone.remove(name)
+            } else {
+                zone.put(name, sets)?
             }
         }
         zone.with_soa()
@@ -99,47 +101,46 @@ impl Zone {
         }
         self.has_cuts |= name != &*self.origin && sets.iter().any(|set| set.kind == kind::NS);
         self.has_dnames |= sets.iter().any(|set| set.kind == kind::DNAME);
-        let below = self.nodes.get(name).map(|known| known.below);
+        let previous_child_count = self.nodes.get(name).map(|node| node.child_count);
         let node = Node {
             sets: sets.into(),
-            below: below.unwrap_or(0),
+            child_count: previous_child_count.unwrap_or(0),
         };
         self.nodes.put(name, node);
-        if below.is_none() {
+        if previous_child_count.is_none() {
             self.add_empty_non_terminals(name);
         }
         Ok(())
     }
 
-    /// Adds those between a new name and the origin.
+    /// Adds the missing names between a new name and the origin.
     fn add_empty_non_terminals(&mut self, name: &[u8]) {
-        let above = self_and_ancestors(name).skip(1);
-        for here in above.take_while(|here| here.len() >= self.origin.len()) {
-            if let Some(known) = self.nodes.get_mut(here) {
-                known.below += 1;
+        let ancestors = self_and_ancestors(name).skip(1);
+        for ancestor in ancestors.take_while(|ancestor| ancestor.len() >= self.origin.len()) {
+            if let Some(node) = self.nodes.get_mut(ancestor) {
+                node.child_count += 1;
                 return;
             }
             let node = Node {
-                below: 1,
+                child_count: 1,
                 ..Node::default()
             };
-            self.nodes.put(here, node);
+            self.nodes.put(ancestor, node);
         }
     }
 
     /// Removes the records of a name, and the names that exist only because of it.
     fn remove(&mut self, name: &[u8]) {
-        if let Some(known) = self.nodes.get_mut(name) {
-            known.sets = Box::default();
+        if let Some(node) = self.nodes.get_mut(name) {
+            node.sets = Box::default();
         }
-        for here in self_and_ancestors(name).take_while(|here| here.len() > self.origin.len()) {
-            match self.nodes.get(here) {
-                Some(node) if node.sets.is_empty() && node.below == 0 => self.nodes.remove(here),
+        for current in self_and_ancestors(name).take_while(|current| current.len() > self.origin.len()) {
+            match self.nodes.get(current) {
+                Some(node) if node.sets.is_empty() && node.child_count == 0 => self.nodes.remove(current),
                 _ => return,
             }
-            let above = self_and_ancestors(here).nth(1);
-            if let Some(above) = above.and_then(|above| self.nodes.get_mut(above)) {
-                above.below -= 1;
+            if let Some(parent_node) = parent(current).and_then(|above| self.nodes.get_mut(above)) {
+                parent_node.child_count -= 1;
             }
         }
     }
@@ -175,7 +176,7 @@ impl Zone {
             return None;
         }
         let mut below_origin = self.nodes_down_to(name).skip(1);
-        below_origin.find_map(|(here, node)| Some((here, node.find(kind::NS)?)))
+        below_origin.find_map(|(owner, node)| Some((owner, node.find(kind::NS)?)))
     }
 
     /// The highest DNAME record above `name` (RFC 6672), with its owner.
@@ -185,13 +186,13 @@ impl Zone {
         }
         let mut above = self
             .nodes_down_to(name)
-            .filter(|(here, _)| here.len() < name.len());
-        above.find_map(|(here, node)| Some((here, node.find(kind::DNAME)?)))
+            .filter(|(owner, _)| owner.len() < name.len());
+        above.find_map(|(owner, node)| Some((owner, node.find(kind::DNAME)?)))
     }
 
     /// The existing names from the origin down to `name`.
     fn nodes_down_to<'z, 'n>(&'z self, name: &'n [u8]) -> impl Iterator<Item = (&'n [u8], &'z Node)> {
-        down_from(&self.origin, name).map_while(|here| Some((here, self.node(here)?)))
+        down_from(&self.origin, name).map_while(|owner| Some((owner, self.node(owner)?)))
     }
 }
 
@@ -199,12 +200,10 @@ impl Zone {
 fn soa_with_negative_ttl(soa: Option<&[u8]>) -> Result<Records, Unreadable> {
     let missing = || Unreadable::new("a zone has no SOA at its origin");
     let soa = soa.ok_or_else(missing)?;
-    let (ttl, minimum) = (
-        soa.get(4..8).ok_or_else(missing)?,
-        soa.last_chunk::<4>().ok_or_else(missing)?,
-    );
-    let ttl = u32::from_be_bytes(*minimum).min(u32::from_be_bytes([ttl[0], ttl[1], ttl[2], ttl[3]]));
-    Records::new(kind::SOA, ttl, std::iter::once(&soa[10..]))
+    let (head, rdata) = soa.split_first_chunk().ok_or_else(missing)?;
+    let minimum = u32::from_be_bytes(*rdata.last_chunk().ok_or_else(missing)?);
+    let ttl = record_ttl(head).min(minimum);
+    Records::new(kind::SOA, ttl, std::iter::once(rdata))
 }
 
 #[cfg(test)]
@@ -222,13 +221,13 @@ mod tests {
 
     /// The existing names, each with its number of record sets.
     fn names(zone: &Zone) -> Vec<(Vec<u8>, usize)> {
-        let mut found: Vec<_> = zone
+        let mut names: Vec<_> = zone
             .nodes
             .iter()
             .map(|(name, node)| (name.to_vec(), node.kinds().count()))
             .collect();
-        found.sort();
-        found
+        names.sort();
+        names
     }
 
     #[test]

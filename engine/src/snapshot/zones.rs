@@ -45,7 +45,7 @@ impl Zones {
         self.by_origin.get(origin).map(Arc::as_ref)
     }
 
-    /// Signs a zone that was put since these zones were copied.
+    /// Sets the keys of a zone. The zone must have been put by the current change, so that no snapshot shares it.
     pub fn sign(&mut self, origin: &[u8], keys: Box<[SigningKey]>) -> Result<(), Unreadable> {
         let zone = self.by_origin.get_mut(origin).and_then(Arc::get_mut);
         let unknown = || Unreadable::new("it has keys of a zone that is not in the message");
@@ -84,14 +84,16 @@ impl Zones {
 
     /// The zone with the longest origin at or above `name`.
     pub fn above(&self, name: &[u8]) -> Option<&Zone> {
-        let mut all = self_and_ancestors(name);
-        all.find_map(|here| self.by_origin.get(here)).map(Arc::as_ref)
+        let mut candidates = self_and_ancestors(name);
+        candidates
+            .find_map(|origin| self.by_origin.get(origin))
+            .map(Arc::as_ref)
     }
 
-    /// How zone data changes the answer for the steered name at the start of `asked`.
+    /// How zone data changes the answer for the steered name at the start of `question`.
     #[cold]
-    pub fn effect_on(&self, asked: &[u8], kind: u16) -> Effect {
-        let Ok((name, _)) = Name::read(asked, 0) else {
+    pub fn effect_on(&self, question: &[u8], kind: u16) -> Effect {
+        let Ok((name, _)) = Name::read(question, 0) else {
             return Effect::Other;
         };
         let name = name.as_wire();
@@ -108,7 +110,7 @@ impl Zones {
 /// How zone data changes the answer for a steered name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Effect {
-    /// Not at all.
+    /// The answer is not changed.
     None,
     /// Clients that want signatures get them.
     Signed,
@@ -127,8 +129,8 @@ impl CachedCheck {
     /// Added to the version if the zone is signed.
     const SIGNED: u32 = 1 << 31;
 
-    /// Whether there is no effect on this client. `look_up` gets the effect, if that is remembered. It returns the
-    /// effect, and whether the client wants signatures.
+    /// Whether zone data leaves this client's answer unchanged. `look_up` is called unless that is known for all clients.
+    /// It gets the remembered effect, if any, and returns the effect and whether the client wants signatures.
     #[inline(always)]
     pub fn holds(&self, zones: &Zones, look_up: impl FnOnce(Option<Effect>) -> (Effect, bool)) -> bool {
         // Relaxed ordering is enough, because no other memory depends on this number.
@@ -188,10 +190,11 @@ mod tests {
 
     #[test]
     fn a_cached_check_expires_when_zones_change() {
-        let (mut zones, cached) = (Zones::default(), CachedCheck::default());
+        let mut zones = Zones::default();
+        let cached = CachedCheck::default();
         let holds = |zones: &Zones| cached.holds(zones, |_| (zones.effect_on(NAME, kind::A), true));
         assert!(!holds(&zones));
-        for (above, left_alone) in [
+        for (above, is_unaffected) in [
             (kind::TXT, true),
             (kind::NS, false),
             (kind::TXT, true),
@@ -200,7 +203,7 @@ mod tests {
             zones.put(zone(above));
             assert_eq!(
                 (holds(&zones), holds(&zones)),
-                (left_alone, left_alone),
+                (is_unaffected, is_unaffected),
                 "{above}"
             );
         }
@@ -213,7 +216,8 @@ mod tests {
 
     #[test]
     fn a_cached_check_is_not_repeated() {
-        let (mut zones, cached) = (Zones::default(), CachedCheck::default());
+        let mut zones = Zones::default();
+        let cached = CachedCheck::default();
         zones.put(zone(kind::TXT));
         assert!(cached.holds(&zones, |_| (Effect::None, true)));
         assert!(cached.clone().holds(&zones, |_| unreachable!()));
@@ -221,7 +225,8 @@ mod tests {
 
     #[test]
     fn a_signed_zone_affects_clients_that_want_signatures() {
-        let (mut zones, cached) = (Zones::default(), CachedCheck::default());
+        let mut zones = Zones::default();
+        let cached = CachedCheck::default();
         let holds = |zones: &Zones, dnssec_ok| {
             let look_up = |known: Option<Effect>| known.unwrap_or_else(|| zones.effect_on(NAME, kind::A));
             cached.holds(zones, |known| (look_up(known), dnssec_ok))

@@ -36,11 +36,12 @@ impl<'m> Edns<'m> {
     /// Reads an OPT record. Its class and TTL fields have special meanings.
     #[inline(always)]
     pub fn read(class: u16, ttl: [u8; 4], rdata: &'m [u8]) -> Self {
+        let [_extended_code, version, flags, _] = ttl;
         let mut edns = Self {
             payload: class,
-            version: ttl[1],
-            dnssec_ok: ttl[2] & 0x80 != 0,
-            compact_ok: ttl[2] & 0x40 != 0,
+            version,
+            dnssec_ok: flags & 0x80 != 0,
+            compact_ok: flags & 0x40 != 0,
             malformed: false,
             subnet: None,
             cookie: None,
@@ -49,7 +50,8 @@ impl<'m> Edns<'m> {
         };
         // Options of other versions may have another format.
         if edns.version == 0 && edns.read_options(rdata).is_err() {
-            (edns.malformed, edns.subnet) = (true, None);
+            edns.malformed = true;
+            edns.subnet = None;
         }
         edns
     }
@@ -63,12 +65,12 @@ impl<'m> Edns<'m> {
     #[inline(always)]
     fn read_options(&mut self, mut rest: &'m [u8]) -> Result<(), Malformed> {
         while !rest.is_empty() {
-            let [c0, c1, l0, l1, after @ ..] = rest else {
+            let [code_high, code_low, length_high, length_low, after @ ..] = rest else {
                 return Err(Malformed);
             };
-            let length = usize::from(u16::from_be_bytes([*l0, *l1]));
+            let length = usize::from(u16::from_be_bytes([*length_high, *length_low]));
             let option = after.get(..length).ok_or(Malformed)?;
-            match u16::from_be_bytes([*c0, *c1]) {
+            match u16::from_be_bytes([*code_high, *code_low]) {
                 // With two subnets it is unclear which one counts.
                 option::CLIENT_SUBNET if self.subnet.is_some() => return Err(Malformed),
                 option::CLIENT_SUBNET => self.subnet = Some(Subnet::read(option)?),
@@ -127,12 +129,23 @@ impl Subnet {
     /// The option for the response, in the first `length` bytes.
     #[inline(always)]
     pub fn option(&self, scope: u8) -> [u8; Self::MAX_LENGTH] {
-        let [c0, c1] = option::CLIENT_SUBNET.to_be_bytes();
-        let [f0, f1] = self.family.to_be_bytes();
+        let [code_high, code_low] = option::CLIENT_SUBNET.to_be_bytes();
+        let [family_high, family_low] = self.family.to_be_bytes();
         let scope = if self.prefix == 0 { 0 } else { scope };
-        let mut whole = [0; Self::MAX_LENGTH];
         // An address has at most 16 bytes, so the length is below 256.
-        whole[..8].copy_from_slice(&[c0, c1, 0, self.length() as u8 - 4, f0, f1, self.prefix, scope]);
+        let data_length = self.length() as u8 - 4;
+        let head = [
+            code_high,
+            code_low,
+            0,
+            data_length,
+            family_high,
+            family_low,
+            self.prefix,
+            scope,
+        ];
+        let mut whole = [0; Self::MAX_LENGTH];
+        whole[..8].copy_from_slice(&head);
         match self.address.family() {
             Family::V4(address) => whole[8..12].copy_from_slice(&address.to_be_bytes()),
             Family::V6(address) => whole[8..].copy_from_slice(&address.to_be_bytes()),
@@ -148,8 +161,9 @@ fn padded<const N: usize>(octets: &[u8], prefix: u8) -> Result<[u8; N], Malforme
     }
     let mut address = [0; N];
     address[..octets.len()].copy_from_slice(octets);
+    let unused_bits = u32::from(8 * octets.len() as u8 - prefix);
     match octets.last() {
-        Some(last) if last.trailing_zeros() < u32::from(8 * octets.len() as u8 - prefix) => Err(Malformed),
+        Some(last) if last.trailing_zeros() < unused_bits => Err(Malformed),
         _ => Ok(address),
     }
 }
@@ -177,15 +191,15 @@ mod tests {
             ("family 0 with a prefix", b"\x00\x00\x08\x00\xC6"),
             ("cut short", b"\x00\x01\x00"),
         ];
-        for (why, option) in table {
-            assert!(Subnet::read(option).is_err(), "{why}");
+        for (case, option) in table {
+            assert!(Subnet::read(option).is_err(), "{case}");
         }
     }
 
     #[test]
     fn the_limit_lies_between_512_and_1232() {
-        for (asked, limit) in [(0, 512), (512, 512), (1000, 1000), (4096, 1232)] {
-            assert_eq!(Edns::read(asked, [0; 4], b"").udp_limit(), limit);
+        for (payload, limit) in [(0, 512), (512, 512), (1000, 1000), (4096, 1232)] {
+            assert_eq!(Edns::read(payload, [0; 4], b"").udp_limit(), limit);
         }
     }
 

@@ -9,6 +9,8 @@ pub mod truncate;
 
 /// The offset of the question, after the header.
 pub const QUESTION_AT: usize = 12;
+/// The length of type, class, TTL and data length, which are between the owner name and the data of a record.
+pub const RECORD_HEAD_LENGTH: usize = 10;
 
 /// Record types that the engine treats specially.
 pub mod kind {

@@ -5,23 +5,23 @@
 use crate::error::Malformed;
 
 /// The largest length of a name in bytes, including the root's zero (RFC 1035 section 2.3.4).
-pub const MAX_NAME: usize = 255;
-const MAX_LABEL: u8 = 63;
-/// Labels with one letter, and the root.
+pub const MAX_NAME_LENGTH: usize = 255;
+const MAX_LABEL_LENGTH: u8 = 63;
+/// The largest number of labels in a name: labels with one letter, and the root.
 const MAX_LABELS: usize = 128;
 
 /// A domain name: lower case, uncompressed, with the root's zero at the end.
 #[derive(Clone, Copy)]
 pub struct Name {
     length: u8,
-    bytes: [u8; MAX_NAME],
+    bytes: [u8; MAX_NAME_LENGTH],
 }
 
 impl Name {
     /// The root.
     pub const ROOT: Self = Self {
         length: 1,
-        bytes: [0; MAX_NAME],
+        bytes: [0; MAX_NAME_LENGTH],
     };
 
     /// Reads the name at `at`, and returns the offset after it. Compression pointers are malformed here.
@@ -30,8 +30,8 @@ impl Name {
         let mut name = Self::ROOT;
         name.length = u8::try_from(end - at).map_err(|_| Malformed)?;
         // Bytes with the length of a label are at most 63, so they are not changed.
-        for (to, from) in name.bytes.iter_mut().zip(&message[at..end]) {
-            *to = from.to_ascii_lowercase();
+        for (target, source) in name.bytes.iter_mut().zip(&message[at..end]) {
+            *target = source.to_ascii_lowercase();
         }
         Ok((name, end))
     }
@@ -52,7 +52,7 @@ impl Name {
     /// Puts the labels `front` before the name `back`; nothing if that is too long for a name.
     pub fn joined(front: &[u8], back: &[u8]) -> Option<Self> {
         let length = front.len() + back.len();
-        let mut bytes = [0; MAX_NAME];
+        let mut bytes = [0; MAX_NAME_LENGTH];
         bytes.get_mut(front.len()..length)?.copy_from_slice(back);
         bytes.get_mut(..front.len())?.copy_from_slice(front);
         Some(Self {
@@ -86,9 +86,9 @@ pub fn self_and_ancestors(name: &[u8]) -> impl Iterator<Item = &[u8]> {
 pub fn down_from<'n>(ancestor: &[u8], name: &'n [u8]) -> impl Iterator<Item = &'n [u8]> {
     let mut starts = [0u8; MAX_LABELS];
     let mut count = 0;
-    let within = self_and_ancestors(name).take_while(|here| here.len() >= ancestor.len());
-    for (start, here) in starts.iter_mut().zip(within) {
-        *start = (name.len() - here.len()) as u8;
+    let suffixes = self_and_ancestors(name).take_while(|suffix| suffix.len() >= ancestor.len());
+    for (start, suffix) in starts.iter_mut().zip(suffixes) {
+        *start = (name.len() - suffix.len()) as u8;
         count += 1;
     }
     let starts = starts.into_iter().take(count).rev();
@@ -104,19 +104,23 @@ pub fn is_within(name: &[u8], ancestor: &[u8]) -> bool {
 ///
 /// A pointer must point to an earlier offset. It is not followed.
 pub fn skip(message: &[u8], at: usize) -> Result<usize, Malformed> {
-    let mut here = at;
+    let mut position = at;
     loop {
-        match *message.get(here).ok_or(Malformed)? {
-            0 => return Ok(here + 1),
-            label @ 1..=MAX_LABEL => here += usize::from(label) + 1,
+        match *message.get(position).ok_or(Malformed)? {
+            0 => return Ok(position + 1),
+            label @ 1..=MAX_LABEL_LENGTH => position += usize::from(label) + 1,
             high @ 0xC0.. => {
-                let low = *message.get(here + 1).ok_or(Malformed)?;
-                let to = usize::from(high & 0x3F) << 8 | usize::from(low);
-                return if to < at { Ok(here + 2) } else { Err(Malformed) };
+                let low = *message.get(position + 1).ok_or(Malformed)?;
+                let target = usize::from(high & 0x3F) << 8 | usize::from(low);
+                return if target < at {
+                    Ok(position + 2)
+                } else {
+                    Err(Malformed)
+                };
             }
             _ => return Err(Malformed),
         }
-        if here - at >= MAX_NAME {
+        if position - at >= MAX_NAME_LENGTH {
             return Err(Malformed);
         }
     }
@@ -126,12 +130,12 @@ pub fn skip(message: &[u8], at: usize) -> Result<usize, Malformed> {
 #[inline(always)]
 fn end_of_plain(message: &[u8], at: usize) -> Result<usize, Malformed> {
     let rest = message.get(at..).ok_or(Malformed)?;
-    let most = rest.get(..MAX_NAME).unwrap_or(rest);
-    let mut here = 0;
+    let window = rest.get(..MAX_NAME_LENGTH).unwrap_or(rest);
+    let mut position = 0;
     loop {
-        match *most.get(here).ok_or(Malformed)? {
-            0 => return Ok(at + here + 1),
-            label @ 1..=MAX_LABEL => here += usize::from(label) + 1,
+        match *window.get(position).ok_or(Malformed)? {
+            0 => return Ok(at + position + 1),
+            label @ 1..=MAX_LABEL_LENGTH => position += usize::from(label) + 1,
             _ => return Err(Malformed),
         }
     }
@@ -183,8 +187,8 @@ mod tests {
 
     #[test]
     fn ancestors_end_at_the_root() {
-        let all: Vec<_> = self_and_ancestors(b"\x01a\x01b\x00").collect();
-        assert_eq!(all, [&b"\x01a\x01b\x00"[..], b"\x01b\x00", b"\x00"]);
+        let names: Vec<_> = self_and_ancestors(b"\x01a\x01b\x00").collect();
+        assert_eq!(names, [&b"\x01a\x01b\x00"[..], b"\x01b\x00", b"\x00"]);
     }
 
     #[test]

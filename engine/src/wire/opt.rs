@@ -4,17 +4,17 @@ use crate::cookie::COOKIE_LENGTH;
 use crate::wire::edns::{Edns, Subnet, MAX_UDP_PAYLOAD};
 use crate::wire::{kind, option};
 
-/// Root, type, payload size, TTL and length of the data.
-const HEAD: usize = 11;
-/// An option's code and length.
-const BEFORE_DATA: usize = 4;
+/// The length of root, type, payload size, TTL and data length in an OPT record.
+const OPT_HEAD_LENGTH: usize = 11;
+/// The length of code and data length in an option.
+const OPTION_HEAD_LENGTH: usize = 4;
 
-/// An extended error: a code, and a text for people (RFC 8914).
+/// An extended error: a code, and a text for users (RFC 8914).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ExtendedError {
-    /// From the registry of RFC 8914 section 5.2.
+    /// A code from the registry of RFC 8914 section 5.2.
     pub code: u16,
-    /// May be empty.
+    /// The text, which may be empty.
     pub text: &'static str,
 }
 
@@ -47,9 +47,11 @@ pub struct Opt<'a> {
 /// The size of the OPT record with all parts that must not be left out.
 pub fn reserved_size(edns: &Edns<'_>, values: &OptionValues<'_>) -> usize {
     let subnet = edns.subnet.as_ref().map_or(0, |subnet| subnet.length());
-    let cookie = values.cookie.map_or(0, |cookie| BEFORE_DATA + cookie.len());
-    let keepalive = values.keepalive.map_or(0, |_| BEFORE_DATA + 2);
-    HEAD + subnet + cookie + keepalive
+    let cookie = values
+        .cookie
+        .map_or(0, |cookie| OPTION_HEAD_LENGTH + cookie.len());
+    let keepalive = values.keepalive.map_or(0, |_| OPTION_HEAD_LENGTH + 2);
+    OPT_HEAD_LENGTH + subnet + cookie + keepalive
 }
 
 impl Opt<'_> {
@@ -57,21 +59,21 @@ impl Opt<'_> {
     #[inline(always)]
     pub fn write(&self, out: &mut Vec<u8>, response_code: u8, mut spare: usize) {
         let flags = u8::from(self.edns.dnssec_ok) << 7 | u8::from(self.compact_ok) << 6;
-        let [k0, k1] = kind::OPT.to_be_bytes();
-        let [p0, p1] = MAX_UDP_PAYLOAD.to_be_bytes();
+        let [kind_high, kind_low] = kind::OPT.to_be_bytes();
+        let [payload_high, payload_low] = MAX_UDP_PAYLOAD.to_be_bytes();
         // Most records consist of only this part, so it is written in one piece.
-        let mut front = [0; HEAD + Subnet::MAX_LENGTH];
+        let mut front = [0; OPT_HEAD_LENGTH + Subnet::MAX_LENGTH];
         let mut length = 0;
         if let Some(subnet) = &self.edns.subnet {
             length = subnet.length();
-            front[HEAD..].copy_from_slice(&subnet.option(self.scope));
+            front[OPT_HEAD_LENGTH..].copy_from_slice(&subnet.option(self.scope));
         }
-        front[..HEAD].copy_from_slice(&[
+        front[..OPT_HEAD_LENGTH].copy_from_slice(&[
             0,
-            k0,
-            k1,
-            p0,
-            p1,
+            kind_high,
+            kind_low,
+            payload_high,
+            payload_low,
             response_code >> 4,
             0,
             flags,
@@ -79,25 +81,27 @@ impl Opt<'_> {
             0,
             length as u8,
         ]);
-        out.extend_from_slice(&front[..HEAD + length]);
+        out.extend_from_slice(&front[..OPT_HEAD_LENGTH + length]);
         if !self.has_other_options() {
             return;
         }
         let start = out.len() - length;
         if let Some(cookie) = &self.values.cookie {
-            add(out, option::COOKIE, &[cookie]);
+            add_option(out, option::COOKIE, &[cookie]);
         }
         if let Some(tenths) = self.values.keepalive {
-            add(out, option::KEEPALIVE, &[&tenths.to_be_bytes()]);
+            add_option(out, option::KEEPALIVE, &[&tenths.to_be_bytes()]);
         }
-        // The code is more important than the identifier, and that is more important than the text.
-        let code = self.reason.filter(|_| reserve(&mut spare, BEFORE_DATA + 2));
-        if !self.values.nsid.is_empty() && reserve(&mut spare, BEFORE_DATA + self.values.nsid.len()) {
-            add(out, option::NSID, &[self.values.nsid]);
+        // Space is reserved first for the error's code, then for the identifier, and last for the error's text.
+        let error = self
+            .reason
+            .filter(|_| reserve(&mut spare, OPTION_HEAD_LENGTH + 2));
+        if !self.values.nsid.is_empty() && reserve(&mut spare, OPTION_HEAD_LENGTH + self.values.nsid.len()) {
+            add_option(out, option::NSID, &[self.values.nsid]);
         }
-        if let Some(ExtendedError { code, text }) = code {
+        if let Some(ExtendedError { code, text }) = error {
             let text = if reserve(&mut spare, text.len()) { text } else { "" };
-            add(
+            add_option(
                 out,
                 option::EXTENDED_ERROR,
                 &[&code.to_be_bytes(), text.as_bytes()],
@@ -117,24 +121,29 @@ impl Opt<'_> {
     }
 }
 
+/// Takes `length` bytes from `spare`. Returns false, and takes nothing, if there are too few.
 fn reserve(spare: &mut usize, length: usize) -> bool {
-    let left = spare.checked_sub(length);
-    *spare = left.unwrap_or(*spare);
-    left.is_some()
+    if length > *spare {
+        return false;
+    }
+    *spare -= length;
+    true
 }
 
-fn add(out: &mut Vec<u8>, code: u16, data: &[&[u8]]) {
+fn add_option(out: &mut Vec<u8>, code: u16, data: &[&[u8]]) {
     let length: usize = data.iter().map(|part| part.len()).sum();
     out.extend(code.to_be_bytes());
     out.extend((length as u16).to_be_bytes());
-    data.iter().for_each(|part| out.extend_from_slice(part));
+    for part in data {
+        out.extend_from_slice(part);
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const BECAUSE: ExtendedError = ExtendedError {
+    const REASON: ExtendedError = ExtendedError {
         code: 20,
         text: "four",
     };
@@ -153,7 +162,7 @@ mod tests {
         assert!(out.len() <= reserved_size(&edns, values) + spare);
         assert_eq!(
             usize::from(u16::from_be_bytes([out[9], out[10]])),
-            out.len() - HEAD
+            out.len() - OPT_HEAD_LENGTH
         );
         out
     }
@@ -179,11 +188,9 @@ mod tests {
             nsid: b"here",
             ..OptionValues::default()
         };
-        let (nsid, code, words) = (
-            b"\x00\x03\x00\x04here",
-            b"\x00\x0f\x00\x02\x00\x14",
-            b"\x00\x0f\x00\x06\x00\x14four",
-        );
+        let nsid = b"\x00\x03\x00\x04here";
+        let code = b"\x00\x0f\x00\x02\x00\x14";
+        let words = b"\x00\x0f\x00\x06\x00\x14four";
         let table: [(usize, &[&[u8]]); 6] = [
             (100, &[nsid, words]),
             (18, &[nsid, words]),
@@ -193,8 +200,8 @@ mod tests {
             (5, &[]),
         ];
         for (spare, options) in table {
-            let out = written(&values, Some(BECAUSE), spare);
-            assert_eq!(out[HEAD + 11..], options.concat(), "{spare}");
+            let out = written(&values, Some(REASON), spare);
+            assert_eq!(out[OPT_HEAD_LENGTH + 11..], options.concat(), "{spare}");
         }
     }
 }

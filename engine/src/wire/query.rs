@@ -3,7 +3,8 @@
 use crate::error::Malformed;
 use crate::wire::edns::Edns;
 use crate::wire::name::skip;
-use crate::wire::{kind, u16_at};
+use crate::wire::response::{record_end, Section};
+use crate::wire::{kind, u16_at, RECORD_HEAD_LENGTH};
 
 const OPT: u8 = kind::OPT as u8;
 
@@ -93,42 +94,47 @@ pub fn read_additional(message: &[u8], counts: [u16; 4], at: usize) -> Result<Ad
     }
 }
 
-/// The same with any other records.
+/// Reads the records after the question if they are anything but a single OPT record.
 #[cold]
 fn read_all_records(message: &[u8], counts: [u16; 4], at: usize) -> Result<Additional<'_>, Malformed> {
-    let mut found = Additional::default();
-    let mut here = at;
-    for (section, &count) in (1..).zip(&counts[1..]) {
+    let mut additional = Additional::default();
+    let mut position = at;
+    let sections = [Section::Answer, Section::Authority, Section::Additional];
+    for section in sections {
+        let is_additional = section == Section::Additional;
+        let count = counts[section as usize];
         for _ in 0..count {
-            let record = Record::read(message, here)?;
-            let length = record.end - here;
-            here = record.end;
+            let record = Record::read(message, position)?;
+            let length = record.end - position;
+            position = record.end;
             match record.kind {
-                kind::OPT if section != 3 || !record.at_root || found.edns.is_some() => {
+                kind::OPT if !is_additional || !record.at_root || additional.edns.is_some() => {
                     return Err(Malformed)
                 }
-                kind::OPT => found.edns = Some(Edns::read(record.class, record.ttl, record.rdata)),
-                kind::TSIG if section != 3 || here < message.len() => return Err(Malformed),
-                kind::TSIG => found.signature_length = length,
+                kind::OPT => additional.edns = Some(Edns::read(record.class, record.ttl, record.rdata)),
+                kind::TSIG if !is_additional || position < message.len() => return Err(Malformed),
+                kind::TSIG => additional.signature_length = length,
                 _ => {}
             }
         }
     }
-    if here == message.len() {
-        Ok(found)
+    if position == message.len() {
+        Ok(additional)
     } else {
         Err(Malformed)
     }
 }
 
-/// The end of most queries: a single OPT record.
+/// Reads the end of most queries: a single OPT record. Returns nothing for anything else.
 #[inline(always)]
 fn opt_alone(rest: &[u8]) -> Option<Edns<'_>> {
-    let (&[0, 0, OPT, c0, c1, ttl @ .., l0, l1], rdata) = rest.split_first_chunk::<11>()? else {
+    let (&[0, 0, OPT, class_high, class_low, ttl @ .., length_high, length_low], rdata) =
+        rest.split_first_chunk::<11>()?
+    else {
         return None;
     };
-    let whole = usize::from(u16::from_be_bytes([l0, l1])) == rdata.len();
-    whole.then(|| Edns::read(u16::from_be_bytes([c0, c1]), ttl, rdata))
+    let is_complete = usize::from(u16::from_be_bytes([length_high, length_low])) == rdata.len();
+    is_complete.then(|| Edns::read(u16::from_be_bytes([class_high, class_low]), ttl, rdata))
 }
 
 struct Record<'a> {
@@ -142,16 +148,15 @@ struct Record<'a> {
 
 impl<'a> Record<'a> {
     fn read(message: &'a [u8], at: usize) -> Result<Self, Malformed> {
-        let fixed = skip(message, at)?;
-        let length = usize::from(u16_at(message, fixed + 8).ok_or(Malformed)?);
-        let end = fixed + 10 + length;
-        let bytes = message.get(fixed..end).ok_or(Malformed)?;
+        let head_at = skip(message, at)?;
+        let end = record_end(message, head_at).ok_or(Malformed)?;
+        let bytes = message.get(head_at..end).ok_or(Malformed)?;
         Ok(Self {
             at_root: message[at] == 0,
             kind: u16::from_be_bytes([bytes[0], bytes[1]]),
             class: u16::from_be_bytes([bytes[2], bytes[3]]),
             ttl: [bytes[4], bytes[5], bytes[6], bytes[7]],
-            rdata: &bytes[10..],
+            rdata: &bytes[RECORD_HEAD_LENGTH..],
             end,
         })
     }
@@ -171,15 +176,15 @@ mod tests {
 
     #[test]
     fn an_opt_is_found_among_the_additional_records() {
-        let found = additional(1, OPT).unwrap().edns.unwrap();
-        assert_eq!((found.version, found.payload), (0, 1232));
+        let edns = additional(1, OPT).unwrap().edns.unwrap();
+        assert_eq!((edns.version, edns.payload), (0, 1232));
     }
 
     #[test]
     fn a_signature_is_the_last_record() {
         let records = [OPT, SIGNATURE].concat();
-        let found = additional(2, &records).unwrap();
-        assert_eq!((found.signature_length, found.edns.is_some()), (14, true));
+        let parsed = additional(2, &records).unwrap();
+        assert_eq!((parsed.signature_length, parsed.edns.is_some()), (14, true));
         assert_eq!(additional(1, SIGNATURE).unwrap().signature_length, 14);
         assert!(additional(2, &[SIGNATURE, OPT].concat()).is_err());
         assert!(additional(2, &SIGNATURE.repeat(2)).is_err());

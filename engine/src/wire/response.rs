@@ -5,11 +5,11 @@ use std::ops::Range;
 
 use crate::wire::opt::Opt;
 use crate::wire::query::Header;
-use crate::wire::QUESTION_AT;
+use crate::wire::{u16_at, QUESTION_AT, RECORD_HEAD_LENGTH};
 
 /// The largest offset that a compression pointer can refer to. Such a pointer replaces a name that is already in the
 /// message by its offset (RFC 1035 section 4.1.4).
-const MAX_POINTER: usize = 0x3FFF;
+const MAX_POINTER_OFFSET: usize = 0x3FFF;
 
 /// The section of a record, and its index in the counts of the header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub enum Owner<'a> {
 impl<'a> Owner<'a> {
     /// The name at this offset. `name` is used if a pointer cannot reach it.
     pub fn at(position: usize, name: &'a [u8]) -> Self {
-        if position <= MAX_POINTER {
+        if position <= MAX_POINTER_OFFSET {
             Self::Pointer([0xC0 | (position >> 8) as u8, position as u8])
         } else {
             Self::Full(name)
@@ -58,12 +58,24 @@ impl<'a> Owner<'a> {
 pub const QUESTION_POINTER: [u8; 2] = [0xC0, QUESTION_AT as u8];
 
 /// Type, class, TTL and length of the data, which are between the owner name and the data (RFC 1035 section 4.1.3).
-pub type RecordHead = [u8; 10];
+pub type RecordHead = [u8; RECORD_HEAD_LENGTH];
 
 /// The length of the data that follows this head.
 #[inline(always)]
 pub fn data_length(head: &RecordHead) -> usize {
     usize::from(u16::from_be_bytes([head[8], head[9]]))
+}
+
+/// The TTL in this head.
+pub fn record_ttl(head: &RecordHead) -> u32 {
+    u32::from_be_bytes([head[4], head[5], head[6], head[7]])
+}
+
+/// The offset after the record whose head is at `head_at`; nothing if the message ends within the head.
+pub fn record_end(message: &[u8], head_at: usize) -> Option<usize> {
+    let data_at = head_at + RECORD_HEAD_LENGTH;
+    let data_length = u16_at(message, data_at - 2)?;
+    Some(data_at + usize::from(data_length))
 }
 
 /// Records with the same head and with data of the same length.
@@ -73,7 +85,7 @@ pub struct PrecomputedRecords<'a> {
     /// The data of all records.
     data: &'a [u8],
     /// The number of all records.
-    all: usize,
+    total: usize,
     /// The order changes from query to query.
     rotates: bool,
     /// The index of the record that comes first.
@@ -98,7 +110,7 @@ impl<'a> PrecomputedRecords<'a> {
         (!data.is_empty()).then_some(Self {
             head,
             data,
-            all: range.len(),
+            total: range.len(),
             rotates,
             first: 0,
             count: range.len().min(max_count),
@@ -108,51 +120,58 @@ impl<'a> PrecomputedRecords<'a> {
     /// Rotates the records by the number of earlier queries: the last one moves to the front.
     #[inline(always)]
     pub fn rotated(self, rotation: u64) -> Self {
-        if !self.rotates || self.all == 1 {
+        if !self.rotates || self.total == 1 {
             return self;
         }
         // A division takes as long as twenty other instructions, so there is only one.
-        let first = match rotation as usize % self.all {
+        let first = match rotation as usize % self.total {
             0 => 0,
-            rotated => self.all - rotated,
+            rotated => self.total - rotated,
         };
         Self { first, ..self }
     }
 
     /// The length of all records in bytes, with an owner name of this length.
     #[inline(always)]
-    pub fn length(&self, owner: usize) -> usize {
-        self.count * (owner + self.head.len() + data_length(self.head))
+    pub fn length(&self, owner_length: usize) -> usize {
+        self.count * (owner_length + self.head.len() + data_length(self.head))
     }
 
     /// Writes the records to the start of `buffer`, and returns the rest of it.
     #[inline(always)]
     pub fn write<'o>(&self, owner: &[u8], buffer: &'o mut [u8]) -> &'o mut [u8] {
-        if let (&[x, y], &[w0, w1, w2, w3], 1) = (owner, self.data, self.all) {
+        let is_single_address = owner.len() == 2 && self.data.len() == 4 && self.total == 1;
+        if is_single_address {
             // Most answers are a single IPv4 address after a pointer. It is composed in a register: bytes that were
             // just written one by one are slow to read as a whole.
-            let [a, b, c, d, e, f, g, h, i, j] = *self.head;
-            let record = u128::from_le_bytes([x, y, a, b, c, d, e, f, g, h, i, j, w0, w1, w2, w3]);
-            let (here, others) = buffer.split_at_mut(16);
-            here.copy_from_slice(&record.to_le_bytes());
-            return others;
+            let [h0, h1, h2, h3, h4, h5, h6, h7, h8, h9] = *self.head;
+            let data = self.data;
+            let record = u128::from_le_bytes([
+                owner[0], owner[1], h0, h1, h2, h3, h4, h5, h6, h7, h8, h9, data[0], data[1], data[2],
+                data[3],
+            ]);
+            let (written, rest) = buffer.split_at_mut(16);
+            written.copy_from_slice(&record.to_le_bytes());
+            return rest;
         }
-        let parts = self.each().flat_map(|data| [owner, self.head, data]);
+        let parts = self.rdatas().flat_map(|rdata| [owner, self.head, rdata]);
         parts.fold(buffer, |buffer, part| {
-            let (here, others) = buffer.split_at_mut(part.len());
-            here.copy_from_slice(part);
-            others
+            let (written, rest) = buffer.split_at_mut(part.len());
+            written.copy_from_slice(part);
+            rest
         })
     }
 
     /// The data of each record to write.
     #[inline(always)]
-    fn each(&self) -> impl Iterator<Item = &'a [u8]> {
-        let Self { data, all, first, .. } = *self;
+    fn rdatas(&self) -> impl Iterator<Item = &'a [u8]> {
+        let Self {
+            data, total, first, ..
+        } = *self;
         let length = data_length(self.head);
         (first..first + self.count).map(move |number| {
             // After the last record comes the first one.
-            let number = if number < all { number } else { number - all };
+            let number = if number < total { number } else { number - total };
             &data[number * length..][..length]
         })
     }
@@ -222,7 +241,7 @@ impl<'a> Response<'a> {
         start
     }
 
-    /// The same for precomputed records.
+    /// Adds precomputed records to the answer section. If they do not fit, the response is truncated.
     pub fn require_precomputed(
         &mut self,
         owner: Owner<'_>,
@@ -256,7 +275,8 @@ impl<'a> Response<'a> {
 
     /// Removes all records after the question. Returns the message with them, and their number in each section.
     pub fn take_records(&mut self, question_end: usize) -> (Vec<u8>, [u16; 3]) {
-        let ([_, counts @ ..], message) = (self.counts, self.out.clone());
+        let [_, counts @ ..] = self.counts;
+        let message = self.out.clone();
         self.out.truncate(question_end);
         self.counts[1..].fill(0);
         (message, counts)
@@ -283,14 +303,15 @@ impl<'a> Response<'a> {
             | u8::from(authoritative) << 2
             | u8::from(self.truncated) << 1
             | u8::from(header.recursion_desired);
-        let first = u64::from(header.id) << 48
+        let first_half = u64::from(header.id) << 48
             | u64::from(flags) << 40
             | u64::from(code & 0x0F) << 32
             | u64::from(questions) << 16
             | u64::from(answer);
         if let Some(front) = self.out.first_chunk_mut::<QUESTION_AT>() {
-            front[..8].copy_from_slice(&first.to_be_bytes());
-            front[8..].copy_from_slice(&(u32::from(authority) << 16 | u32::from(additional)).to_be_bytes());
+            front[..8].copy_from_slice(&first_half.to_be_bytes());
+            let second_half = u32::from(authority) << 16 | u32::from(additional);
+            front[8..].copy_from_slice(&second_half.to_be_bytes());
         }
     }
 }
@@ -336,13 +357,13 @@ mod tests {
 
     #[test]
     fn precomputed_records_are_rotated_and_limited() {
-        for (rotation, most, expected) in [
+        for (rotation, max_count, expected) in [
             (0, 9, [1, 2, 3].as_slice()),
             (1, 9, &[3, 1, 2]),
             (4, 2, &[3, 1]),
             (2, 1, &[2]),
         ] {
-            let records = PrecomputedRecords::new(&HEAD, &[9, 1, 2, 3, 9], 1..4, true, most).unwrap();
+            let records = PrecomputedRecords::new(&HEAD, &[9, 1, 2, 3, 9], 1..4, true, max_count).unwrap();
             for owner in [OWNER, Owner::Full(b"\x01a\x00")] {
                 let mut out = Vec::new();
                 let mut response = Response::begin(&mut out, &[0; 12], 100);
@@ -368,12 +389,12 @@ mod tests {
             let records = PrecomputedRecords::new(&head, &data, 0..count, false, 9).unwrap();
             let mut out = vec![0; records.length(QUESTION_POINTER.len())];
             assert!(records.write(&QUESTION_POINTER, &mut out).is_empty());
-            let each = data
+            let expected = data
                 .chunks(length)
                 .map(|rdata| [&QUESTION_POINTER[..], &head, rdata].concat());
             assert_eq!(
                 out,
-                each.collect::<Vec<_>>().concat(),
+                expected.collect::<Vec<_>>().concat(),
                 "{count} of {length} bytes"
             );
         }

@@ -1,36 +1,39 @@
 //! Reduces a response to an empty, truncated one.
 
 use crate::wire::name::skip;
+use crate::wire::response::record_end;
 use crate::wire::{kind, u16_at, QUESTION_AT};
 
 const TRUNCATED: u8 = 0x02;
 
 /// Removes all records but the OPT record, sets TC, and returns the new length.
 pub fn truncate(response: &mut [u8]) -> usize {
-    let Some((question_end, opt)) = parts(response) else {
+    let Some((question_end, opt_at)) = parts(response) else {
         return 0;
     };
-    let has_opt = opt < response.len();
-    response.copy_within(opt.., question_end);
+    let has_opt = opt_at < response.len();
+    response.copy_within(opt_at.., question_end);
     response[2] |= TRUNCATED;
+    // The numbers of records in the three sections.
     response[6..QUESTION_AT].fill(0);
     response[QUESTION_AT - 1] = u8::from(has_opt);
-    question_end + response.len() - opt
+    question_end + response.len() - opt_at
 }
 
-/// The end of the question, and the start of the OPT record. Without one, that is the end of the message.
+/// The end of the question, and the start of the OPT record. Without an OPT record, the latter is the end of the message.
 fn parts(response: &[u8]) -> Option<(usize, usize)> {
     let mut at = QUESTION_AT;
-    if u16_at(response, 4)? > 0 {
+    let question_count = u16_at(response, 4)?;
+    if question_count > 0 {
         at = skip(response, at).ok()? + 4;
     }
     let question_end = at;
     while at < response.len() {
-        let fixed = skip(response, at).ok()?;
-        if u16_at(response, fixed)? == kind::OPT {
+        let head_at = skip(response, at).ok()?;
+        if u16_at(response, head_at)? == kind::OPT {
             break;
         }
-        at = fixed + 10 + usize::from(u16_at(response, fixed + 8)?);
+        at = record_end(response, head_at)?;
     }
     (at <= response.len()).then_some((question_end, at))
 }

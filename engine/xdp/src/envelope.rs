@@ -8,9 +8,9 @@ use std::net::IpAddr;
 pub const ETHERNET: usize = 14;
 /// The length of a VLAN tag.
 pub const TAG: usize = 4;
-/// Without options.
+/// The length of an IPv4 header without options.
 pub const IPV4_HEADER: usize = 20;
-/// Without extension headers.
+/// The length of an IPv6 header without extension headers.
 pub const IPV6_HEADER: usize = 40;
 /// The length of the UDP header.
 pub const UDP_HEADER: usize = 8;
@@ -37,18 +37,17 @@ impl Envelope {
     /// Finds the headers of a frame that the filter took, without checking them.
     #[inline(always)]
     pub fn of(frame: &[u8]) -> Option<Self> {
-        let ip_at = match number(frame, ETHERNET - 2)? {
+        let ip_at = match u16_at(frame, ETHERNET - 2)? {
             VLAN => ETHERNET + TAG,
             _ => ETHERNET,
         };
-        let is_ipv6 = number(frame, ip_at - 2)? == IPV6;
-        let addresses = match is_ipv6 {
-            true => sum(frame
-                .get(ip_at..ip_at + IPV6_HEADER + UDP_HEADER)?
-                .get(8..IPV6_HEADER)?),
-            false => sum(frame
-                .get(ip_at..ip_at + IPV4_HEADER + UDP_HEADER)?
-                .get(12..IPV4_HEADER)?),
+        let is_ipv6 = u16_at(frame, ip_at - 2)? == IPV6;
+        let addresses = if is_ipv6 {
+            let headers = frame.get(ip_at..ip_at + IPV6_HEADER + UDP_HEADER)?;
+            sum(&headers[8..IPV6_HEADER])
+        } else {
+            let headers = frame.get(ip_at..ip_at + IPV4_HEADER + UDP_HEADER)?;
+            sum(&headers[12..IPV4_HEADER])
         };
         Some(Self {
             ip_at: ip_at as u8,
@@ -61,21 +60,29 @@ impl Envelope {
     #[inline(always)]
     pub fn message(self, frame: &[u8]) -> Option<&[u8]> {
         let packet = frame.get(self.ip_at.into()..)?;
-        let content = match self.is_ipv6 {
-            true if *packet.first()? >> 4 != 6 => return None,
-            true => packet.get(IPV6_HEADER..IPV6_HEADER + usize::from(number(packet, 4)?))?,
-            false if fold(sum(packet.get(..IPV4_HEADER)?)) != 0xFFFF => return None,
-            false => packet.get(IPV4_HEADER..number(packet, 2)?.into())?,
+        let content = if self.is_ipv6 {
+            let version = *packet.first()? >> 4;
+            if version != 6 {
+                return None;
+            }
+            let payload_length = usize::from(u16_at(packet, 4)?);
+            packet.get(IPV6_HEADER..IPV6_HEADER + payload_length)?
+        } else {
+            if fold(sum(packet.get(..IPV4_HEADER)?)) != 0xFFFF {
+                return None;
+            }
+            let total_length = usize::from(u16_at(packet, 2)?);
+            packet.get(IPV4_HEADER..total_length)?
         };
-        let length = number(content, 4)?;
+        let length = u16_at(content, 4)?;
         let datagram = content.get(..length.into())?;
         let pseudo_header = self.pseudo_header(length);
-        let is_intact = match number(datagram, 6)?.swap_bytes() {
+        let is_intact = match u16_at(datagram, 6)?.swap_bytes() {
             // Only IPv4 permits a datagram without a checksum.
             0 => !self.is_ipv6,
             // A sender on the same machine (veth, virtio) adds up only the pseudo header, and leaves the rest to a
             // network card that the frame never passes.
-            given => fold(pseudo_header + sum(datagram)) == 0xFFFF || given == fold(pseudo_header),
+            checksum => fold(pseudo_header + sum(datagram)) == 0xFFFF || checksum == fold(pseudo_header),
         };
         datagram.get(UDP_HEADER..).filter(|_| is_intact)
     }
@@ -83,26 +90,26 @@ impl Envelope {
     /// The address and port that the frame comes from.
     #[inline(always)]
     pub fn source(self, frame: &[u8]) -> (IpAddr, u16) {
-        self.end(frame, 0)
+        self.endpoint(frame, 0)
     }
 
-    /// The address and port that it goes to.
+    /// The address and port that the frame goes to.
     #[inline(always)]
     pub fn destination(self, frame: &[u8]) -> (IpAddr, u16) {
-        self.end(frame, 1)
+        self.endpoint(frame, 1)
     }
 
+    /// The address and port of the source (`index` 0) or of the destination (1).
     #[inline(always)]
-    fn end(self, frame: &[u8], which: usize) -> (IpAddr, u16) {
+    fn endpoint(self, frame: &[u8], index: usize) -> (IpAddr, u16) {
         let packet = &frame[self.ip_at.into()..];
-        let address = match self.is_ipv6 {
-            true => IpAddr::from(array::<16>(packet, 8 + 16 * which)),
-            false => IpAddr::from(array::<4>(packet, 12 + 4 * which)),
+        let address = if self.is_ipv6 {
+            IpAddr::from(array::<16>(packet, 8 + 16 * index))
+        } else {
+            IpAddr::from(array::<4>(packet, 12 + 4 * index))
         };
-        (
-            address,
-            u16::from_be_bytes(array(frame, self.udp_at() + 2 * which)),
-        )
+        let port = u16::from_be_bytes(array(frame, self.udp_at() + 2 * index));
+        (address, port)
     }
 
     /// The offset of the message.
@@ -121,9 +128,10 @@ impl Envelope {
     #[inline(always)]
     pub fn turn(self, frame: &mut [u8]) {
         swap::<6>(frame, 0);
-        match self.is_ipv6 {
-            true => swap::<16>(frame, usize::from(self.ip_at) + 8),
-            false => swap::<4>(frame, usize::from(self.ip_at) + 12),
+        if self.is_ipv6 {
+            swap::<16>(frame, usize::from(self.ip_at) + 8)
+        } else {
+            swap::<4>(frame, usize::from(self.ip_at) + 12)
         }
         swap::<2>(frame, self.udp_at());
     }
@@ -140,19 +148,21 @@ impl Envelope {
             let [high, low] = length.to_be_bytes();
             packet[..8].copy_from_slice(&[0x60, 0, 0, 0, high, low, UDP, HOP_LIMIT]);
         } else {
-            let start =
-                0x45 | u64::from((IPV4_HEADER as u16 + length).swap_bytes()) << 16 | u64::from(id) << 32;
-            let protocol = u16::from_le_bytes([HOP_LIMIT, UDP]);
-            let checksum = !fold(start + u64::from(protocol) + u64::from(self.addresses));
+            let version_and_header_length = 0x45;
+            let total_length = (IPV4_HEADER as u16 + length).swap_bytes();
+            let start = version_and_header_length | u64::from(total_length) << 16 | u64::from(id) << 32;
+            let ttl_and_protocol = u16::from_le_bytes([HOP_LIMIT, UDP]);
+            let checksum = !fold(start + u64::from(ttl_and_protocol) + u64::from(self.addresses));
+            let rest = u32::from(ttl_and_protocol) | u32::from(checksum) << 16;
             packet[..8].copy_from_slice(&start.to_le_bytes());
-            packet[8..12].copy_from_slice(&(u32::from(protocol) | u32::from(checksum) << 16).to_le_bytes());
+            packet[8..12].copy_from_slice(&rest.to_le_bytes());
         }
         let (header, rest) = frame[self.udp_at()..].split_at_mut(UDP_HEADER);
         let ports = u32::from_le_bytes(array(header, 0));
-        let all =
+        let total =
             self.pseudo_header(length) + u64::from(ports) + u64::from(length.swap_bytes()) + sum(message);
-        // Zero would mean that there is none.
-        let checksum = match !fold(all) {
+        // Zero would mean that there is no checksum.
+        let checksum = match !fold(total) {
             0 => 0xFFFF,
             other => other,
         };
@@ -174,7 +184,7 @@ impl Envelope {
 }
 
 #[inline(always)]
-fn number(bytes: &[u8], at: usize) -> Option<u16> {
+fn u16_at(bytes: &[u8], at: usize) -> Option<u16> {
     Some(u16::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
 }
 
@@ -204,10 +214,10 @@ fn sum(bytes: &[u8]) -> u64 {
             .rev()
             .fold(0, |word, &byte| word << 8 | u64::from(byte)),
     };
-    let all = words.fold(u128::from(rest), |all, word| {
-        all + u128::from(u64::from_le_bytes(array(word, 0)))
+    let total = words.fold(u128::from(rest), |total, word| {
+        total + u128::from(u64::from_le_bytes(array(word, 0)))
     });
-    (all >> 64) as u64 + (all as u64 >> 32) + u64::from(all as u32)
+    (total >> 64) as u64 + (total as u64 >> 32) + u64::from(total as u32)
 }
 
 /// Adds the carries: the sum in ones' complement.
@@ -272,7 +282,11 @@ mod tests {
 
     #[test]
     fn damaged_and_incomplete_frames_have_no_message() {
-        let has_message = |frame: &[u8]| Envelope::of(frame).and_then(|one| one.message(frame)).is_some();
+        let has_message = |frame: &[u8]| {
+            Envelope::of(frame)
+                .and_then(|envelope| envelope.message(frame))
+                .is_some()
+        };
         for (is_ipv6, is_tagged) in KINDS {
             let (envelope, mut frame) = frame(is_ipv6, is_tagged);
             let end = envelope.seal(&mut frame, b"thirteen long", 7);

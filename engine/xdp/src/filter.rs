@@ -12,7 +12,7 @@ use crate::program::{instructions, key};
 use crate::queue::Queue;
 
 /// The largest number of destinations.
-const DESTINATIONS: usize = 4096;
+const MAX_DESTINATIONS: usize = 4096;
 const HASH_MAP: u32 = 1;
 const SOCKET_MAP: u32 = 17;
 const GENERIC_MODE: u32 = 2;
@@ -45,12 +45,13 @@ impl Destination {
     }
 }
 
-/// The kernel detaches it when the last process that has it drops it or ends, even by SIGKILL.
+/// The XDP program on an interface. The kernel detaches it when the last process that has it drops it or ends, even by
+/// SIGKILL.
 pub struct Filter {
     link: OwnedFd,
     destinations: Map<{ key::LENGTH }>,
     sockets: Map<4>,
-    /// It runs in the driver. Otherwise it runs in generic mode, after the kernel has allocated a buffer.
+    /// The filter runs in the driver. Otherwise it runs in generic mode, after the kernel has allocated a buffer.
     pub is_native: bool,
     /// Why the driver refused native mode, if this process tried it.
     pub native_error: Option<io::Error>,
@@ -60,7 +61,8 @@ impl Filter {
     /// Attaches a filter that takes nothing yet: in native mode if that is permitted and the driver can, or else in
     /// generic mode.
     pub fn attach(interface: u32, queues: u32, native: bool) -> io::Result<Self> {
-        let destinations = Map::create(HASH_MAP, DESTINATIONS as u32).map_err(cannot("create a BPF map"))?;
+        let destinations =
+            Map::create(HASH_MAP, MAX_DESTINATIONS as u32).map_err(cannot("create a BPF map"))?;
         let sockets = Map::create(SOCKET_MAP, queues).map_err(cannot("create a BPF map"))?;
         let code = instructions(destinations.as_raw_fd(), sockets.as_raw_fd());
         let program = load_program(&code).map_err(cannot("load the filter"))?;
@@ -82,7 +84,7 @@ impl Filter {
         })
     }
 
-    /// For another process.
+    /// The descriptors for another process.
     pub fn descriptors(&self) -> [RawFd; 3] {
         [
             self.link.as_raw_fd(),
@@ -102,33 +104,36 @@ impl Filter {
         })
     }
 
-    /// From now on it takes frames for these destinations and no others. Of too many, the first ones count.
+    /// Makes the filter take frames for these destinations and no others. Only the first `MAX_DESTINATIONS` count.
     pub fn set_destinations(&self, destinations: &[Destination]) -> io::Result<()> {
         let wanted: HashSet<_> = destinations
             .iter()
-            .take(DESTINATIONS)
+            .take(MAX_DESTINATIONS)
             .map(Destination::key)
             .collect();
         let keys = successors(self.destinations.key_after(None), |key| {
             self.destinations.key_after(Some(key))
         });
         let present: HashSet<_> = keys.collect();
-        present
-            .difference(&wanted)
-            .for_each(|key| self.destinations.remove(key));
-        let mut missing = wanted.difference(&present);
-        missing
-            .try_for_each(|key| self.destinations.insert(key, 1))
-            .map_err(cannot("change a BPF map"))
+        for key in present.difference(&wanted) {
+            self.destinations.remove(key);
+        }
+        for key in wanted.difference(&present) {
+            self.destinations
+                .insert(key, 1)
+                .map_err(cannot("change a BPF map"))?;
+        }
+        Ok(())
     }
 
-    /// From now on the queue gets the frames that the filter takes there.
+    /// From now on the queue's socket gets the frames that the filter takes from this queue.
     pub fn connect(&self, queue: &Queue) -> io::Result<()> {
         let [socket, _] = queue.descriptors();
         self.sockets.insert(&queue.number.to_ne_bytes(), socket as u32)
     }
 
-    /// From now on the kernel gets them. Frames that are passing the filter at this moment may still reach the queue.
+    /// From now on the kernel gets the frames of this queue. Frames that are passing the filter at this moment may still
+    /// reach the socket.
     pub fn disconnect(&self, queue: &Queue) {
         self.sockets.remove(&queue.number.to_ne_bytes());
     }

@@ -47,8 +47,10 @@ unsafe fn bpf(command: c_int, attributes: &[u64]) -> c_long {
 
 /// Two attributes of 32 bits.
 fn pair(first: u32, second: u32) -> u64 {
-    let ([a, b, c, d], [e, f, g, h]) = (first.to_ne_bytes(), second.to_ne_bytes());
-    u64::from_ne_bytes([a, b, c, d, e, f, g, h])
+    let mut bytes = [0; 8];
+    bytes[..4].copy_from_slice(&first.to_ne_bytes());
+    bytes[4..].copy_from_slice(&second.to_ne_bytes());
+    u64::from_ne_bytes(bytes)
 }
 
 /// A BPF map with keys of `KEY` bytes, and values of four.
@@ -64,10 +66,11 @@ impl<const KEY: usize> Map<KEY> {
 
     /// A map that another process created. An error if its keys or values have other sizes.
     pub fn adopt(map: OwnedFd) -> io::Result<Self> {
-        let about = std::fs::read_to_string(format!("/proc/self/fdinfo/{}", map.as_raw_fd()))?;
-        match about.contains(&format!("\nkey_size:\t{KEY}\nvalue_size:\t4\n")) {
-            true => Ok(Self(map)),
-            false => Err(io::ErrorKind::InvalidInput.into()),
+        let description = std::fs::read_to_string(format!("/proc/self/fdinfo/{}", map.as_raw_fd()))?;
+        if description.contains(&format!("\nkey_size:\t{KEY}\nvalue_size:\t4\n")) {
+            Ok(Self(map))
+        } else {
+            Err(io::ErrorKind::InvalidInput.into())
         }
     }
 
@@ -89,7 +92,8 @@ impl<const KEY: usize> Map<KEY> {
     /// The first key, or the one that follows another.
     pub fn key_after(&self, key: Option<&[u8; KEY]>) -> Option<[u8; KEY]> {
         const MAP_GET_NEXT_KEY: c_int = 4;
-        let (key, mut next) = (key.map_or(null(), |key| key.as_ptr()), [0; KEY]);
+        let key = key.map_or(null(), |key| key.as_ptr());
+        let mut next = [0; KEY];
         let attributes = [self.attribute(), key as u64, next.as_mut_ptr() as u64];
         // SAFETY: both keys have the size of this map.
         checked(unsafe { bpf(MAP_GET_NEXT_KEY, &attributes) }).ok()?;
@@ -112,7 +116,8 @@ pub fn load_program(instructions: &[[u8; 8]]) -> io::Result<OwnedFd> {
     const PROG_LOAD: c_int = 5;
     const PROG_TYPE_XDP: u32 = 6;
     let [name, rest_of_name] = [*b"trunklin", *b"e\0\0\0\0\0\0\0"].map(u64::from_ne_bytes);
-    let (code, license) = (instructions.as_ptr() as u64, c"Apache-2.0".as_ptr() as u64);
+    let code = instructions.as_ptr() as u64;
+    let license = c"Apache-2.0".as_ptr() as u64;
     let program = pair(PROG_TYPE_XDP, instructions.len() as u32);
     // SAFETY: the number of instructions is given, and the license ends with a zero.
     unsafe {
@@ -154,7 +159,9 @@ pub fn lock(file: &File, command: c_int, kind: c_int, byte: u8) -> io::Result<c_
     // SAFETY: plain numbers, for which zero is a valid value, and which both commands expect.
     unsafe {
         let mut lock: libc::flock = zeroed();
-        (lock.l_type, lock.l_start, lock.l_len) = (kind as _, byte.into(), 1);
+        lock.l_type = kind as _;
+        lock.l_start = byte.into();
+        lock.l_len = 1;
         checked(libc::fcntl(file.as_raw_fd(), command, &raw mut lock))?;
         Ok(lock.l_type.into())
     }
@@ -164,7 +171,7 @@ pub fn lock(file: &File, command: c_int, kind: c_int, byte: u8) -> io::Result<c_
 pub struct Socket(pub OwnedFd);
 
 impl Socket {
-    /// Not bound yet.
+    /// Opens a socket that is not bound yet.
     pub fn open() -> io::Result<Self> {
         // SAFETY: no pointers.
         unsafe { opened(libc::socket(libc::AF_XDP, libc::SOCK_RAW | libc::SOCK_CLOEXEC, 0)).map(Self) }
@@ -182,7 +189,8 @@ impl Socket {
     }
 
     fn set<T>(&self, option: c_int, value: &T) -> io::Result<()> {
-        let (value, length) = ((&raw const *value).cast(), size_of::<T>() as libc::socklen_t);
+        let value = (&raw const *value).cast();
+        let length = size_of::<T>() as libc::socklen_t;
         // SAFETY: `value` is `length` bytes long.
         checked(unsafe { libc::setsockopt(self.0.as_raw_fd(), libc::SOL_XDP, option, value, length) })
             .map(drop)
@@ -191,13 +199,14 @@ impl Socket {
     /// Reads an option that consists of numbers.
     pub fn get<T: Copy + From<u32> + Into<u64>, const N: usize>(&self, option: c_int) -> io::Result<[T; N]> {
         let mut value = [T::from(0); N];
-        let (start, mut length) = (value.as_mut_ptr().cast(), size_of_val(&value) as libc::socklen_t);
+        let start = value.as_mut_ptr().cast();
+        let mut length = size_of_val(&value) as libc::socklen_t;
         // SAFETY: `value` is `length` bytes long, and any bytes are valid numbers.
         checked(unsafe { libc::getsockopt(self.0.as_raw_fd(), libc::SOL_XDP, option, start, &mut length) })?;
         Ok(value)
     }
 
-    /// Binds it to a queue of an interface.
+    /// Binds the socket to a queue of an interface.
     pub fn bind(&self, interface: u32, queue: u32, flags: u16) -> io::Result<()> {
         let address = libc::sockaddr_xdp {
             sxdp_family: libc::AF_XDP as u16,
@@ -225,7 +234,8 @@ impl Socket {
         unsafe { libc::recv(self.0.as_raw_fd(), null_mut(), 0, libc::MSG_DONTWAIT) };
     }
 
-    /// Waits up to `milliseconds` (-1: no limit) until it or `other` is readable. False if the socket has an error.
+    /// Waits up to `milliseconds` (-1: no limit) until the socket or `other` is readable. Returns false if the socket has
+    /// an error.
     pub fn wait(&self, other: Option<RawFd>, milliseconds: c_int) -> bool {
         let mut wanted = [self.0.as_raw_fd(), other.unwrap_or(-1)].map(|fd| libc::pollfd {
             fd,
@@ -234,7 +244,8 @@ impl Socket {
         });
         // SAFETY: `wanted` has two elements.
         unsafe { libc::poll(wanted.as_mut_ptr(), 2, milliseconds) };
-        wanted[0].revents & !libc::POLLIN == 0
+        let has_error = wanted[0].revents & !libc::POLLIN != 0;
+        !has_error
     }
 }
 
@@ -250,10 +261,8 @@ unsafe impl Send for Mapping {}
 impl Mapping {
     /// Maps a part of a file, or a ring of a socket.
     pub fn of(file: &impl AsRawFd, offset: u64, length: usize) -> io::Result<Self> {
-        let (access, flags) = (
-            libc::PROT_READ | libc::PROT_WRITE,
-            libc::MAP_SHARED | libc::MAP_POPULATE,
-        );
+        let access = libc::PROT_READ | libc::PROT_WRITE;
+        let flags = libc::MAP_SHARED | libc::MAP_POPULATE;
         // SAFETY: the kernel chooses an address that is not in use.
         match unsafe { libc::mmap64(null_mut(), length, access, flags, file.as_raw_fd(), offset as _) } {
             libc::MAP_FAILED => Err(io::Error::last_os_error()),

@@ -25,13 +25,13 @@ use std::io;
 
 pub use envelope::Envelope;
 pub use filter::{Destination, Filter};
-pub use queue::{Frame, Queue, Rings, FRAMES, WAITING};
+pub use queue::{Frame, Queue, Rings, FRAME_COUNT, MAX_WAITING_FRAMES};
 
 /// The version of what processes share: the filter's maps, the sizes of rings and frames, and the locks. A process must
 /// not take over descriptors of another version.
 pub const LAYOUT: u32 = 1;
 
 /// Adds to an error what could not be done.
-fn cannot(what: &str) -> impl FnOnce(io::Error) -> io::Error + '_ {
-    move |error| io::Error::new(error.kind(), format!("cannot {what}: {error}"))
+fn cannot(action: &str) -> impl FnOnce(io::Error) -> io::Error + '_ {
+    move |error| io::Error::new(error.kind(), format!("cannot {action}: {error}"))
 }

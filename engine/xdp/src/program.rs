@@ -11,7 +11,7 @@
 use std::os::fd::RawFd;
 
 use crate::envelope::{ETHERNET, IPV4, IPV4_HEADER, IPV6, IPV6_HEADER, TAG, UDP, UDP_HEADER, VLAN};
-use crate::queue::LONGEST_FRAME;
+use crate::queue::MAX_FRAME_LENGTH;
 
 /// The layout of a key in the map of destinations. It begins with the hardware address.
 pub mod key {
@@ -21,9 +21,9 @@ pub mod key {
     pub const ADDRESS: usize = 8;
     /// The UDP port.
     pub const PORT: usize = 24;
-    /// 4 or 6.
+    /// The IP version: 4 or 6.
     pub const VERSION: usize = 26;
-    /// In bytes.
+    /// The length of a key in bytes.
     pub const LENGTH: usize = 28;
 }
 
@@ -76,7 +76,7 @@ pub fn instructions(destinations: RawFd, sockets: RawFd) -> Vec<[u8; 8]> {
     code.add(MOVE | REGISTER, CONTEXT, 1, 0, 0);
     code.add(LOAD, FRAME, CONTEXT, 0, 0);
     code.add(LOAD, FRAME_END, CONTEXT, 4, 0);
-    code.pass_by_length(AT_MOST, LONGEST_FRAME + 1);
+    code.pass_by_length(AT_MOST, MAX_FRAME_LENGTH + 1);
     code.pass_by_length(ABOVE, ETHERNET + TAG);
     for at in (KEY_AT..0).step_by(8) {
         code.add(STORE_CONSTANT | Size::Eight as u8, STACK, 0, at, 0);
@@ -97,7 +97,9 @@ pub fn instructions(destinations: RawFd, sockets: RawFd) -> Vec<[u8; 8]> {
     code.load(Size::Two, ETHERNET + TAG - 2);
     complete.extend(code.packet(ETHERNET + TAG));
 
-    complete.into_iter().for_each(|jump| code.land(jump));
+    for jump in complete {
+        code.land(jump);
+    }
     code.first_argument(destinations);
     code.add(MOVE | REGISTER, 2, STACK, 0, 0);
     code.add(ADD, 2, 0, 0, KEY_AT.into());
@@ -186,23 +188,26 @@ impl Code {
         self.add(ALWAYS, 0, 0, 0, 0)
     }
 
-    /// Returns the number of the instruction.
+    /// Appends an instruction, and returns its index.
     fn add(&mut self, operation: u8, to: u8, from: u8, offset: i16, constant: i32) -> usize {
-        let registers = match cfg!(target_endian = "little") {
-            true => from << 4 | to,
-            false => to << 4 | from,
+        let registers = if cfg!(target_endian = "little") {
+            from << 4 | to
+        } else {
+            to << 4 | from
         };
-        let ([a, b], [c, d, e, f]) = (offset.to_ne_bytes(), constant.to_ne_bytes());
-        self.instructions.push([operation, registers, a, b, c, d, e, f]);
+        let mut instruction = [operation, registers, 0, 0, 0, 0, 0, 0];
+        instruction[2..4].copy_from_slice(&offset.to_ne_bytes());
+        instruction[4..].copy_from_slice(&constant.to_ne_bytes());
+        self.instructions.push(instruction);
         self.instructions.len() - 1
     }
 
-    /// From the frame into `VALUE`.
+    /// Loads from the frame into `VALUE`.
     fn load(&mut self, size: Size, at: usize) {
         self.add(LOAD | size as u8, VALUE, FRAME, at as i16, 0);
     }
 
-    /// From `VALUE` into the key.
+    /// Stores `VALUE` in the key.
     fn store(&mut self, size: Size, at: usize) {
         self.add(STORE | size as u8, STACK, VALUE, KEY_AT + at as i16, 0);
     }
@@ -227,7 +232,7 @@ impl Code {
         self.passes.push(jump);
     }
 
-    /// Compares `length` with that of the frame.
+    /// Leaves the frame to the kernel if `length`, compared with the frame's length, meets the condition.
     fn pass_by_length(&mut self, condition: u8, length: usize) {
         self.add(MOVE | REGISTER, VALUE, FRAME, 0, 0);
         self.add(ADD, VALUE, 0, 0, length as i32);

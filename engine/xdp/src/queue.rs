@@ -21,35 +21,35 @@ use crate::cannot;
 use crate::kernel::{lock, memory_file, Mapping, Socket};
 
 /// The number of frames of a queue. All rings but that of received frames can hold them all, so they never overflow.
-pub const FRAMES: u32 = 8192;
+pub const FRAME_COUNT: u32 = 8192;
 /// The number of received frames that can wait. It is less than all: with zero copy the driver needs free frames for
 /// all traffic, also during a flood.
-pub const WAITING: u32 = FRAMES / 2;
+pub const MAX_WAITING_FRAMES: u32 = FRAME_COUNT / 2;
 const FRAME_SIZE: usize = 2048;
-/// In bytes. The kernel keeps the start of each frame for itself.
-pub const LONGEST_FRAME: usize = FRAME_SIZE - 256;
-const MEMORY: usize = FRAMES as usize * FRAME_SIZE;
+/// The largest length of a received frame in bytes. The kernel keeps the start of each frame for itself.
+pub const MAX_FRAME_LENGTH: usize = FRAME_SIZE - 256;
+const MEMORY_SIZE: usize = FRAME_COUNT as usize * FRAME_SIZE;
 /// Without zero copy, a system call sends at most so many frames.
-const SENT_PER_CALL: u32 = 32;
+const MAX_FRAMES_PER_SEND: u32 = 32;
 
 /// The kernel frees a queue some time after its last user has ended.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);
-const PAUSE: Duration = Duration::from_millis(10);
+const RETRY_DELAY: Duration = Duration::from_millis(10);
 
 /// The bytes of the memory file that are locked by the process that uses the rings, and by one that waits for them.
-const USING: u8 = 0;
-const NEXT: u8 = 1;
+const USER_LOCK_BYTE: u8 = 0;
+const SUCCESSOR_LOCK_BYTE: u8 = 1;
 
 /// The part of a queue that any thread may use.
 pub struct Queue {
-    /// Counted from 0.
+    /// The index of the queue at its interface.
     pub number: u32,
     socket: Socket,
     memory: File,
 }
 
 impl Queue {
-    /// For another process.
+    /// The descriptors for another process.
     pub fn descriptors(&self) -> [RawFd; 2] {
         [self.socket.0.as_raw_fd(), self.memory.as_raw_fd()]
     }
@@ -68,7 +68,8 @@ impl Queue {
 
     /// Whether another process waits for its turn.
     pub fn has_successor(&self) -> bool {
-        lock(&self.memory, libc::F_GETLK, libc::F_WRLCK, NEXT).is_ok_and(|kind| kind != libc::F_UNLCK)
+        lock(&self.memory, libc::F_GETLK, libc::F_WRLCK, SUCCESSOR_LOCK_BYTE)
+            .is_ok_and(|kind| kind != libc::F_UNLCK)
     }
 
     fn set_lock(&self, kind: libc::c_int, byte: u8) -> bool {
@@ -99,33 +100,36 @@ impl Rings {
     pub fn open(interface: u32, number: u32, zero_copy: bool, spare: u32) -> io::Result<(Self, Vec<Frame>)> {
         let socket = Socket::open().map_err(cannot("open an AF_XDP socket"))?;
         let memory = memory_file().map_err(cannot("allocate frames"))?;
-        memory.set_len(MEMORY as u64).map_err(cannot("allocate frames"))?;
-        let frames = Mapping::of(&memory, 0, MEMORY).map_err(cannot("allocate frames"))?;
+        memory
+            .set_len(MEMORY_SIZE as u64)
+            .map_err(cannot("allocate frames"))?;
+        let frames = Mapping::of(&memory, 0, MEMORY_SIZE).map_err(cannot("allocate frames"))?;
         socket
             .register(&frames, FRAME_SIZE as u32)
             .map_err(cannot("lock the memory for frames"))?;
         for (ring, entries) in [
-            (libc::XDP_RX_RING, WAITING),
-            (libc::XDP_TX_RING, FRAMES),
-            (libc::XDP_UMEM_FILL_RING, FRAMES),
-            (libc::XDP_UMEM_COMPLETION_RING, FRAMES),
+            (libc::XDP_RX_RING, MAX_WAITING_FRAMES),
+            (libc::XDP_TX_RING, FRAME_COUNT),
+            (libc::XDP_UMEM_FILL_RING, FRAME_COUNT),
+            (libc::XDP_UMEM_COMPLETION_RING, FRAME_COUNT),
         ] {
             socket
                 .set_ring_size(ring, entries)
                 .map_err(cannot("allocate a ring"))?;
         }
-        let mut rings = Self::map(
-            Queue {
-                number,
-                socket,
-                memory,
-            },
-            frames,
-        )
-        .map_err(cannot("map a ring"))?;
-        let mut all = (0..MEMORY).step_by(FRAME_SIZE).map(|at| Frame { at, length: 0 });
-        let spare = all.by_ref().take(spare as usize).collect();
-        all.for_each(|frame| rings.free(frame));
+        let queue = Queue {
+            number,
+            socket,
+            memory,
+        };
+        let mut rings = Self::map(queue, frames).map_err(cannot("map a ring"))?;
+        let mut all_frames = (0..MEMORY_SIZE)
+            .step_by(FRAME_SIZE)
+            .map(|at| Frame { at, length: 0 });
+        let spare = all_frames.by_ref().take(spare as usize).collect();
+        for frame in all_frames {
+            rings.free(frame);
+        }
         rings.free.produce();
         rings
             .bind(interface, zero_copy)
@@ -135,11 +139,14 @@ impl Rings {
 
     /// Without the flag for copying, the kernel uses zero copy if the driver can.
     fn bind(&self, interface: u32, zero_copy: bool) -> io::Result<()> {
-        let flags = libc::XDP_USE_NEED_WAKEUP | if zero_copy { 0 } else { libc::XDP_COPY };
-        let end = Instant::now() + RELEASE_TIMEOUT;
+        let copy_flag = if zero_copy { 0 } else { libc::XDP_COPY };
+        let flags = libc::XDP_USE_NEED_WAKEUP | copy_flag;
+        let deadline = Instant::now() + RELEASE_TIMEOUT;
         loop {
             match self.queue.socket.bind(interface, self.queue.number, flags) {
-                Err(error) if error.kind() == ErrorKind::ResourceBusy && Instant::now() < end => sleep(PAUSE),
+                Err(error) if error.kind() == ErrorKind::ResourceBusy && Instant::now() < deadline => {
+                    sleep(RETRY_DELAY)
+                }
                 result => return result,
             }
         }
@@ -147,20 +154,18 @@ impl Rings {
 
     /// The queue of another process, from its `descriptors`. Use it only after `take_turn`.
     pub fn adopt(number: u32, [socket, memory]: [OwnedFd; 2]) -> io::Result<Self> {
-        let (socket, memory) = (Socket(socket), File::from(memory));
-        if memory.metadata()?.len() != MEMORY as u64 {
+        let socket = Socket(socket);
+        let memory = File::from(memory);
+        if memory.metadata()?.len() != MEMORY_SIZE as u64 {
             return Err(cannot("take over the frames")(ErrorKind::InvalidInput.into()));
         }
-        let frames = Mapping::of(&memory, 0, MEMORY).map_err(cannot("take over the frames"))?;
-        Self::map(
-            Queue {
-                number,
-                socket,
-                memory,
-            },
-            frames,
-        )
-        .map_err(cannot("take over a ring"))
+        let frames = Mapping::of(&memory, 0, MEMORY_SIZE).map_err(cannot("take over the frames"))?;
+        let queue = Queue {
+            number,
+            socket,
+            memory,
+        };
+        Self::map(queue, frames).map_err(cannot("take over a ring"))
     }
 
     fn map(queue: Queue, frames: Mapping) -> io::Result<Self> {
@@ -169,14 +174,29 @@ impl Rings {
             .get::<u64, 16>(libc::XDP_MMAP_OFFSETS)?
             .map(|offset| offset as usize);
         Ok(Self {
-            received: Ring::map(socket, libc::XDP_PGOFF_RX_RING as u64, &offsets[..4], WAITING)?,
-            outgoing: Ring::map(socket, libc::XDP_PGOFF_TX_RING as u64, &offsets[4..8], FRAMES)?,
-            free: Ring::map(socket, libc::XDP_UMEM_PGOFF_FILL_RING, &offsets[8..12], FRAMES)?,
+            received: Ring::map(
+                socket,
+                libc::XDP_PGOFF_RX_RING as u64,
+                &offsets[..4],
+                MAX_WAITING_FRAMES,
+            )?,
+            outgoing: Ring::map(
+                socket,
+                libc::XDP_PGOFF_TX_RING as u64,
+                &offsets[4..8],
+                FRAME_COUNT,
+            )?,
+            free: Ring::map(
+                socket,
+                libc::XDP_UMEM_PGOFF_FILL_RING,
+                &offsets[8..12],
+                FRAME_COUNT,
+            )?,
             sent: Ring::map(
                 socket,
                 libc::XDP_UMEM_PGOFF_COMPLETION_RING,
                 &offsets[12..],
-                FRAMES,
+                FRAME_COUNT,
             )?,
             queue: Arc::new(queue),
             frames,
@@ -188,14 +208,14 @@ impl Rings {
         &self.queue
     }
 
-    /// Continues where the last process stopped, until this is dropped. False if another process still uses the rings;
-    /// it then knows that it has a successor.
+    /// Continues where the last process stopped, until the rings are dropped. Returns false if another process still uses
+    /// them; that process then knows that it has a successor.
     pub fn take_turn(&mut self) -> bool {
-        if !self.queue.set_lock(libc::F_WRLCK, USING) {
-            self.queue.set_lock(libc::F_RDLCK, NEXT);
+        if !self.queue.set_lock(libc::F_WRLCK, USER_LOCK_BYTE) {
+            self.queue.set_lock(libc::F_RDLCK, SUCCESSOR_LOCK_BYTE);
             return false;
         }
-        self.queue.set_lock(libc::F_UNLCK, NEXT);
+        self.queue.set_lock(libc::F_UNLCK, SUCCESSOR_LOCK_BYTE);
         self.received.next = self.received.consumed();
         self.sent.next = self.sent.consumed();
         self.outgoing.next = self.outgoing.produced();
@@ -209,14 +229,15 @@ impl Rings {
         self.received.produced().wrapping_sub(self.received.next) as usize
     }
 
-    /// Takes at most so many received frames.
+    /// Takes at most `max_count` received frames.
     #[inline]
-    pub fn receive(&mut self, most: usize, frames: &mut Vec<Frame>) {
-        for _ in 0..self.waiting().min(most) {
-            let [at @ .., a, b, c, d, _, _, _, _] = *self.received.entry();
+    pub fn receive(&mut self, max_count: usize, frames: &mut Vec<Frame>) {
+        for _ in 0..self.waiting().min(max_count) {
+            // An entry is the frame's address, its length, and options.
+            let [address @ .., l0, l1, l2, l3, _, _, _, _] = *self.received.entry();
             let frame = Frame {
-                at: u64::from_ne_bytes(at) as usize,
-                length: u32::from_ne_bytes([a, b, c, d]) as usize,
+                at: u64::from_ne_bytes(address) as usize,
+                length: u32::from_ne_bytes([l0, l1, l2, l3]) as usize,
             };
             // Another core or the interface wrote it. Most queries have two cache lines.
             let bytes = self.bytes(&frame);
@@ -268,10 +289,12 @@ impl Rings {
         }
         // Older kernels show progress only when they have sent all frames that they found in the ring.
         let mut unsent = self.unsent();
-        let mut more_calls = 1..unsent.div_ceil(SENT_PER_CALL);
+        let mut more_calls = 1..unsent.div_ceil(MAX_FRAMES_PER_SEND);
         while unsent > 0 && self.outgoing.needs_wakeup() {
             let has_more = self.queue.socket.wake_to_send() && more_calls.next().is_some();
-            if std::mem::replace(&mut unsent, self.unsent()) == unsent && !has_more {
+            let unsent_before = unsent;
+            unsent = self.unsent();
+            if unsent == unsent_before && !has_more {
                 break;
             }
         }
@@ -291,20 +314,21 @@ impl Rings {
     /// Waits until a frame is received, `other` is readable or the time is over. While frames are being sent, it waits
     /// at most a millisecond, because nothing announces that they can be reclaimed.
     pub fn wait(&self, other: Option<RawFd>, time: Option<Duration>) {
-        let milliseconds = match self.is_sending() {
-            true => 1,
-            false => time.map_or(-1, |time| time.as_millis() as libc::c_int),
+        let milliseconds = if self.is_sending() {
+            1
+        } else {
+            time.map_or(-1, |time| time.as_millis() as libc::c_int)
         };
         if !self.queue.socket.wait(other, milliseconds) {
-            sleep(PAUSE);
+            sleep(RETRY_DELAY);
         }
     }
 }
 
 impl Drop for Rings {
     fn drop(&mut self) {
-        self.queue.set_lock(libc::F_UNLCK, NEXT);
-        self.queue.set_lock(libc::F_UNLCK, USING);
+        self.queue.set_lock(libc::F_UNLCK, SUCCESSOR_LOCK_BYTE);
+        self.queue.set_lock(libc::F_UNLCK, USER_LOCK_BYTE);
     }
 }
 

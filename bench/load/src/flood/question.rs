@@ -45,7 +45,8 @@ mod tests {
 
     #[test]
     fn only_valid_names_are_accepted() {
-        let (long, most) = ("a".repeat(63), ["b"; 127].join("."));
+        let long = "a".repeat(63);
+        let most = ["b"; 127].join(".");
         for (name, length) in [
             (".", Some(0)),
             ("a.b", Some(4)),

@@ -68,7 +68,8 @@ impl SilentTcp {
     /// Runs the flood and returns the results.
     pub fn run(&self) -> anyhow::Result<Value> {
         self.allowed.check(self.to.ip())?;
-        let (allowed, wanted) = (raise_descriptors()?, self.connections as usize);
+        let allowed = raise_descriptors()?;
+        let wanted = self.connections as usize;
         ensure!(
             wanted + OTHERS <= allowed,
             "{wanted} connections, but only {allowed} file descriptors are allowed"

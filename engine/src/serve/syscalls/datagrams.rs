@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use libc::{c_int, c_void};
 
-use crate::datagram::{Datagram, LONGEST_QUERY};
+use crate::datagram::{Datagram, MAX_QUERY_LENGTH};
 use crate::serve::batch::{Datagrams, Sender};
 use crate::serve::syscalls::replies::ReturnPath;
 use crate::serve::syscalls::retried;
@@ -55,7 +55,7 @@ impl Batch {
                 control: zeroed(),
             })
         };
-        // SAFETY: as above.
+        // SAFETY: these are plain numbers and null pointers too.
         let (header, vector) = unsafe { (zeroed::<libc::mmsghdr>(), zeroed::<libc::iovec>()) };
         let mut batch = Self {
             socket,
@@ -87,9 +87,9 @@ impl Batch {
 
     /// Resets the lengths in the first headers: the kernel and `send` have overwritten them.
     fn reset_lengths(&mut self, count: usize) {
-        let all = self.headers.iter_mut().zip(&mut self.vectors);
-        all.take(count).for_each(|(header, vector)| {
-            vector.get_mut().iov_len = LONGEST_QUERY;
+        let headers_and_vectors = self.headers.iter_mut().zip(&mut self.vectors);
+        headers_and_vectors.take(count).for_each(|(header, vector)| {
+            vector.get_mut().iov_len = MAX_QUERY_LENGTH;
             header.msg_hdr.msg_namelen = ADDRESS_STORAGE_LENGTH;
             header.msg_hdr.msg_controllen = size_of::<Control>() as _;
             header.msg_hdr.msg_flags = 0;
@@ -101,13 +101,15 @@ impl Batch {
     pub fn receive(&mut self, wait: bool) -> io::Result<usize> {
         self.reset_lengths(self.received);
         self.received = 0;
-        let (headers, count) = (self.headers.as_mut_ptr(), self.headers.len() as u32);
+        let headers = self.headers.as_mut_ptr();
+        let count = self.headers.len() as u32;
         let flags = if wait {
             libc::MSG_WAITFORONE
         } else {
             libc::MSG_DONTWAIT
         };
-        let (descriptor, no_timeout) = (self.socket.as_raw_fd(), null_mut::<libc::timespec>());
+        let descriptor = self.socket.as_raw_fd();
+        let no_timeout = null_mut::<libc::timespec>();
         // SAFETY: each header points to a slot and a vector of this batch, to which there are no other references
         // now. The system call is made directly, because libc's wrapper adds a cancellation point, which is not
         // needed here.
@@ -122,31 +124,32 @@ impl Batch {
 
     /// Sends the responses. Those that cannot be sent are lost, and datagrams without a response are skipped.
     pub fn send(&mut self) {
-        let mut count = 0;
+        let mut response_count = 0;
         for number in 0..self.received {
             if !self.prepare(number) {
                 continue;
             }
             // The headers for one call must be consecutive, so gaps are closed.
-            if count < number {
-                self.headers[count] = self.headers[number];
+            if response_count < number {
+                self.headers[response_count] = self.headers[number];
             }
-            count += 1;
+            response_count += 1;
         }
         let mut sent = 0;
-        while sent < count {
-            let rest = &mut self.headers[sent..count];
-            let (descriptor, headers, count) =
-                (self.socket.as_raw_fd(), rest.as_mut_ptr(), rest.len() as u32);
+        while sent < response_count {
+            let unsent = &mut self.headers[sent..response_count];
+            let descriptor = self.socket.as_raw_fd();
+            let headers = unsent.as_mut_ptr();
+            let count = unsent.len() as u32;
             // SAFETY: these headers point to slots and vectors of this batch, to which there are no other references
             // now.
             let result = retried(|| unsafe {
                 libc::syscall(libc::SYS_sendmmsg, descriptor, headers, count, 0) as c_int
             });
-            // An error means that the first of these cannot be sent. It is skipped.
+            // An error means that the first of the unsent responses cannot be sent. It is skipped.
             sent += result.map_or(1, |count| count.max(1) as usize);
         }
-        if count < self.received {
+        if response_count < self.received {
             self.link_headers();
         }
     }
@@ -154,7 +157,8 @@ impl Batch {
     /// Prepares a header for sending. Returns false if there is no response.
     #[inline(always)]
     fn prepare(&mut self, number: usize) -> bool {
-        let (slot, header) = (self.slots[number].get_mut(), &mut self.headers[number].msg_hdr);
+        let slot = self.slots[number].get_mut();
+        let header = &mut self.headers[number].msg_hdr;
         let length = slot.datagram.response().len();
         self.vectors[number].get_mut().iov_len = length;
         if header.msg_controllen > 0 {
@@ -177,14 +181,12 @@ impl Datagrams for Batch {
                 datagram,
                 control,
             } = slot.get_mut();
-            (
-                datagram,
-                Source {
-                    socket,
-                    sender,
-                    control,
-                },
-            )
+            let source = Source {
+                socket,
+                sender,
+                control,
+            };
+            (datagram, source)
         })
     }
 }

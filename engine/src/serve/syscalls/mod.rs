@@ -57,10 +57,11 @@ impl SignalsBlocked {
     pub fn new() -> Self {
         // SAFETY: both sets are local values. The zeroed set is filled before it is used.
         unsafe {
-            let (mut all, mut before) = (zeroed(), zeroed());
-            libc::sigfillset(&mut all);
-            libc::pthread_sigmask(libc::SIG_BLOCK, &all, &mut before);
-            Self(before)
+            let mut all_signals = zeroed();
+            let mut previous_mask = zeroed();
+            libc::sigfillset(&mut all_signals);
+            libc::pthread_sigmask(libc::SIG_BLOCK, &all_signals, &mut previous_mask);
+            Self(previous_mask)
         }
     }
 }

@@ -39,30 +39,32 @@ impl ReturnPath {
         }
     }
 
-    /// For a datagram that came another way, and that `socket` would have received at the address `own`.
-    pub fn between(socket: &Arc<OwnedFd>, own: IpAddr, client: SocketAddr) -> Self {
+    /// The path for a datagram that came through AF_XDP, and that `socket` would have received at `local_address`.
+    pub fn between(socket: &Arc<OwnedFd>, local_address: IpAddr, client: SocketAddr) -> Self {
         // `in_pktinfo` is interface, source and an unused address; `in6_pktinfo` is source and interface.
-        let (level, kind, data) = match own {
-            IpAddr::V4(own) => (
+        let (level, kind, data) = match local_address {
+            IpAddr::V4(local_address) => (
                 libc::IPPROTO_IP,
                 libc::IP_PKTINFO,
-                [[0; 4], own.octets(), [0; 4]].concat(),
+                [[0; 4], local_address.octets(), [0; 4]].concat(),
             ),
-            IpAddr::V6(own) => (
+            IpAddr::V6(local_address) => (
                 libc::IPPROTO_IPV6,
                 libc::IPV6_PKTINFO,
-                [&own.octets()[..], &[0; 4]].concat(),
+                [&local_address.octets()[..], &[0; 4]].concat(),
             ),
         };
         let mut control = Control::default();
         // SAFETY: the control bytes are as aligned as such a header, and have room for it and either data.
         unsafe {
             let header = (&raw mut control).cast::<libc::cmsghdr>();
-            ((*header).cmsg_level, (*header).cmsg_type) = (level, kind);
+            (*header).cmsg_level = level;
+            (*header).cmsg_type = kind;
             (*header).cmsg_len = libc::CMSG_LEN(data.len() as u32) as _;
             libc::CMSG_DATA(header).copy_from(data.as_ptr(), data.len());
         }
-        Self::new(socket, &to_kernel(client).0, &control)
+        let (client, _length) = to_kernel(client);
+        Self::new(socket, &client, &control)
     }
 
     /// Sends the response without waiting.

@@ -105,7 +105,7 @@ pub fn dropped_datagrams(socket: &OwnedFd) -> io::Result<u32> {
     Ok(values[DROPS])
 }
 
-/// How long receiving calls block.
+/// Sets how long receiving calls block.
 pub fn set_receive_timeout(socket: &OwnedFd, timeout: Duration) -> io::Result<()> {
     let timeout = libc::timeval {
         tv_sec: timeout.as_secs() as libc::time_t,
@@ -151,7 +151,7 @@ pub fn local_port(socket: &OwnedFd) -> io::Result<u16> {
 
 /// Storage for a socket address of either family: an IPv4 one is shorter.
 pub(super) type AddressStorage = sockaddr_in6;
-/// In bytes.
+/// The size of `AddressStorage` in bytes.
 pub(super) const ADDRESS_STORAGE_LENGTH: socklen_t = size_of::<AddressStorage>() as socklen_t;
 
 /// Returns the address in the kernel's format, and its length.
@@ -180,7 +180,7 @@ pub(super) fn to_kernel(address: SocketAddr) -> (AddressStorage, socklen_t) {
     }
 }
 
-/// Returns nothing if the family is unknown.
+/// Converts an address from the kernel's format. Returns nothing if the family is unknown.
 pub(super) fn from_kernel(storage: &AddressStorage) -> Option<SocketAddr> {
     match c_int::from(storage.sin6_family) {
         libc::AF_INET => {

@@ -40,7 +40,7 @@ impl Interest {
 }
 
 impl Epoll {
-    /// Without any descriptors.
+    /// An instance without any descriptors.
     pub fn new() -> io::Result<Self> {
         // SAFETY: no pointers. The returned descriptor is new, and no one else owns it.
         unsafe {
@@ -75,14 +75,16 @@ impl Epoll {
         events: &'e mut [Event],
         milliseconds: c_int,
     ) -> io::Result<impl Iterator<Item = u64> + 'e> {
-        let (first, most) = (events.as_mut_ptr(), events.len() as c_int);
-        // SAFETY: `first` points to `most` events that live through the call.
-        let count = retried(|| unsafe { libc::epoll_wait(self.0.as_raw_fd(), first, most, milliseconds) })?;
+        let first = events.as_mut_ptr();
+        let max_events = events.len() as c_int;
+        // SAFETY: `first` points to `max_events` events that live through the call.
+        let count =
+            retried(|| unsafe { libc::epoll_wait(self.0.as_raw_fd(), first, max_events, milliseconds) })?;
         Ok(events[..count as usize].iter().map(|event| event.u64))
     }
 }
 
-/// Waits until one of these is readable.
+/// Waits until one of the descriptors is readable.
 ///
 /// Unlike an `Epoll`, this registers nothing in the kernel that would make each datagram more expensive.
 pub fn wait_for_any<const N: usize>(descriptors: [RawFd; N]) -> io::Result<()> {
@@ -99,7 +101,7 @@ pub fn wait_for_any<const N: usize>(descriptors: [RawFd; N]) -> io::Result<()> {
 pub struct Waker(OwnedFd);
 
 impl Waker {
-    /// Not yet readable.
+    /// A waker that is not yet readable.
     pub fn new() -> io::Result<Self> {
         // SAFETY: no pointers. The returned descriptor is new, and no one else owns it.
         unsafe {
@@ -108,14 +110,15 @@ impl Waker {
         }
     }
 
-    /// Makes it readable until it is cleared.
+    /// Makes the waker readable until it is cleared.
     pub fn wake(&self) {
-        let one = 1u64;
+        let increment = 1u64;
         // SAFETY: eight bytes of a local value that lives through the call.
-        let _ = retried(|| unsafe { libc::write(self.0.as_raw_fd(), (&raw const one).cast(), 8) as c_int });
+        let _ =
+            retried(|| unsafe { libc::write(self.0.as_raw_fd(), (&raw const increment).cast(), 8) as c_int });
     }
 
-    /// Makes it unreadable.
+    /// Makes the waker unreadable.
     pub fn clear(&self) {
         let mut value = 0u64;
         // SAFETY: eight bytes of a local value that lives through the call.

@@ -47,6 +47,24 @@ use crate::snapshot::format::reader::Reader;
 use crate::snapshot::precomputed::Builder;
 use crate::snapshot::Snapshot;
 
+/// The first byte of each step.
+mod step {
+    pub const CLASSES: u8 = 1;
+    pub const REMOVE_ZONE: u8 = 2;
+    pub const PUT_ZONE: u8 = 3;
+    pub const STOP_STEERING: u8 = 4;
+    pub const PLAN: u8 = 5;
+    pub const STEER: u8 = 6;
+    pub const OPTIONS: u8 = 7;
+    pub const LIMITS: u8 = 8;
+    pub const CHANGE_PLAN: u8 = 9;
+    pub const PRIVATE: u8 = 10;
+    pub const SIGN_ZONE: u8 = 11;
+    pub const REQUESTS: u8 = 12;
+    pub const CHANGE_ZONE: u8 = 13;
+    pub const GROUPED_PLAN: u8 = 14;
+}
+
 /// What is kept between changes.
 #[derive(Default)]
 pub struct SnapshotBuilder {
@@ -63,101 +81,109 @@ pub fn apply(
     builder: &mut SnapshotBuilder,
     change: &[u8],
 ) -> Result<Snapshot, Unreadable> {
-    make(before.clone(), None, builder, change)
+    apply_steps(before.clone(), None, builder, change)
 }
 
-/// Makes a new snapshot from `change`. Names that are steered in `present` too keep their counters.
+/// Makes a new snapshot from `change`. Names that are also steered in `current` keep their counters.
 pub fn apply_whole(
-    present: &Snapshot,
+    current: &Snapshot,
     builder: &mut SnapshotBuilder,
     change: &[u8],
 ) -> Result<Snapshot, Unreadable> {
-    let after = make(Snapshot::default(), Some(present), builder, change)?;
-    for (name, steered) in present.all_steered() {
-        if after.steered_at(name, steered.kind()).is_none() {
+    let snapshot = apply_steps(Snapshot::default(), Some(current), builder, change)?;
+    for (name, steered) in current.all_steered() {
+        if snapshot.steered_at(name, steered.kind()).is_none() {
             builder.counter_slots.release(steered);
         }
     }
-    Ok(after)
+    Ok(snapshot)
 }
 
-fn make(
-    mut after: Snapshot,
+fn apply_steps(
+    mut snapshot: Snapshot,
     replaced: Option<&Snapshot>,
     builder: &mut SnapshotBuilder,
     change: &[u8],
 ) -> Result<Snapshot, Unreadable> {
     let mut steps = Reader::open(change)?;
-    let mut numbered: Vec<Arc<Plan>> = Vec::new();
+    let mut plans: Vec<Arc<Plan>> = Vec::new();
     let mut answers = Builder::default();
     while !steps.is_empty() {
         match steps.u8()? {
-            1 => after.client_classes = Arc::new(steps.client_classes()?),
-            2 => Arc::make_mut(&mut after.zones).remove(steps.name()?),
-            3 => Arc::make_mut(&mut after.zones).put(steps.zone()?),
-            4 => {
-                let (name, kind) = (steps.name()?, steps.u16()?);
-                if let Some(steered) = after.steered_at(name, kind) {
+            step::CLASSES => snapshot.client_classes = Arc::new(steps.client_classes()?),
+            step::REMOVE_ZONE => Arc::make_mut(&mut snapshot.zones).remove(steps.name()?),
+            step::PUT_ZONE => Arc::make_mut(&mut snapshot.zones).put(steps.zone()?),
+            step::STOP_STEERING => {
+                let name = steps.name()?;
+                let kind = steps.u16()?;
+                if let Some(steered) = snapshot.steered_at(name, kind) {
                     builder.counter_slots.release(steered);
                 }
-                Arc::make_mut(&mut after.steered).remove(name, kind);
+                Arc::make_mut(&mut snapshot.steered).remove(name, kind);
             }
-            5 => {
+            step::PLAN => {
                 let input = steps.plan()?;
-                numbered.push(builder.plans.intern(&after.client_classes, input)?);
+                plans.push(builder.plans.intern(&snapshot.client_classes, input)?);
             }
-            6 => {
-                let (name, mut steered) = steps.steered(&numbered, &mut answers)?;
-                let known = replaced.unwrap_or(&after).steered_at(name, steered.kind());
-                builder.counter_slots.assign(&mut steered, known);
-                Arc::make_mut(&mut after.steered).put(name, steered);
+            step::STEER => {
+                let (name, mut steered) = steps.steered(&plans, &mut answers)?;
+                let previous = replaced.unwrap_or(&snapshot).steered_at(name, steered.kind());
+                builder.counter_slots.assign(&mut steered, previous);
+                Arc::make_mut(&mut snapshot.steered).put(name, steered);
             }
-            7 => after.server_options = Arc::new(steps.server_options()?),
-            8 => after.limits = Arc::new(steps.limits()?),
-            9 => {
-                let (name, kind) = (steps.name()?, steps.u16()?);
-                let plan = Arc::clone(steps.known_plan(&numbered)?);
+            step::OPTIONS => snapshot.server_options = Arc::new(steps.server_options()?),
+            step::LIMITS => snapshot.limits = Arc::new(steps.limits()?),
+            step::CHANGE_PLAN => {
+                let name = steps.name()?;
+                let kind = steps.u16()?;
+                let plan = Arc::clone(steps.known_plan(&plans)?);
                 let unknown = || Unreadable::new("it changes the plan of a name that is not steered");
-                let known = after.steered_at(name, kind).ok_or_else(unknown)?;
-                let mut steered = known.with_plan(plan)?;
-                builder.counter_slots.assign(&mut steered, Some(known));
-                Arc::make_mut(&mut after.steered).put(name, steered);
+                let previous = snapshot.steered_at(name, kind).ok_or_else(unknown)?;
+                let mut steered = previous.with_plan(plan)?;
+                builder.counter_slots.assign(&mut steered, Some(previous));
+                Arc::make_mut(&mut snapshot.steered).put(name, steered);
             }
-            10 => {
+            step::PRIVATE => {
                 let class = steps.u16()?;
-                if u32::from(class) >= after.client_classes.classes {
+                if u32::from(class) >= snapshot.client_classes.classes {
                     return Err(Unreadable::new(
                         "private addresses have a class that does not exist",
                     ));
                 }
-                Arc::make_mut(&mut after.client_classes).private = Some(class);
+                Arc::make_mut(&mut snapshot.client_classes).private = Some(class);
             }
-            11 => Arc::make_mut(&mut after.zones).sign(steps.name()?, steps.zone_keys()?)?,
-            13 => {
+            step::SIGN_ZONE => Arc::make_mut(&mut snapshot.zones).sign(steps.name()?, steps.zone_keys()?)?,
+            step::CHANGE_ZONE => {
                 let unknown = || Unreadable::new("it changes a zone that does not exist");
-                let zone = after.zones.get(steps.name()?).ok_or_else(unknown)?;
+                let zone = snapshot.zones.get(steps.name()?).ok_or_else(unknown)?;
                 let changed = zone.with_names(steps.zone_names()?)?;
-                Arc::make_mut(&mut after.zones).put(changed);
+                Arc::make_mut(&mut snapshot.zones).put(changed);
             }
-            12 => Arc::make_mut(&mut after.server_options).requests = RequestKinds(steps.u8()?),
-            14 => {
+            step::REQUESTS => {
+                Arc::make_mut(&mut snapshot.server_options).requests = RequestKinds(steps.u8()?)
+            }
+            step::GROUPED_PLAN => {
                 let input = steps.grouped_plan()?;
-                numbered.push(builder.plans.intern(&after.client_classes, input)?);
+                plans.push(builder.plans.intern(&snapshot.client_classes, input)?);
             }
             _ => return Err(Unreadable::new("it has an unknown step")),
         }
     }
-    Ok(after)
+    Ok(snapshot)
 }
 
 impl<'a> Reader<'a> {
     fn client_classes(&mut self) -> Result<ClientClasses, Unreadable> {
-        let (classes, n4, n6) = (self.u32()?, self.u32()?, self.u32()?);
-        let v4_starts = self.numbers(n4, u32::from_le_bytes)?;
-        let v4_classes = self.numbers(n4, u16::from_le_bytes)?;
+        let classes = self.u32()?;
+        let v4_count = self.u32()?;
+        let v6_count = self.u32()?;
+        let v4_starts = self.numbers(v4_count, u32::from_le_bytes)?;
+        let v4_classes = self.numbers(v4_count, u16::from_le_bytes)?;
         // Each address is two little-endian numbers, the high one first: swap the halves.
-        let v6_starts = self.numbers(n6, |pair: [u8; 16]| u128::from_le_bytes(pair).rotate_left(64))?;
-        let v6_classes = self.numbers(n6, u16::from_le_bytes)?;
+        let v6_starts = self.numbers(v6_count, |pair: [u8; 16]| {
+            u128::from_le_bytes(pair).rotate_left(64)
+        })?;
+        let v6_classes = self.numbers(v6_count, u16::from_le_bytes)?;
         Ok(ClientClasses {
             classes,
             v4: Ranges::new(v4_starts, v4_classes, classes)?,
@@ -172,10 +198,9 @@ impl<'a> Reader<'a> {
         let line_of_class = self.numbers(count, u16::from_le_bytes)?;
         let mut lines = Vec::new();
         for _ in 0..self.u16()? {
-            let length = self.u8()?;
-            let line = std::str::from_utf8(self.take(usize::from(length))?);
+            let code = self.text()?.into_vec();
             let not_text = |_| Unreadable::new("it has a line code that is not UTF-8");
-            lines.push(line.map_err(not_text)?.into());
+            lines.push(String::from_utf8(code).map_err(not_text)?.into());
         }
         Ok(PlanInput {
             answer_of_class,

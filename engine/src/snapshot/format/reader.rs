@@ -24,9 +24,10 @@ impl<'a> Reader<'a> {
                 "it has version {version}, and only {VERSION} is supported"
             )));
         }
-        match reader.u64()? == reader.rest.len() as u64 {
-            true => Ok(reader),
-            false => Err(Unreadable::new("its length is wrong")),
+        if reader.u64()? == reader.rest.len() as u64 {
+            Ok(reader)
+        } else {
+            Err(Unreadable::new("its length is wrong"))
         }
     }
 
@@ -71,9 +72,9 @@ impl<'a> Reader<'a> {
     ) -> Result<Box<[T]>, Unreadable> {
         let too_long = || Unreadable::new("it has a list that is too long");
         let bytes = self.take((count as usize).checked_mul(N).ok_or_else(too_long)?)?;
-        let whole = bytes.chunks_exact(N).filter_map(|chunk| chunk.try_into().ok());
+        let chunks = bytes.chunks_exact(N).filter_map(|chunk| chunk.try_into().ok());
         let mut numbers = Vec::with_capacity(count as usize);
-        numbers.extend(whole.map(number));
+        numbers.extend(chunks.map(number));
         Ok(numbers.into())
     }
 
@@ -81,9 +82,10 @@ impl<'a> Reader<'a> {
     pub(super) fn name(&mut self) -> Result<&'a [u8], Unreadable> {
         let length = self.u8()?;
         let name = self.take(usize::from(length))?;
-        match Name::from_wire(name)?.as_wire() == name {
-            true => Ok(name),
-            false => Err(Malformed.into()),
+        if Name::from_wire(name)?.as_wire() == name {
+            Ok(name)
+        } else {
+            Err(Malformed.into())
         }
     }
 

@@ -29,13 +29,20 @@ impl Reader<'_> {
 
     pub(super) fn zone_keys(&mut self) -> Result<Box<[SigningKey]>, Unreadable> {
         let count = self.u8()?;
-        (0..count)
-            .map(|_| SigningKey::new(self.u16()?, &self.array()?, &self.array()?))
-            .collect()
+        let mut keys = Vec::new();
+        for _ in 0..count {
+            let tag = self.u16()?;
+            let private = self.array()?;
+            let public = self.array()?;
+            keys.push(SigningKey::new(tag, &private, &public)?);
+        }
+        Ok(keys.into())
     }
 
     fn record_set(&mut self) -> Result<Option<RecordSet>, Unreadable> {
-        let (kind, ttl, count) = (self.u16()?, self.ttl()?, self.u16()?);
+        let kind = self.u16()?;
+        let ttl = self.ttl()?;
+        let count = self.u16()?;
         let records = self.records(kind, ttl, count)?;
         Ok((count > 0).then_some(RecordSet { kind, records }))
     }
@@ -43,16 +50,16 @@ impl Reader<'_> {
     pub(super) fn records(&mut self, kind: u16, ttl: u32, count: u16) -> Result<Records, Unreadable> {
         let mut rdatas = Vec::new();
         for _ in 0..count {
-            rdatas.push(fitting(kind, self.rdata()?)?);
+            rdatas.push(checked_rdata(kind, self.rdata()?)?);
         }
         Records::new(kind, ttl, rdatas.into_iter())
     }
 }
 
 /// Checks data whose fields the engine uses.
-pub(super) fn fitting(kind: u16, rdata: &[u8]) -> Result<&[u8], Unreadable> {
+pub(super) fn checked_rdata(kind: u16, rdata: &[u8]) -> Result<&[u8], Unreadable> {
     let is_name = |at: usize| rdata.get(at..).is_some_and(|name| Name::from_wire(name).is_ok());
-    let fits = match kind {
+    let is_valid = match kind {
         kind::A => rdata.len() == 4,
         kind::AAAA => rdata.len() == 16,
         kind::CNAME | kind::DNAME | kind::NS => is_name(0),
@@ -62,9 +69,10 @@ pub(super) fn fitting(kind: u16, rdata: &[u8]) -> Result<&[u8], Unreadable> {
         kind::SOA => is_soa(rdata),
         _ => true,
     };
-    match fits {
-        true => Ok(rdata),
-        false => Err(Unreadable::new(format!("invalid data for record type {kind}"))),
+    if is_valid {
+        Ok(rdata)
+    } else {
+        Err(Unreadable::new(format!("invalid data for record type {kind}")))
     }
 }
 

@@ -12,15 +12,19 @@ use crate::snapshot::format::reader::Reader;
 
 impl Reader<'_> {
     pub(super) fn server_options(&mut self) -> Result<ServerOptions, Unreadable> {
-        let (explains, tcp_idle, query_log) = (self.u8()? != 0, self.u16()?, self.u32()?);
-        let secrets = self.u8()?;
+        let extended_errors = self.u8()? != 0;
+        let tcp_idle = self.u16()?;
+        let query_log = self.u32()?;
+        let secret_count = self.u8()?;
         Ok(ServerOptions {
-            secrets: (0..secrets).map(|_| self.array()).collect::<Result<_, _>>()?,
+            secrets: (0..secret_count)
+                .map(|_| self.array())
+                .collect::<Result<_, _>>()?,
             nsid: self.text()?,
             version: self.text()?,
             hostname: self.text()?,
             tcp_idle,
-            extended_errors: explains,
+            extended_errors,
             query_log,
             requests: RequestKinds::default(),
         })
@@ -42,7 +46,8 @@ impl Reader<'_> {
     }
 
     fn prefix(&mut self) -> Result<Prefix, Unreadable> {
-        let (length, octets) = (self.u8()?, self.u8()?);
+        let length = self.u8()?;
+        let octets = self.u8()?;
         let address = match octets {
             4 => IpAddr::from(self.array::<4>()?),
             _ => IpAddr::from(self.array::<16>()?),

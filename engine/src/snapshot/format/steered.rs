@@ -6,7 +6,7 @@ use crate::error::Unreadable;
 use crate::plan::Plan;
 use crate::snapshot::answer::{record_head, Answer, Draw, Group};
 use crate::snapshot::format::reader::Reader;
-use crate::snapshot::format::records::fitting;
+use crate::snapshot::format::records::checked_rdata;
 use crate::snapshot::precomputed::Builder;
 use crate::snapshot::steered::Steered;
 use crate::wire::kind;
@@ -25,7 +25,9 @@ impl<'a> Reader<'a> {
         plans: &[Arc<Plan>],
         answers: &mut Builder,
     ) -> Result<(&'a [u8], Steered), Unreadable> {
-        let (name, kind, ttl) = (self.name()?, self.u16()?, self.ttl()?);
+        let name = self.name()?;
+        let kind = self.u16()?;
+        let ttl = self.ttl()?;
         let plan = self.known_plan(plans)?;
         for _ in 0..self.u16()? {
             if self.simple_answer(kind, ttl, answers).is_none() {
@@ -45,21 +47,27 @@ impl<'a> Reader<'a> {
     /// without intermediate steps. Returns nothing, and reads nothing, for other answers and for invalid ones.
     fn simple_answer(&mut self, kind: u16, ttl: u32, answers: &mut Builder) -> Option<()> {
         let (&head, rest) = self.rest.split_first_chunk()?;
+        // The list of groups has one group (count 1, 0), which has no CNAMEs (0). The group's list of records follows.
         let [draw::ALL | draw::ROTATE, 1, 0, 0, draw @ (draw::ALL | draw::ROTATE), low, high] = head else {
             return None;
         };
         let count = usize::from(u16::from_le_bytes([low, high]));
-        let length = rest.first_chunk()?;
-        let each = length.len() + usize::from(u16::from_le_bytes(*length));
-        let (rdatas, rest) = rest.split_at_checked(count * each)?;
-        let mut all = rdatas.chunks_exact(each);
-        let uniform =
-            all.all(|rdata| rdata.starts_with(length) && fitting(kind, &rdata[length.len()..]).is_ok());
-        if count == 0 || !uniform {
+        // Each entry is the length of the data, and the data. All entries must have the length of the first.
+        let length_bytes: &[u8; 2] = rest.first_chunk()?;
+        let length = u16::from_le_bytes(*length_bytes);
+        let entry_length = length_bytes.len() + usize::from(length);
+        let (entries, rest) = rest.split_at_checked(count * entry_length)?;
+        let rdatas = entries
+            .chunks_exact(entry_length)
+            .map(|entry| &entry[length_bytes.len()..]);
+        let is_uniform = entries
+            .chunks_exact(entry_length)
+            .all(|entry| entry.starts_with(length_bytes));
+        let is_valid = rdatas.clone().all(|rdata| checked_rdata(kind, rdata).is_ok());
+        if count == 0 || !is_uniform || !is_valid {
             return None;
         }
-        let record = record_head(kind, ttl, u16::from_le_bytes(*length));
-        let rdatas = rdatas.chunks_exact(each).map(|rdata| &rdata[length.len()..]);
+        let record = record_head(kind, ttl, length);
         answers.add_uniform(record, draw == draw::ROTATE, rdatas)?;
         self.rest = rest;
         Some(())
@@ -71,15 +79,16 @@ impl<'a> Reader<'a> {
             return Ok(Answer::failure());
         }
         let mut groups = Vec::new();
-        for at in 0..list.count {
+        let mut indexes = Vec::new();
+        for index in 0..list.count {
             // A group without records is left out, with its weight.
-            groups.extend(self.group(kind, ttl)?.map(|group| (at, group)));
+            if let Some(group) = self.group(kind, ttl)? {
+                groups.push(group);
+                indexes.push(index);
+            }
         }
-        let draw = list.draw(groups.iter().map(|(at, _)| *at))?;
-        Ok(Answer::new(
-            draw,
-            groups.into_iter().map(|(_, group)| group).collect(),
-        ))
+        let draw = list.draw(indexes.into_iter())?;
+        Ok(Answer::new(draw, groups.into()))
     }
 
     fn group(&mut self, kind: u16, ttl: u32) -> Result<Option<Group>, Unreadable> {
@@ -100,7 +109,8 @@ impl<'a> Reader<'a> {
     }
 
     fn list(&mut self) -> Result<List, Unreadable> {
-        let (draw, count) = (self.u8()?, self.u16()?);
+        let draw = self.u8()?;
+        let count = self.u16()?;
         let weights = match draw {
             draw::WEIGHT => self.numbers(u32::from(count), u32::from_le_bytes)?,
             _ => Box::default(),
@@ -117,9 +127,9 @@ struct List {
 }
 
 impl List {
-    /// How to select from the remaining members.
-    fn draw(&self, staying: impl Iterator<Item = u16> + Clone) -> Result<Draw, Unreadable> {
-        let weights = staying.map(|at| self.weights.get(usize::from(at)).copied().unwrap_or(0));
+    /// How to select from the members with these indexes.
+    fn draw(&self, remaining: impl Iterator<Item = u16> + Clone) -> Result<Draw, Unreadable> {
+        let weights = remaining.map(|index| self.weights.get(usize::from(index)).copied().unwrap_or(0));
         match self.draw {
             draw::ALL => Ok(Draw::All),
             draw::ROTATE => Ok(Draw::Rotate),

@@ -1,6 +1,7 @@
 //! Changes that are applied, and invalid ones that are refused as a whole.
 
 use super::*;
+use crate::example::change_of;
 use crate::ip::Ip;
 use crate::network::Prefix;
 use crate::rate_limit::limits::Limits;
@@ -8,37 +9,30 @@ use crate::server_options::ServerOptions;
 use crate::snapshot::precomputed::Selected;
 use std::time::Duration;
 
-fn message(steps: &[u8]) -> Vec<u8> {
-    let mut message = b"TKLN\x02\x00\x00\x00".to_vec();
-    message.extend((steps.len() as u64).to_le_bytes());
-    message.extend(steps);
-    message
+/// Applies a change to an empty snapshot.
+fn applied(change: &[u8]) -> Result<Snapshot, Unreadable> {
+    apply(&Snapshot::default(), &mut SnapshotBuilder::default(), change)
 }
 
-fn refused(message: &[u8]) -> String {
-    let result = apply(&Snapshot::default(), &mut SnapshotBuilder::default(), message);
-    result.map(|_| ()).unwrap_err().0
+/// The reason for which the change is refused.
+fn refused(change: &[u8]) -> String {
+    applied(change).unwrap_err().0
 }
 
 #[test]
 fn an_empty_change_changes_nothing() {
-    assert!(apply(
-        &Snapshot::default(),
-        &mut SnapshotBuilder::default(),
-        &message(b"")
-    )
-    .is_ok());
+    assert!(applied(&change_of(b"")).is_ok());
 }
 
 #[test]
 fn other_versions_and_lengths_are_refused() {
     for other in [1, 3] {
-        let mut message = message(b"");
-        message[4] = other;
-        assert!(refused(&message).contains(&format!("version {other}")));
+        let mut change = change_of(b"");
+        change[4] = other;
+        assert!(refused(&change).contains(&format!("version {other}")));
     }
-    assert!(refused(&message(b"")[..10]).contains("within a value"));
-    let mut longer = message(b"");
+    assert!(refused(&change_of(b"")[..10]).contains("within a value"));
+    let mut longer = change_of(b"");
     longer.push(0);
     assert!(refused(&longer).contains("length is wrong"));
 }
@@ -48,14 +42,9 @@ fn a_truncated_change_is_refused() {
     let steps =
         b"\x03\x03\x01a\x00\x01\x00\x00\x00\x03\x01a\x00\x01\x00\x06\x00\x3c\x00\x00\x00\x01\x00\x16\x00\
         \x00\x00aaaabbbbccccddddeeee";
-    assert!(apply(
-        &Snapshot::default(),
-        &mut SnapshotBuilder::default(),
-        &message(steps)
-    )
-    .is_ok());
+    assert!(applied(&change_of(steps)).is_ok());
     for end in 1..steps.len() {
-        refused(&message(&steps[..end]));
+        refused(&change_of(&steps[..end]));
     }
 }
 
@@ -68,12 +57,7 @@ fn server_options_stay_until_they_are_replaced() {
         b"\x01n\x02vv\x00",
     ]
     .concat();
-    let first = apply(
-        &Snapshot::default(),
-        &mut SnapshotBuilder::default(),
-        &message(&[&step[..], b"\x0c\x05"].concat()),
-    )
-    .unwrap();
+    let first = applied(&change_of(&[&step[..], b"\x0c\x05"].concat())).unwrap();
     let expected = ServerOptions {
         nsid: (*b"n").into(),
         version: (*b"vv").into(),
@@ -85,10 +69,10 @@ fn server_options_stay_until_they_are_replaced() {
         requests: RequestKinds(5),
     };
     assert_eq!(first.server_options(), &expected);
-    let second = apply(&first, &mut SnapshotBuilder::default(), &message(b"")).unwrap();
+    let second = apply(&first, &mut SnapshotBuilder::default(), &change_of(b"")).unwrap();
     assert_eq!(second.server_options(), &expected);
     for end in 1..step.len() {
-        refused(&message(&step[..end]));
+        refused(&change_of(&step[..end]));
     }
 }
 
@@ -102,12 +86,7 @@ fn limits_stay_until_they_are_replaced() {
         &[7; 16],
     ]
     .concat();
-    let first = apply(
-        &Snapshot::default(),
-        &mut SnapshotBuilder::default(),
-        &message(&step),
-    )
-    .unwrap();
+    let first = applied(&change_of(&step)).unwrap();
     let exempt = [
         Prefix::new([192, 0, 2, 0].into(), 24),
         Prefix::new([7; 16].into(), 32),
@@ -122,30 +101,30 @@ fn limits_stay_until_they_are_replaced() {
         exempt: exempt.map(Option::unwrap).into(),
     };
     assert_eq!(first.limits(), &expected);
-    let second = apply(&first, &mut SnapshotBuilder::default(), &message(b"")).unwrap();
+    let second = apply(&first, &mut SnapshotBuilder::default(), &change_of(b"")).unwrap();
     assert_eq!(second.limits(), &expected);
     for end in 1..step.len() {
-        refused(&message(&step[..end]));
+        refused(&change_of(&step[..end]));
     }
     let too_long = [&[8], &[0; 22][..], b"\x01\x00\x21\x04aaaa"].concat();
-    assert!(refused(&message(&too_long)).contains("longer than its address"));
+    assert!(refused(&change_of(&too_long)).contains("longer than its address"));
 }
 
 #[test]
 fn a_name_in_upper_case_is_refused() {
-    assert!(refused(&message(b"\x02\x03\x01A\x00")).contains("lower case"));
+    assert!(refused(&change_of(b"\x02\x03\x01A\x00")).contains("lower case"));
 }
 
 #[test]
 fn a_plan_has_to_fit_the_table() {
     let two_classes = b"\x05\x02\x00\x00\x00\x00\x00\x01\x00\x00\x00\x00\x00\x01\x00\x01-";
-    assert!(refused(&message(two_classes)).contains("does not fit"));
+    assert!(refused(&change_of(two_classes)).contains("does not fit"));
 }
 
 /// The steered name `a.` with one class and this answer.
 fn answered(kind: u8, answer: &[u8]) -> Vec<u8> {
     let head = [6, 3, 1, b'a', 0, kind, 0, 60, 0, 0, 0, 0, 0, 0, 0, 1, 0];
-    message(
+    change_of(
         &[
             b"\x05\x01\x00\x00\x00\x00\x00\x00\x00\x01\x00\x01-".as_slice(),
             &head,
@@ -157,11 +136,7 @@ fn answered(kind: u8, answer: &[u8]) -> Vec<u8> {
 
 #[test]
 fn an_answer_can_be_servfail() {
-    let after = apply(
-        &Snapshot::default(),
-        &mut SnapshotBuilder::default(),
-        &answered(1, b"\x03\x00\x00"),
-    );
+    let after = applied(&answered(1, b"\x03\x00\x00"));
     let steered = after.unwrap().steered;
     let steered = steered.get(b"\x01a\x00").unwrap().find(1).unwrap();
     let selected = steered.select(steered.find(Ip::v4(0x0A00_0001)), 0);
@@ -174,14 +149,7 @@ fn equivalent_answers_are_copied_alike() {
         let group = [&[0, rotated, 3, 0][..], b"\x04\0aaaa\x04\0bbbb\x04\0cccc"].concat();
         let alone = [&[0, 1, 0][..], &group].concat();
         let beside_nothing = [&[1, 2, 0][..], &group, &[0, 0, 0, 0]].concat();
-        let [plain, other] = [alone, beside_nothing].map(|answer| {
-            apply(
-                &Snapshot::default(),
-                &mut SnapshotBuilder::default(),
-                &answered(1, &answer),
-            )
-            .unwrap()
-        });
+        let [plain, other] = [alone, beside_nothing].map(|answer| applied(&answered(1, &answer)).unwrap());
         for rotation in 0..4 {
             let [plain, other] = [&plain, &other].map(|snapshot| {
                 let steered = snapshot.steered_at(b"\x01a\x00", 1).unwrap();
@@ -198,15 +166,15 @@ fn equivalent_answers_are_copied_alike() {
 
 #[test]
 fn invalid_selections_are_refused() {
-    for (answer, why) in [
+    for (answer, expected) in [
         (b"\x04\x00\x00".as_slice(), "selection 4"),
         (b"\x03\x01\x00\x00\x00\x01\x00\x04\x00aaaa", "without groups"),
         (b"\x00\x01\x00\x00\x03\x00\x00", "without groups"),
         (b"\x00\x01\x00\x00\x04\x00\x00", "selection 4"),
         (b"\x00\x01\x00\x02\x00\x00\x00", "neither CNAMEs"),
     ] {
-        let input = refused(&answered(1, answer));
-        assert!(input.contains(why), "{answer:?}: {input}");
+        let reason = refused(&answered(1, answer));
+        assert!(reason.contains(expected), "{answer:?}: {reason}");
     }
 }
 
@@ -220,10 +188,10 @@ fn cname_data_must_be_a_name() {
 
 #[test]
 fn only_a_known_zone_can_be_changed() {
-    assert!(refused(&message(b"\x0d\x03\x01a\x00\x00\x00\x00\x00")).contains("does not exist"));
+    assert!(refused(&change_of(b"\x0d\x03\x01a\x00\x00\x00\x00\x00")).contains("does not exist"));
 }
 
 #[test]
 fn a_zone_needs_a_soa() {
-    assert!(refused(&message(b"\x03\x03\x01a\x00\x00\x00\x00\x00")).contains("no SOA"));
+    assert!(refused(&change_of(b"\x03\x03\x01a\x00\x00\x00\x00\x00")).contains("no SOA"));
 }
