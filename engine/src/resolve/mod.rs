@@ -13,15 +13,16 @@
 //! | exists, without such records | NODATA: no records, only the SOA record |
 //! | does not exist | NXDOMAIN and the SOA record |
 
+mod steered;
+mod subtrees;
+
 use crate::additional::{AdditionalSection, PlacedRecords};
 use crate::client::ClientAddress;
 use crate::snapshot::answer::Records;
-use crate::snapshot::precomputed::Selected;
-use crate::snapshot::steered::Steered;
 use crate::snapshot::zone::Zone;
 use crate::snapshot::{NameData, Snapshot};
 use crate::wire::name::{parent, Name};
-use crate::wire::response::{record_ttl, Owner, Response, Section};
+use crate::wire::response::{Owner, Response, Section};
 use crate::wire::{kind, rcode, QUESTION_AT, RECORD_HEAD_LENGTH};
 use crate::worker::Worker;
 
@@ -221,41 +222,6 @@ impl<'w> Walk<'w, '_> {
         self.count_as(step, ancestor_length);
     }
 
-    /// A steered CNAME answers queries of every type, like any CNAME, and hides the zone's own records of that name.
-    fn answer_alias(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> Option<NextName> {
-        let alias = data.steered?.find(kind::CNAME)?;
-        if !self.may_answer_with_cname(step, data) {
-            return None;
-        }
-        self.answer_steered(step, alias)
-    }
-
-    /// Answers with the CNAME that this client gets in place of addresses. A name is an alias for all types or for none
-    /// (RFC 1034 section 3.6.2): with NODATA, the result at a resolver would depend on which type was queried first.
-    ///
-    /// An answer that is a CNAME for only a share of the queries does not count. Resolvers would cache the CNAME from
-    /// queries of other types too, and so change the shares.
-    fn answer_alias_of_addresses(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> Option<NextName> {
-        for steered in data.steered?.iter().filter(|steered| steered.has_alias()) {
-            if !self.may_answer_with_cname(step, data) {
-                return None;
-            }
-            let matched = steered.find_for_client(self.client);
-            self.resolution.scope = self.resolution.scope.max(matched.scope);
-            if steered.is_alias(matched) {
-                return self.answer_steered(step, steered);
-            }
-        }
-        None
-    }
-
-    /// The top of a zone and zone cuts keep their records: without them the zone could not be found (RFC 1912 section
-    /// 2.4).
-    fn may_answer_with_cname(&self, step: &Step<'w, '_>, data: NameData<'w>) -> bool {
-        let is_cut = data.zone_node.is_some_and(|node| node.find(kind::NS).is_some());
-        !is_cut && !self.snapshot.hosts(step.name.as_wire()) && !kind::coexists_with_cname(self.kind)
-    }
-
     /// Answers with records of the requested type, else with a CNAME, else with NODATA.
     fn answer(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> NextName {
         let kind = self.kind;
@@ -300,41 +266,6 @@ impl<'w> Walk<'w, '_> {
         }
     }
 
-    /// Answers with the records that are selected for this client. Returns nothing if there are none: then the name
-    /// is treated as not steered.
-    #[inline(always)]
-    fn answer_steered(&mut self, step: &Step<'w, '_>, steered: &Steered) -> Option<NextName> {
-        let matched = steered.find_for_client(self.client);
-        self.resolution.scope = self.resolution.scope.max(matched.scope);
-        if steered.is_empty(matched) {
-            return None;
-        }
-        self.worker.sampler.set_line(|| steered.line_of(matched));
-        let rotation = self.worker.counts.by_name.count(steered.counter_of(matched));
-        let (start, is_cname) = match steered.select(matched, rotation) {
-            Selected::Nothing => return None,
-            Selected::Copy(records) => {
-                let start = self.response.require_precomputed(step.owner(), records);
-                (start, false)
-            }
-            Selected::Draw(answer) if answer.fails() => {
-                self.fail(step);
-                return Some(None);
-            }
-            Selected::Draw(answer) => {
-                let rng = &mut self.worker.rng;
-                let selection = answer.select(rotation as u32, rng)?;
-                let max_records = if selection.cname { 1 } else { steered.max_records() };
-                let records = selection.records(max_records, rng);
-                let start = self.response.require(Section::Answer, step.owner(), records);
-                (start, selection.cname)
-            }
-        };
-        self.resolution.steered |= start.is_some();
-        let kind = if is_cname { kind::CNAME } else { steered.kind() };
-        Some(self.target(step, kind, start))
-    }
-
     /// Answers with fixed records of the zone, and adds the addresses of the hosts that they name.
     fn answer_fixed(&mut self, step: &Step<'w, '_>, kind: u16, records: &'w Records) -> NextName {
         let start = self
@@ -362,14 +293,6 @@ impl<'w> Walk<'w, '_> {
         Some(start? + step.owner().length() + RECORD_HEAD_LENGTH)
     }
 
-    /// Answers with SERVFAIL. The CNAMEs that led to this name stay in the response (RFC 6604 section 3).
-    fn fail(&mut self, step: &Step<'w, '_>) {
-        self.resolution.code = rcode::SERVFAIL;
-        if step.is_question() {
-            self.resolution.authoritative = false;
-        }
-    }
-
     /// Answers that there are no such records, with the SOA record, which says how long that is valid (RFC 2308).
     fn deny(&mut self, step: &Step<'w, '_>) {
         let zone = step.zone;
@@ -379,49 +302,4 @@ impl<'w> Walk<'w, '_> {
         self.response
             .require(Section::Authority, owner, zone.soa_for_negatives().iter());
     }
-
-    /// Refers the client to the name servers of the delegated zone (RFC 1034 section 4.3.2, step 3b).
-    fn refer(&mut self, step: &Step<'w, '_>, cut: &[u8], servers: &'w Records) {
-        if step.is_question() {
-            self.resolution.authoritative = false;
-        }
-        self.count_unlisted_as(step, cut.len());
-        let owner = step.owner_above(cut);
-        let start = self.response.require(Section::Authority, owner, servers.iter());
-        if let Some(start) = start {
-            let placed = PlacedRecords {
-                kind: kind::NS,
-                records: servers,
-                start,
-                name: cut,
-                at: step.offset_of(cut.len()),
-            };
-            AdditionalSection::new(self.snapshot, step.zone, self.response).add(&placed, Some(cut));
-        }
-    }
-
-    /// Every name below a DNAME is a CNAME, which is synthesized for the query (RFC 6672 section 3).
-    fn redirect(&mut self, step: &Step<'w, '_>, owner: &[u8], dname: &'w Records) -> NextName {
-        self.count_unlisted_as(step, owner.len());
-        if !self.dnames.iter().any(|known| std::ptr::eq(*known, dname)) {
-            self.dnames.push(dname);
-            self.response
-                .require(Section::Answer, step.owner_above(owner), dname.iter())?;
-        }
-        let (ttl, target) = dname.iter().next().and_then(ttl_and_rdata)?;
-        let name = step.name.as_wire();
-        let labels_below_owner = &name[..name.len() - owner.len()];
-        let Some(target) = Name::joined(labels_below_owner, target) else {
-            self.resolution.code = rcode::YXDOMAIN;
-            return None;
-        };
-        let alias = Records::new(kind::CNAME, ttl, std::iter::once(target.as_wire())).ok()?;
-        let start = self.response.require(Section::Answer, step.owner(), alias.iter());
-        self.target(step, kind::CNAME, start)
-    }
-}
-
-fn ttl_and_rdata(record: &[u8]) -> Option<(u32, &[u8])> {
-    let (head, rdata) = record.split_first_chunk()?;
-    Some((record_ttl(head), rdata))
 }

@@ -1,0 +1,92 @@
+//! Answers from a steered name: the records that are selected for the client, or a CNAME in their place.
+
+use crate::resolve::{NextName, Step, Walk};
+use crate::snapshot::precomputed::Selected;
+use crate::snapshot::steered::Steered;
+use crate::snapshot::NameData;
+use crate::wire::response::Section;
+use crate::wire::{kind, rcode};
+
+impl<'w> Walk<'w, '_> {
+    /// Answers with the records that are selected for this client. Returns nothing if there are none: then the name
+    /// is treated as not steered.
+    #[inline(always)]
+    pub(super) fn answer_steered(&mut self, step: &Step<'w, '_>, steered: &Steered) -> Option<NextName> {
+        let matched = steered.find_for_client(self.client);
+        self.resolution.scope = self.resolution.scope.max(matched.scope);
+        if steered.is_empty(matched) {
+            return None;
+        }
+        self.worker.sampler.set_line(|| steered.line_of(matched));
+        let rotation = self.worker.counts.by_name.count(steered.counter_of(matched));
+        let (start, is_cname) = match steered.select(matched, rotation) {
+            Selected::Nothing => return None,
+            Selected::Copy(records) => {
+                let start = self.response.require_precomputed(step.owner(), records);
+                (start, false)
+            }
+            Selected::Draw(answer) if answer.fails() => {
+                self.fail(step);
+                return Some(None);
+            }
+            Selected::Draw(answer) => {
+                let rng = &mut self.worker.rng;
+                let selection = answer.select(rotation as u32, rng)?;
+                let max_records = if selection.cname { 1 } else { steered.max_records() };
+                let records = selection.records(max_records, rng);
+                let start = self.response.require(Section::Answer, step.owner(), records);
+                (start, selection.cname)
+            }
+        };
+        self.resolution.steered |= start.is_some();
+        let kind = if is_cname { kind::CNAME } else { steered.kind() };
+        Some(self.target(step, kind, start))
+    }
+
+    /// A steered CNAME answers queries of every type, like any CNAME, and hides the zone's own records of that name.
+    pub(super) fn answer_alias(&mut self, step: &Step<'w, '_>, data: NameData<'w>) -> Option<NextName> {
+        let alias = data.steered?.find(kind::CNAME)?;
+        if !self.may_answer_with_cname(step, data) {
+            return None;
+        }
+        self.answer_steered(step, alias)
+    }
+
+    /// Answers with the CNAME that this client gets in place of addresses. A name is an alias for all types or for none
+    /// (RFC 1034 section 3.6.2): with NODATA, the result at a resolver would depend on which type was queried first.
+    ///
+    /// An answer that is a CNAME for only a share of the queries does not count. Resolvers would cache the CNAME from
+    /// queries of other types too, and so change the shares.
+    pub(super) fn answer_alias_of_addresses(
+        &mut self,
+        step: &Step<'w, '_>,
+        data: NameData<'w>,
+    ) -> Option<NextName> {
+        for steered in data.steered?.iter().filter(|steered| steered.has_alias()) {
+            if !self.may_answer_with_cname(step, data) {
+                return None;
+            }
+            let matched = steered.find_for_client(self.client);
+            self.resolution.scope = self.resolution.scope.max(matched.scope);
+            if steered.is_alias(matched) {
+                return self.answer_steered(step, steered);
+            }
+        }
+        None
+    }
+
+    /// The top of a zone and zone cuts keep their records: without them the zone could not be found (RFC 1912 section
+    /// 2.4).
+    fn may_answer_with_cname(&self, step: &Step<'w, '_>, data: NameData<'w>) -> bool {
+        let is_cut = data.zone_node.is_some_and(|node| node.find(kind::NS).is_some());
+        !is_cut && !self.snapshot.hosts(step.name.as_wire()) && !kind::coexists_with_cname(self.kind)
+    }
+
+    /// Answers with SERVFAIL. The CNAMEs that led to this name stay in the response (RFC 6604 section 3).
+    fn fail(&mut self, step: &Step<'w, '_>) {
+        self.resolution.code = rcode::SERVFAIL;
+        if step.is_question() {
+            self.resolution.authoritative = false;
+        }
+    }
+}
