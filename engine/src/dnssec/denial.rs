@@ -8,7 +8,7 @@ use crate::snapshot::NameData;
 use crate::snapshot::Snapshot;
 use crate::wire::kind;
 use crate::wire::name::Name;
-use crate::wire::response::record_ttl;
+use crate::wire::record::record_ttl;
 
 /// The types at a name that exists, as an NSEC record lists them. The name has no records of the type `queried_kind`.
 pub fn types_at(snapshot: &Snapshot, zone: &Zone, name: &[u8], queried_kind: u16) -> Vec<u16> {

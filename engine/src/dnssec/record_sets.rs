@@ -4,7 +4,8 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use crate::wire::name::{skip, Name};
-use crate::wire::response::{record_end, Section};
+use crate::wire::record::record_end;
+use crate::wire::response::Section;
 use crate::wire::u16_at;
 
 const POINTER: u8 = 0xC0;

@@ -4,7 +4,8 @@ use crate::additional::{AdditionalSection, PlacedRecords};
 use crate::resolve::{NextName, Step, Walk};
 use crate::snapshot::answer::Records;
 use crate::wire::name::Name;
-use crate::wire::response::{record_ttl, Section};
+use crate::wire::record::record_ttl;
+use crate::wire::response::Section;
 use crate::wire::{kind, rcode};
 
 impl<'w> Walk<'w, '_> {

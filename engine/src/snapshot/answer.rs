@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use crate::error::Unreadable;
 use crate::rng::Rng;
-use crate::wire::response::{data_length, RecordHead};
+use crate::wire::record::{data_length, RecordHead};
 use crate::wire::{CLASS_IN, RECORD_HEAD_LENGTH};
 
 /// Records of one type as bytes: type, class, TTL, length and data. Only the owner name is missing.

@@ -4,7 +4,7 @@ use std::mem;
 use std::sync::Arc;
 
 use crate::snapshot::answer::Answer;
-use crate::wire::response::{data_length, PrecomputedRecords, RecordHead};
+use crate::wire::record::{data_length, PrecomputedRecords, RecordHead};
 
 /// The number of answers that are stored together with the name. Most names have no more.
 const INLINE_ANSWERS: usize = 7;

@@ -20,7 +20,7 @@ use crate::snapshot::precomputed::{Precomputed, Selected};
 use crate::snapshot::zones::{CachedCheck, Zones};
 use crate::wire::kind;
 use crate::wire::name::parent;
-use crate::wire::response::PrecomputedRecords;
+use crate::wire::record::PrecomputedRecords;
 
 /// The largest number of steered records in a response.
 pub const MAX_STEERED_RECORDS: usize = 50;

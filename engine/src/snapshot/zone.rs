@@ -8,7 +8,7 @@ use crate::snapshot::answer::Records;
 use crate::snapshot::names::Names;
 use crate::wire::kind;
 use crate::wire::name::{down_from, is_within, parent, self_and_ancestors};
-use crate::wire::response::record_ttl;
+use crate::wire::record::record_ttl;
 
 /// The records of one name and type.
 #[derive(Debug, Clone)]

@@ -4,6 +4,7 @@ pub mod edns;
 pub mod name;
 pub mod opt;
 pub mod query;
+pub mod record;
 pub mod response;
 pub mod truncate;
 

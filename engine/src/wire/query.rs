@@ -3,7 +3,8 @@
 use crate::error::Malformed;
 use crate::wire::edns::Edns;
 use crate::wire::name::skip;
-use crate::wire::response::{record_end, Section};
+use crate::wire::record::record_end;
+use crate::wire::response::Section;
 use crate::wire::{kind, u16_at, RECORD_HEAD_LENGTH};
 
 const OPT: u8 = kind::OPT as u8;

@@ -1,11 +1,10 @@
 //! Writes a response of limited size. A record set, which is all records with the same name and type, is added
 //! completely or not at all (RFC 2181 section 9).
 
-use std::ops::Range;
-
 use crate::wire::opt::Opt;
 use crate::wire::query::Header;
-use crate::wire::{u16_at, QUESTION_AT, RECORD_HEAD_LENGTH};
+use crate::wire::record::PrecomputedRecords;
+use crate::wire::QUESTION_AT;
 
 /// The largest offset that a compression pointer can refer to. Such a pointer replaces a name that is already in the
 /// message by its offset (RFC 1035 section 4.1.4).
@@ -56,126 +55,6 @@ impl<'a> Owner<'a> {
 
 /// A pointer to the name in the question.
 pub const QUESTION_POINTER: [u8; 2] = [0xC0, QUESTION_AT as u8];
-
-/// Type, class, TTL and length of the data, which are between the owner name and the data (RFC 1035 section 4.1.3).
-pub type RecordHead = [u8; RECORD_HEAD_LENGTH];
-
-/// The length of the data that follows this head.
-#[inline(always)]
-pub fn data_length(head: &RecordHead) -> usize {
-    usize::from(u16::from_be_bytes([head[8], head[9]]))
-}
-
-/// The TTL in this head.
-pub fn record_ttl(head: &RecordHead) -> u32 {
-    u32::from_be_bytes([head[4], head[5], head[6], head[7]])
-}
-
-/// The offset after the record whose head is at `head_at`; nothing if the message ends within the head.
-pub fn record_end(message: &[u8], head_at: usize) -> Option<usize> {
-    let data_at = head_at + RECORD_HEAD_LENGTH;
-    let data_length = u16_at(message, data_at - 2)?;
-    Some(data_at + usize::from(data_length))
-}
-
-/// Records with the same head and with data of the same length.
-#[derive(Clone, Copy, Debug)]
-pub struct PrecomputedRecords<'a> {
-    head: &'a RecordHead,
-    /// The data of all records.
-    data: &'a [u8],
-    /// The number of all records.
-    total: usize,
-    /// The order changes from query to query.
-    rotates: bool,
-    /// The index of the record that comes first.
-    first: usize,
-    /// The number of records to write.
-    pub count: usize,
-}
-
-impl<'a> PrecomputedRecords<'a> {
-    /// The records with these indexes in `data`, of which at most `max_count` are written. Returns nothing if there are
-    /// none.
-    #[inline(always)]
-    pub fn new(
-        head: &'a RecordHead,
-        data: &'a [u8],
-        range: Range<usize>,
-        rotates: bool,
-        max_count: usize,
-    ) -> Option<Self> {
-        let length = data_length(head);
-        let data = data.get(range.start * length..range.end * length)?;
-        (!data.is_empty()).then_some(Self {
-            head,
-            data,
-            total: range.len(),
-            rotates,
-            first: 0,
-            count: range.len().min(max_count),
-        })
-    }
-
-    /// Rotates the records by the number of earlier queries: the last one moves to the front.
-    #[inline(always)]
-    pub fn rotated(self, rotation: u64) -> Self {
-        if !self.rotates || self.total == 1 {
-            return self;
-        }
-        // A division takes as long as twenty other instructions, so there is only one.
-        let first = match rotation as usize % self.total {
-            0 => 0,
-            rotated => self.total - rotated,
-        };
-        Self { first, ..self }
-    }
-
-    /// The length of all records in bytes, with an owner name of this length.
-    #[inline(always)]
-    pub fn length(&self, owner_length: usize) -> usize {
-        self.count * (owner_length + self.head.len() + data_length(self.head))
-    }
-
-    /// Writes the records to the start of `buffer`, and returns the rest of it.
-    #[inline(always)]
-    pub fn write<'o>(&self, owner: &[u8], buffer: &'o mut [u8]) -> &'o mut [u8] {
-        let is_single_address = owner.len() == 2 && self.data.len() == 4 && self.total == 1;
-        if is_single_address {
-            // Most answers are a single IPv4 address after a pointer. It is composed in a register: bytes that were
-            // just written one by one are slow to read as a whole.
-            let [h0, h1, h2, h3, h4, h5, h6, h7, h8, h9] = *self.head;
-            let data = self.data;
-            let record = u128::from_le_bytes([
-                owner[0], owner[1], h0, h1, h2, h3, h4, h5, h6, h7, h8, h9, data[0], data[1], data[2],
-                data[3],
-            ]);
-            let (written, rest) = buffer.split_at_mut(16);
-            written.copy_from_slice(&record.to_le_bytes());
-            return rest;
-        }
-        let parts = self.rdatas().flat_map(|rdata| [owner, self.head, rdata]);
-        parts.fold(buffer, |buffer, part| {
-            let (written, rest) = buffer.split_at_mut(part.len());
-            written.copy_from_slice(part);
-            rest
-        })
-    }
-
-    /// The data of each record to write.
-    #[inline(always)]
-    fn rdatas(&self) -> impl Iterator<Item = &'a [u8]> {
-        let Self {
-            data, total, first, ..
-        } = *self;
-        let length = data_length(self.head);
-        (first..first + self.count).map(move |number| {
-            // After the last record comes the first one.
-            let number = if number < total { number } else { number - total };
-            &data[number * length..][..length]
-        })
-    }
-}
 
 /// A response that is being written into a reusable buffer.
 pub struct Response<'a> {
@@ -319,6 +198,7 @@ impl<'a> Response<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::wire::record::RecordHead;
 
     const RECORD: &[u8] = b"\x00\x01\x00\x01\x00\x00\x00\x3c\x00\x04\x01\x01\x01\x01";
     const OWNER: Owner<'_> = Owner::Pointer([0xC0, 0x0C]);

@@ -1,7 +1,7 @@
 //! Reduces a response to an empty, truncated one.
 
 use crate::wire::name::skip;
-use crate::wire::response::record_end;
+use crate::wire::record::record_end;
 use crate::wire::{kind, u16_at, QUESTION_AT};
 
 const TRUNCATED: u8 = 0x02;
