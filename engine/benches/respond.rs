@@ -37,7 +37,7 @@ fn query(label: &[u8]) -> Vec<u8> {
 
 fn responses(bench: &mut Criterion) {
     let published = example(4000).expect("the example can be read");
-    let present = published.current();
+    let snapshot = published.current();
     let mut worker = Worker::from_seed(1);
     let mut out = Vec::with_capacity(1500);
     let client = Client {
@@ -49,10 +49,10 @@ fn responses(bench: &mut Criterion) {
     bench.bench_function("respond to a client subnet query by the fast path", |bench| {
         bench.iter(|| {
             datagram.set_query(black_box(&steered));
-            fast_path::answer(&present, &mut datagram, client.address, &mut worker)
+            fast_path::answer(&snapshot, &mut datagram, client.address, &mut worker)
         });
     });
-    for (what, label) in [
+    for (case, label) in [
         ("steered", b"www".as_slice()),
         ("steered wildcard", b"anything"),
         ("cname to steered", b"alias"),
@@ -60,8 +60,8 @@ fn responses(bench: &mut Criterion) {
         ("own", b"mail"),
     ] {
         let message = query(label);
-        bench.bench_function(&format!("respond to a client subnet query: {what}"), |bench| {
-            bench.iter(|| respond(&present, black_box(&message), client, &mut worker, &mut out));
+        bench.bench_function(&format!("respond to a client subnet query: {case}"), |bench| {
+            bench.iter(|| respond(&snapshot, black_box(&message), client, &mut worker, &mut out));
         });
     }
 }
@@ -82,7 +82,7 @@ fn look_ups(bench: &mut Criterion) {
     });
 }
 
-/// All at the same time, so that most responses are above the limit. The clients are in 64 networks.
+/// Limits responses that all have the same time, so that most are above the limit. The clients are in 64 networks.
 fn limits(bench: &mut Criterion) {
     let published = example(4000).expect("the example can be read");
     let mut worker = Worker::from_seed(1);
@@ -93,7 +93,7 @@ fn limits(bench: &mut Criterion) {
     };
     let message = query(b"www");
     let outcome = respond(&published.current(), &message, client, &mut worker, &mut out).expect("an answer");
-    for (what, limits) in [
+    for (case, limits) in [
         (
             "alike",
             Limits {
@@ -110,7 +110,7 @@ fn limits(bench: &mut Criterion) {
             },
         ),
     ] {
-        bench.bench_function(&format!("limit a response: {what}"), |bench| {
+        bench.bench_function(&format!("limit a response: {case}"), |bench| {
             let mut third = 0u8;
             worker.limiter.begin_batch(&limits, Instant::now);
             bench.iter(|| {

@@ -21,17 +21,17 @@ use _engine::worker::Worker;
 use rustix::thread::{sched_getaffinity, sched_setaffinity, CpuSet, Pid};
 use rustix::time::{clock_gettime, ClockId};
 
-const QUERIES: usize = 1 << 21;
+const QUERY_COUNT: usize = 1 << 21;
 /// Serving threads read the clock and load the snapshot once per batch.
-const BATCH: usize = 32;
+const BATCH_SIZE: usize = 32;
 const CLIENT: Client = Client {
     address: std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST),
     transport: Transport::Udp,
 };
 
-type Caught = Box<dyn Error + Send + Sync>;
+type AnyError = Box<dyn Error + Send + Sync>;
 
-fn main() -> Result<(), Caught> {
+fn main() -> Result<(), AnyError> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let [snapshot, queries, rounds] = &arguments[..] else {
         return Err("usage: threads SNAPSHOT QUERIES ROUNDS".into());
@@ -39,20 +39,21 @@ fn main() -> Result<(), Caught> {
     let snapshot = std::fs::read(snapshot)?;
     let queries = std::fs::read(queries)?;
     let questions = framed(&queries);
-    let one = published(&snapshot)?;
-    let other = published(&snapshot)?;
-    let mut found = [const { Vec::new() }; 3];
+    let first = published(&snapshot)?;
+    let second = published(&snapshot)?;
+    let mut alone = Vec::new();
+    let mut together = Vec::new();
+    let mut apart = Vec::new();
     for _ in 0..rounds.parse()? {
-        found[0].push(answer(&[&one], &questions)?);
-        found[1].push(answer(&[&one, &one], &questions)?);
-        found[2].push(answer(&[&one, &other], &questions)?);
+        alone.push(answer(&[&first], &questions)?);
+        together.push(answer(&[&first, &first], &questions)?);
+        apart.push(answer(&[&first, &second], &questions)?);
     }
-    let [alone, together, apart] = found;
     println!("{{\"one\": {alone:.0?}, \"two\": {together:.0?}, \"apart\": {apart:.0?}}}");
     Ok(())
 }
 
-fn published(snapshot: &[u8]) -> Result<Arc<Published>, Caught> {
+fn published(snapshot: &[u8]) -> Result<Arc<Published>, AnyError> {
     let published = Published::default();
     published
         .publish(snapshot, true)
@@ -61,53 +62,53 @@ fn published(snapshot: &[u8]) -> Result<Arc<Published>, Caught> {
 }
 
 fn framed(mut rest: &[u8]) -> Vec<&[u8]> {
-    let mut found = Vec::new();
+    let mut messages = Vec::new();
     while let Some((length, after)) = rest.split_first_chunk() {
         let (message, after) = after.split_at(usize::from(u16::from_be_bytes(*length)).min(after.len()));
-        found.push(message);
+        messages.push(message);
         rest = after;
     }
-    found
+    messages
 }
 
 /// One thread for each snapshot. Returns the sum of their queries per second of CPU time.
-fn answer(from: &[&Arc<Published>], questions: &[&[u8]]) -> Result<f64, Caught> {
-    let together = Barrier::new(from.len());
+fn answer(snapshots: &[&Arc<Published>], questions: &[&[u8]]) -> Result<f64, AnyError> {
+    let barrier = Barrier::new(snapshots.len());
     let mut sum = 0.0;
     thread::scope(|scope| {
-        let threads: Vec<_> = (0..from.len())
+        let threads: Vec<_> = (0..snapshots.len())
             .map(|number| {
-                let published = from[number];
-                let together = &together;
+                let published = snapshots[number];
+                let barrier = &barrier;
                 scope.spawn(move || {
                     let pinned = pin(number);
-                    together.wait();
+                    barrier.wait();
                     pinned.map(|()| work(published, questions, number * questions.len() / 2))
                 })
             })
             .collect();
         for thread in threads {
             let spent = thread.join().map_err(|_| "a thread panicked")??;
-            sum += QUERIES as f64 / spent.as_secs_f64();
+            sum += QUERY_COUNT as f64 / spent.as_secs_f64();
         }
         Ok(sum)
     })
 }
 
-/// The CPU time for answering `QUERIES` queries, from `first` on.
+/// The CPU time for answering `QUERY_COUNT` queries, from `first` on.
 fn work(published: &Published, questions: &[&[u8]], first: usize) -> Duration {
     let mut worker = Worker::new(published.counters.for_thread());
     let mut datagram = Datagram::default();
     let mut out = Vec::with_capacity(1500);
     let mut next = questions.iter().cycle().skip(first);
     let began = processor_time();
-    for _ in 0..QUERIES / BATCH {
+    for _ in 0..QUERY_COUNT / BATCH_SIZE {
         worker.begin_batch();
-        let present = published.current();
-        for message in next.by_ref().take(BATCH) {
+        let snapshot = published.current();
+        for message in next.by_ref().take(BATCH_SIZE) {
             datagram.set_query(message);
-            let outcome = fast_path::answer(&present, &mut datagram, CLIENT.address, &mut worker)
-                .or_else(|| respond(&present, message, CLIENT, &mut worker, &mut out));
+            let outcome = fast_path::answer(&snapshot, &mut datagram, CLIENT.address, &mut worker)
+                .or_else(|| respond(&snapshot, message, CLIENT, &mut worker, &mut out));
             worker.counts.count(Transport::Udp, outcome);
             black_box((&datagram, &out));
         }
@@ -122,11 +123,11 @@ fn processor_time() -> Duration {
 }
 
 /// Binds the thread to one of the available CPUs, by number.
-fn pin(number: usize) -> Result<(), Caught> {
+fn pin(number: usize) -> Result<(), AnyError> {
     let allowed = sched_getaffinity(None::<Pid>)?;
-    let all = (0..CpuSet::MAX_CPU).filter(|&cpu| allowed.is_set(cpu));
-    let all: Vec<usize> = all.collect();
+    let cpus = (0..CpuSet::MAX_CPU).filter(|&cpu| allowed.is_set(cpu));
+    let cpus: Vec<usize> = cpus.collect();
     let mut only = CpuSet::new();
-    only.set(all[number % all.len()]);
+    only.set(cpus[number % cpus.len()]);
     Ok(sched_setaffinity(None::<Pid>, &only)?)
 }

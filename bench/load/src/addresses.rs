@@ -35,13 +35,13 @@ pub fn unconnected(from: IpAddr) -> anyhow::Result<UdpSocket> {
     Ok(socket)
 }
 
-/// The same, connected to `to`; without `from` the system chooses the source address.
+/// A non-blocking socket that is connected to `to`. Without `from`, the system chooses the source address.
 pub fn connected(from: Option<IpAddr>, to: SocketAddr) -> anyhow::Result<UdpSocket> {
-    let any = match to {
+    let unspecified = match to {
         SocketAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
         SocketAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
     };
-    let socket = unconnected(from.unwrap_or(any))?;
+    let socket = unconnected(from.unwrap_or(unspecified))?;
     socket
         .connect(to)
         .with_context(|| format!("cannot send to {to}"))?;

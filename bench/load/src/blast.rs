@@ -20,12 +20,12 @@ use crate::window::{SentQuery, Window, MAX_OUTSTANDING};
 use crate::xdp::XdpOptions;
 
 /// A query without a response for this time is lost.
-const TIMEOUT: Duration = Duration::from_millis(250);
+const RESPONSE_TIMEOUT: Duration = Duration::from_millis(250);
 const LOSS_CHECK_INTERVAL: Duration = Duration::from_millis(50);
 /// A pause of about a microsecond, so that responses can accumulate.
-const SPINS: usize = 64;
+const SPINS_PER_PAUSE: usize = 64;
 /// A longer pause is not idle time: another process was running.
-const LONGEST_PAUSE: Duration = Duration::from_micros(20);
+const MAX_IDLE_PAUSE: Duration = Duration::from_micros(20);
 
 /// Send prepared queries and count the responses
 ///
@@ -143,12 +143,16 @@ impl<'q> Sender<'q> {
             .collect::<anyhow::Result<Vec<UdpSocket>>>()?;
         let outgoing = Outgoing::to(destination, options.segments.into());
         let outstanding = usize::from(options.outstanding);
+        let min_batch = match options.rate {
+            Some(_) => 1,
+            None => (outstanding / 4).clamp(1, BATCH),
+        };
         Ok(Self {
             questions,
             next: 0,
             channel: Channel::to(options.to, flows, outgoing, &options.xdp)?,
             window: Window::of(outstanding),
-            min_batch: options.rate.map_or((outstanding / 4).clamp(1, BATCH), |_| 1),
+            min_batch,
             rate: options.rate,
             check_every: options.check_every,
             until_check: options.check_every,
@@ -160,26 +164,27 @@ impl<'q> Sender<'q> {
     fn send_for(&mut self, time: Duration) -> anyhow::Result<Duration> {
         let start = Instant::now();
         let mut pace = Pace::new(start, self.rate);
-        let mut before = start;
-        let mut idle = false;
+        let mut previous_round = start;
+        let mut was_idle = false;
         let mut next_loss_check = start + LOSS_CHECK_INTERVAL;
         loop {
             let now = Instant::now();
-            if idle {
-                self.tally.idle((now - before).min(LONGEST_PAUSE));
+            if was_idle {
+                self.tally.idle((now - previous_round).min(MAX_IDLE_PAUSE));
             }
             if now >= start + time {
                 return Ok(now - start);
             }
             if now >= next_loss_check {
-                self.tally.lost(self.window.give_up(now, TIMEOUT));
+                self.tally.lost(self.window.give_up(now, RESPONSE_TIMEOUT));
                 next_loss_check = now + LOSS_CHECK_INTERVAL;
             }
             let sent = self.send_due(now, &mut pace);
-            idle = self.receive()? + sent == 0;
-            before = now;
-            if idle {
-                (0..SPINS).for_each(|_| spin_loop());
+            let received = self.receive()?;
+            was_idle = sent == 0 && received == 0;
+            previous_round = now;
+            if was_idle {
+                (0..SPINS_PER_PAUSE).for_each(|_| spin_loop());
             }
         }
     }
@@ -207,9 +212,10 @@ impl<'q> Sender<'q> {
     fn receive(&mut self) -> anyhow::Result<usize> {
         let mut received_at = None;
         self.channel.receive(|message| {
-            let Some((head, sent_query)) =
-                head(message).and_then(|head| Some((head, self.window.close(head.id)?)))
-            else {
+            let Some(head) = head(message) else {
+                return self.tally.unmatched();
+            };
+            let Some(sent_query) = self.window.close(head.id) else {
                 return self.tally.unmatched();
             };
             let now = *received_at.get_or_insert_with(Instant::now);

@@ -10,7 +10,7 @@ use crate::xdp::{Port, XdpOptions};
 
 /// Sends queries in batches, and receives responses.
 pub struct Channel {
-    /// They take turns. With AF_XDP, the only one just reserves the port.
+    /// The sockets, which take turns. With AF_XDP there is a single socket, which only reserves the port.
     flows: Vec<UdpSocket>,
     flow: usize,
     outgoing: Outgoing,
@@ -21,7 +21,7 @@ pub struct Channel {
 }
 
 impl Channel {
-    /// Through these sockets, unless the options ask for AF_XDP.
+    /// A channel through these sockets, unless the options ask for AF_XDP.
     pub fn to(
         server: SocketAddr,
         flows: Vec<UdpSocket>,
@@ -60,15 +60,17 @@ impl Channel {
         self.flow = (self.flow + 1) % self.flows.len();
     }
 
-    /// Passes some waiting messages to `each`, and returns their number.
-    pub fn receive(&mut self, mut each: impl FnMut(&[u8])) -> anyhow::Result<usize> {
+    /// Passes some waiting messages to `on_message`, and returns their number.
+    pub fn receive(&mut self, mut on_message: impl FnMut(&[u8])) -> anyhow::Result<usize> {
         if let Some(port) = &mut self.xdp {
-            return Ok(port.receive(each));
+            return Ok(port.receive(on_message));
         }
         let mut count = 0;
         for flow in &self.flows {
             count += self.incoming.receive(flow, false)?;
-            self.incoming.each().for_each(|message| each(message));
+            for message in self.incoming.messages() {
+                on_message(message);
+            }
         }
         Ok(count)
     }

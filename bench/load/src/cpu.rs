@@ -12,10 +12,11 @@ use crate::syscalls::ticks_per_second;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct CpuTime {
     pid: u32,
-    /// Of its current threads: exact, except for threads that are running at the moment.
+    /// The time of the current threads: exact, except for threads that are running at the moment.
     threads: f64,
-    /// In its own code, and in the kernel: sampled at clock ticks, so only their ratio is meaningful.
+    /// The time in user mode. Like `system` it is sampled at clock ticks, so only their ratio is meaningful.
     user: f64,
+    /// The time in the kernel.
     system: f64,
 }
 
@@ -26,7 +27,7 @@ impl CpuTime {
         let context = || format!("cannot read the CPU time of process {pid}");
         let (user, system) = fs::read_to_string(process.join("stat"))
             .ok()
-            .and_then(|stat| split(&stat))
+            .and_then(|stat| user_and_system_ticks(&stat))
             .with_context(context)?;
         let mut threads = 0;
         for thread in fs::read_dir(process.join("task")).with_context(context)? {
@@ -61,7 +62,7 @@ fn first_number(text: &str) -> Option<u64> {
 }
 
 /// `utime` and `stime` in ticks, the 14th and 15th field. Counted after the name, which may contain any characters.
-fn split(stat: &str) -> Option<(u64, u64)> {
+fn user_and_system_ticks(stat: &str) -> Option<(u64, u64)> {
     let (_, after_name) = stat.rsplit_once(')')?;
     let mut fields = after_name.split_whitespace().skip(11).map(str::parse);
     Some((fields.next()?.ok()?, fields.next()?.ok()?))
@@ -75,9 +76,9 @@ mod tests {
     fn user_and_system_time_are_found_whatever_the_name_is() {
         for name in ["load", "a b", ") R 1 (x"] {
             let stat = format!("7 ({name}) S 1 7 7 0 -1 4194560 10 20 30 40 52 48 1 2 20 0 3 0 99");
-            assert_eq!(split(&stat), Some((52, 48)), "{name}");
+            assert_eq!(user_and_system_ticks(&stat), Some((52, 48)), "{name}");
         }
-        assert_eq!(split("7 (load) S 1 7"), None);
+        assert_eq!(user_and_system_ticks("7 (load) S 1 7"), None);
     }
 
     #[test]

@@ -58,7 +58,7 @@ impl Echo {
                 continue;
             }
             echoed += incoming.receive(&socket, true)?;
-            incoming.each().for_each(set_response_flag);
+            incoming.messages().for_each(set_response_flag);
             incoming.send_back(&socket);
         }
         Ok(json!({"echoed": echoed}))

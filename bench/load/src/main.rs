@@ -39,12 +39,12 @@ enum Command {
 }
 
 fn main() -> ExitCode {
-    let found = match Arguments::parse().command {
+    let result = match Arguments::parse().command {
         Command::Blast(blast) => blast.run(),
         Command::Echo(echo) => echo.run(),
         Command::Flood(flood) => flood.run(),
     };
-    match found {
+    match result {
         Ok(report) => println!("{report}"),
         Err(error) => {
             eprintln!("load: {error:#}");

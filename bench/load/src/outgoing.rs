@@ -30,17 +30,18 @@ impl GsoBatch {
 pub struct Outgoing {
     bytes: Vec<u8>,
     batches: Vec<GsoBatch>,
-    most: usize,
+    max_segments: usize,
     buffers: SendBuffers,
 }
 
 impl Outgoing {
-    /// An empty buffer. At most `most` messages are combined; `destination` is needed if the socket is not connected.
-    pub fn to(destination: Option<SocketAddrV4>, most: usize) -> Self {
+    /// An empty buffer. At most `max_segments` messages are combined; `destination` is needed if the socket is not
+    /// connected.
+    pub fn to(destination: Option<SocketAddrV4>, max_segments: usize) -> Self {
         Self {
             bytes: Vec::with_capacity(BATCH * 512),
             batches: Vec::with_capacity(BATCH),
-            most,
+            max_segments,
             buffers: SendBuffers::to(destination),
         }
     }
@@ -54,7 +55,7 @@ impl Outgoing {
         match self.batches.last_mut() {
             Some(last)
                 if (last.length, last.source) == (length, source)
-                    && last.messages() < self.most
+                    && last.messages() < self.max_segments
                     && last.range.len() + length <= MAX_GSO_BYTES =>
             {
                 last.range.end += length;
@@ -79,11 +80,11 @@ impl Outgoing {
 mod tests {
     use super::*;
 
-    const HERE: Option<Ipv4Addr> = Some(Ipv4Addr::new(127, 0, 0, 7));
+    const SOURCE: Option<Ipv4Addr> = Some(Ipv4Addr::new(127, 0, 0, 7));
 
     #[test]
     fn only_consecutive_messages_of_one_length_and_source_are_combined() {
-        let of = |lengths: &[(usize, Option<Ipv4Addr>)]| {
+        let batch_sizes = |lengths: &[(usize, Option<Ipv4Addr>)]| {
             let mut outgoing = Outgoing::to(None, 3);
             for &(length, source) in lengths {
                 outgoing.push(&vec![0; length], 7, source);
@@ -95,14 +96,14 @@ mod tests {
                 .collect::<Vec<_>>()
         };
         assert_eq!(
-            of(&[(20, None), (20, None), (20, None), (20, None)]),
+            batch_sizes(&[(20, None), (20, None), (20, None), (20, None)]),
             [3, 1],
             "no more than allowed"
         );
-        assert_eq!(of(&[(20, None), (21, None), (20, None)]), [1, 1, 1]);
-        assert_eq!(of(&[(20, HERE), (20, HERE), (20, None)]), [2, 1]);
+        assert_eq!(batch_sizes(&[(20, None), (21, None), (20, None)]), [1, 1, 1]);
+        assert_eq!(batch_sizes(&[(20, SOURCE), (20, SOURCE), (20, None)]), [2, 1]);
         assert_eq!(
-            of(&[(25_000, None), (25_000, None), (25_000, None)]),
+            batch_sizes(&[(25_000, None), (25_000, None), (25_000, None)]),
             [2, 1],
             "no longer than a datagram"
         );

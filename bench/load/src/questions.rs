@@ -10,8 +10,8 @@ use anyhow::{bail, ensure, Context};
 use crate::addresses::AllowedAddresses;
 use crate::response::{content, Content};
 
-const SHORTEST: usize = 12;
-const UNCHECKED: u8 = 255;
+const HEADER_LENGTH: usize = 12;
+const ANY_SCOPE: u8 = 255;
 
 /// The paths of the files.
 #[derive(clap::Args)]
@@ -68,11 +68,7 @@ impl Questions {
         let bytes = read(&files.queries)?;
         let messages = framed(&bytes).with_context(|| format!("in {}", files.queries.display()))?;
         let expected = records(files.expected.as_deref(), messages.len(), expectation)?;
-        let sources = records(
-            files.sources.as_deref(),
-            messages.len(),
-            |[a, b, c, d]: [u8; 4]| Ipv4Addr::new(a, b, c, d),
-        )?;
+        let sources = records::<4, _>(files.sources.as_deref(), messages.len(), Ipv4Addr::from)?;
         for &source in &sources {
             allowed.check(source.into())?;
         }
@@ -94,7 +90,7 @@ impl Questions {
         &self.bytes[self.messages[index].clone()]
     }
 
-    /// Its source address, if it is given.
+    /// The source address of the query with this index, if the files have one.
     pub fn source(&self, index: usize) -> Option<Ipv4Addr> {
         self.sources.get(index).copied()
     }
@@ -104,7 +100,7 @@ impl Questions {
         !self.sources.is_empty()
     }
 
-    /// Its expected answer, if it is given.
+    /// The expected answer to the query with this index, if the files have one.
     pub fn expected(&self, index: usize) -> Option<Expected> {
         self.expected.get(index).copied()
     }
@@ -116,7 +112,7 @@ fn read(path: &Path) -> anyhow::Result<Vec<u8>> {
 
 /// The ranges of the messages in a file of queries.
 fn framed(bytes: &[u8]) -> anyhow::Result<Vec<Range<usize>>> {
-    let mut found = Vec::new();
+    let mut messages = Vec::new();
     let mut at = 0;
     while at < bytes.len() {
         let &[high, low, ..] = &bytes[at..] else {
@@ -125,43 +121,43 @@ fn framed(bytes: &[u8]) -> anyhow::Result<Vec<Range<usize>>> {
         let length = usize::from(u16::from_be_bytes([high, low]));
         let message = at + 2..at + 2 + length;
         ensure!(
-            length >= SHORTEST,
-            "a message of {length} bytes at byte {at}: a header has {SHORTEST}"
+            length >= HEADER_LENGTH,
+            "a message of {length} bytes at byte {at}: a header has {HEADER_LENGTH}"
         );
         ensure!(
             message.end <= bytes.len(),
             "the message at byte {at} is longer than the file"
         );
         at = message.end;
-        found.push(message);
+        messages.push(message);
     }
-    ensure!(!found.is_empty(), "no queries");
-    Ok(found)
+    ensure!(!messages.is_empty(), "no queries");
+    Ok(messages)
 }
 
 /// Reads a record of `SIZE` bytes for each query; empty if there is no file.
 fn records<const SIZE: usize, T>(
     path: Option<&Path>,
     count: usize,
-    one: impl Fn([u8; SIZE]) -> T,
+    parse: impl Fn([u8; SIZE]) -> T,
 ) -> anyhow::Result<Vec<T>> {
     let Some(path) = path else { return Ok(Vec::new()) };
     let bytes = read(path)?;
-    let found = bytes.len();
+    let size = bytes.len();
     let wanted = count * SIZE;
     ensure!(
-        found == wanted,
-        "{} has {found} bytes: {count} queries need {wanted}",
+        size == wanted,
+        "{} has {size} bytes: {count} queries need {wanted}",
         path.display()
     );
-    let whole = bytes.chunks_exact(SIZE).filter_map(|chunk| chunk.try_into().ok());
-    Ok(whole.map(one).collect())
+    let chunks = bytes.chunks_exact(SIZE).filter_map(|chunk| chunk.try_into().ok());
+    Ok(chunks.map(parse).collect())
 }
 
 fn expectation([a, b, c, d, scope, ..]: [u8; 8]) -> Expected {
     Expected {
         address: Ipv4Addr::new(a, b, c, d),
-        scope: (scope != UNCHECKED).then_some(scope),
+        scope: (scope != ANY_SCOPE).then_some(scope),
     }
 }
 

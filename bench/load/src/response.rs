@@ -2,7 +2,7 @@
 
 use std::net::Ipv4Addr;
 
-const HEADER: usize = 12;
+const HEADER_LENGTH: usize = 12;
 const A: u16 = 1;
 const OPT: u16 = 41;
 const CLIENT_SUBNET: u16 = 8;
@@ -20,7 +20,7 @@ pub struct Head {
 
 /// Parses the header; `None` if the message is too short or a query.
 pub fn head(message: &[u8]) -> Option<Head> {
-    if message.len() < HEADER || message[2] & 0x80 == 0 {
+    if message.len() < HEADER_LENGTH || message[2] & 0x80 == 0 {
         return None;
     }
     Some(Head {
@@ -48,31 +48,31 @@ pub struct Content {
 
 /// Parses the records; `None` if they are malformed.
 pub fn content(message: &[u8]) -> Option<Content> {
-    let count = |offset| number(message, offset).map(usize::from);
+    let count = |offset| u16_at(message, offset).map(usize::from);
     let questions = count(4)?;
     let answers = count(6)?;
     let records = answers + count(8)? + count(10)?;
-    let mut found = Content::default();
-    let mut at = HEADER;
+    let mut content = Content::default();
+    let mut at = HEADER_LENGTH;
     for _ in 0..questions {
         at = after_name(message, at)? + 4;
     }
     for record in 0..records {
         at = after_name(message, at)?;
-        let kind = number(message, at)?;
-        let length = usize::from(number(message, at + 8)?);
+        let kind = u16_at(message, at)?;
+        let length = usize::from(u16_at(message, at + 8)?);
         let data = message.get(at + 10..at + 10 + length)?;
-        if kind == A && record < answers && found.address.is_none() {
-            found.address = Some(Ipv4Addr::from(<[u8; 4]>::try_from(data).ok()?));
+        if kind == A && record < answers && content.address.is_none() {
+            content.address = Some(Ipv4Addr::from(<[u8; 4]>::try_from(data).ok()?));
         } else if kind == OPT {
-            found.scope = scope(data)?;
+            content.scope = scope(data)?;
         }
         at += 10 + length;
     }
-    Some(found)
+    Some(content)
 }
 
-fn number(message: &[u8], at: usize) -> Option<u16> {
+fn u16_at(message: &[u8], at: usize) -> Option<u16> {
     Some(u16::from_be_bytes(message.get(at..at + 2)?.try_into().ok()?))
 }
 
@@ -90,8 +90,8 @@ fn after_name(message: &[u8], mut at: usize) -> Option<usize> {
 /// The scope in the options of an OPT record, if there is one; the outer `None` means that they are malformed.
 fn scope(mut options: &[u8]) -> Option<Option<u8>> {
     while !options.is_empty() {
-        let code = number(options, 0)?;
-        let length = usize::from(number(options, 2)?);
+        let code = u16_at(options, 0)?;
+        let length = usize::from(u16_at(options, 2)?);
         let data = options.get(4..4 + length)?;
         if code == CLIENT_SUBNET {
             return Some(Some(*data.get(3)?));
@@ -109,7 +109,7 @@ mod tests {
 
     fn message(counts: [u8; 4], parts: &[&[u8]]) -> Vec<u8> {
         let [questions, answers, authorities, additional] = counts;
-        let mut made = vec![
+        let mut bytes = vec![
             0x12,
             0x34,
             0x84,
@@ -123,8 +123,8 @@ mod tests {
             0,
             additional,
         ];
-        made.extend(parts.concat());
-        made
+        bytes.extend(parts.concat());
+        bytes
     }
 
     const CNAME: &[u8] = b"\xc0\x0c\x00\x05\x00\x01\x00\x00\x00\x3c\x00\x04\x01w\xc0\x10";
@@ -168,17 +168,17 @@ mod tests {
 
     #[test]
     fn the_header_is_parsed_for_responses_only() {
-        let mut made = message([0, 0, 0, 0], &[]);
-        assert_eq!(head(&made[..11]), None);
-        made[2] = 0x02;
-        made[3] = 0xF5;
-        assert_eq!(head(&made), None, "a query");
-        set_response_flag(&mut made);
+        let mut bytes = message([0, 0, 0, 0], &[]);
+        assert_eq!(head(&bytes[..11]), None);
+        bytes[2] = 0x02;
+        bytes[3] = 0xF5;
+        assert_eq!(head(&bytes), None, "a query");
+        set_response_flag(&mut bytes);
         let expected = Head {
             id: 0x1234,
             truncated: true,
             rcode: 5,
         };
-        assert_eq!(head(&made), Some(expected));
+        assert_eq!(head(&bytes), Some(expected));
     }
 }

@@ -19,7 +19,7 @@ use crate::outgoing::GsoBatch;
 /// Maximum number of messages that are sent or received with one system call.
 pub const BATCH: usize = 32;
 
-const LONGEST_ANSWER: usize = 4096;
+const MAX_ANSWER_LENGTH: usize = 4096;
 
 fn checked(returned: c_int) -> io::Result<usize> {
     usize::try_from(returned).map_err(|_| io::Error::last_os_error())
@@ -33,7 +33,7 @@ pub fn pin(cpu: usize) -> io::Result<()> {
             "there is no such processor",
         ));
     }
-    // SAFETY: a zeroed set is an empty one; `cpu` is a place in it, and it lives through the call.
+    // SAFETY: a zeroed set is empty; `cpu` is an index within the set, and the set lives through the call.
     unsafe {
         let mut set: libc::cpu_set_t = zeroed();
         libc::CPU_SET(cpu, &mut set);
@@ -197,7 +197,7 @@ fn send(socket: &UdpSocket, headers: &mut [libc::mmsghdr]) {
 
 /// Messages that were received together.
 pub struct Incoming {
-    messages: Vec<[u8; LONGEST_ANSWER]>,
+    messages: Vec<[u8; MAX_ANSWER_LENGTH]>,
     senders: Vec<sockaddr_storage>,
     vectors: Vec<libc::iovec>,
     headers: Vec<libc::mmsghdr>,
@@ -211,7 +211,7 @@ impl Incoming {
         let (senders, vectors, headers) =
             unsafe { (vec![zeroed(); size], vec![zeroed(); size], vec![zeroed(); size]) };
         let mut incoming = Self {
-            messages: vec![[0; LONGEST_ANSWER]; size],
+            messages: vec![[0; MAX_ANSWER_LENGTH]; size],
             senders,
             vectors,
             headers,
@@ -235,10 +235,11 @@ impl Incoming {
             libc::MSG_DONTWAIT
         };
         let headers = self.headers.as_mut_ptr();
-        let most = self.headers.len() as c_uint;
+        let max_messages = self.headers.len() as c_uint;
         // SAFETY: each of the headers points to a message, a sender and a vector of our own, which stay as they are.
-        let count =
-            checked(unsafe { libc::recvmmsg(socket.as_raw_fd(), headers, most, flags as _, null_mut()) });
+        let count = checked(unsafe {
+            libc::recvmmsg(socket.as_raw_fd(), headers, max_messages, flags as _, null_mut())
+        });
         self.received = match count {
             Err(error) if NO_MESSAGE.contains(&error.kind()) => 0,
             other => other?,
@@ -247,9 +248,9 @@ impl Incoming {
     }
 
     /// The received messages.
-    pub fn each(&mut self) -> impl Iterator<Item = &mut [u8]> {
+    pub fn messages(&mut self) -> impl Iterator<Item = &mut [u8]> {
         let received = self.messages.iter_mut().zip(&self.headers).take(self.received);
-        received.map(|(message, header)| &mut message[..(header.msg_len as usize).min(LONGEST_ANSWER)])
+        received.map(|(message, header)| &mut message[..(header.msg_len as usize).min(MAX_ANSWER_LENGTH)])
     }
 
     /// Sends the received messages, with any changes made to them, back to their senders.
@@ -263,7 +264,7 @@ impl Incoming {
     fn reset_header(&mut self, index: usize) {
         let vector = &mut self.vectors[index];
         vector.iov_base = self.messages[index].as_mut_ptr().cast();
-        vector.iov_len = LONGEST_ANSWER;
+        vector.iov_len = MAX_ANSWER_LENGTH;
         let header = &mut self.headers[index].msg_hdr;
         header.msg_iov = vector;
         header.msg_iovlen = 1;

@@ -9,9 +9,9 @@ use serde_json::{json, Value};
 use crate::questions::Mismatches;
 use crate::response::Head;
 
-const LONGEST_LATENCY: u64 = 10_000_000_000;
+const MAX_LATENCY_NANOSECONDS: u64 = 10_000_000_000;
 /// Significant decimal digits of latencies.
-const DIGITS: u8 = 2;
+const LATENCY_DIGITS: u8 = 2;
 
 /// The counts of one measurement.
 pub struct Tally {
@@ -41,27 +41,27 @@ impl Tally {
             checked: 0,
             wrong: 0,
             scopes_differ: 0,
-            latencies: Histogram::new_with_bounds(1, LONGEST_LATENCY, DIGITS)?,
+            latencies: Histogram::new_with_bounds(1, MAX_LATENCY_NANOSECONDS, LATENCY_DIGITS)?,
             idle: Duration::ZERO,
         })
     }
 
-    /// So many were sent.
+    /// Counts sent queries.
     pub fn sent(&mut self, count: usize) {
         self.sent += count as u64;
     }
 
-    /// So many will not be answered any more.
+    /// Counts queries that will not be answered any more.
     pub fn lost(&mut self, count: u64) {
         self.lost += count;
     }
 
-    /// A message came that matches no query.
+    /// Counts a message that matches no query.
     pub fn unmatched(&mut self) {
         self.unmatched += 1;
     }
 
-    /// A response came, with this latency.
+    /// Counts a response with this latency.
     pub fn answered(&mut self, head: Head, latency: Duration) {
         self.answered += 1;
         self.truncated += u64::from(head.truncated);
@@ -69,7 +69,7 @@ impl Tally {
         self.latencies.saturating_record(latency.as_nanos() as u64);
     }
 
-    /// An answer was compared with the expected one.
+    /// Counts an answer that was compared with the expected one.
     pub fn checked(&mut self, mismatches: Mismatches) {
         self.checked += 1;
         self.wrong += u64::from(mismatches.address);
@@ -152,8 +152,8 @@ mod tests {
             assert_eq!(report[field], value, "{field}");
         }
         for (field, micros) in [("p50_us", 20.0), ("p99_us", 1000.0)] {
-            let found = report[field].as_f64().unwrap_or_default();
-            assert!((found - micros).abs() <= micros * 0.01, "{field} {found}");
+            let latency = report[field].as_f64().unwrap_or_default();
+            assert!((latency - micros).abs() <= micros * 0.01, "{field} {latency}");
         }
         Ok(())
     }

@@ -66,7 +66,8 @@ impl Window {
     pub fn close(&mut self, id: u16) -> Option<SentQuery> {
         let number = id & ((1 << self.slot_bits) - 1);
         let slot = self.slots.get_mut(usize::from(number))?;
-        if slot.generation << self.slot_bits | number != id {
+        let current_id = slot.generation << self.slot_bits | number;
+        if id != current_id {
             return None;
         }
         let sent = slot.sent.take()?;
@@ -139,7 +140,7 @@ mod tests {
         assert_ne!(old, new);
         assert_eq!(old.and_then(|id| window.close(id)), None);
         assert_eq!(
-            new.and_then(|id| window.close(id)).map(|found| found.question),
+            new.and_then(|id| window.close(id)).map(|query| query.question),
             Some(1)
         );
     }
@@ -149,7 +150,7 @@ mod tests {
         let mut window = Window::of(MAX_OUTSTANDING);
         for question in 0..5 {
             let id = window.open(sent(question)).unwrap_or_default();
-            assert_eq!(window.close(id).map(|found| found.question), Some(question));
+            assert_eq!(window.close(id).map(|query| query.question), Some(question));
         }
     }
 }

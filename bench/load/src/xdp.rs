@@ -12,7 +12,7 @@ use crate::syscalls::interface_index;
 /// The same batch size as trunkline's, so that the costs can be compared.
 const BATCH: usize = 64;
 
-type Hardware = [u8; 6];
+type HardwareAddress = [u8; 6];
 
 /// The options for AF_XDP.
 #[derive(clap::Args)]
@@ -22,10 +22,10 @@ pub struct XdpOptions {
     xdp: Option<String>,
     /// The Ethernet address of that interface
     #[arg(long, value_name = "ADDRESS", value_parser = hardware, requires = "xdp")]
-    hardware: Option<Hardware>,
+    hardware: Option<HardwareAddress>,
     /// The Ethernet address of the server, for commands that send queries
     #[arg(long, value_name = "ADDRESS", value_parser = hardware, requires = "xdp")]
-    server_hardware: Option<Hardware>,
+    server_hardware: Option<HardwareAddress>,
 }
 
 impl XdpOptions {
@@ -34,12 +34,12 @@ impl XdpOptions {
         self.open(address, 0)
     }
 
-    /// The same for a client that sends queries to the server.
-    pub fn connect(&self, own: SocketAddr, server: SocketAddr) -> anyhow::Result<Option<Port>> {
-        let Some(mut port) = self.open(own, FRAME_COUNT - MAX_WAITING_FRAMES)? else {
+    /// Takes the messages to `local`, for a client that sends queries to `server`; nothing without `--xdp`.
+    pub fn connect(&self, local: SocketAddr, server: SocketAddr) -> anyhow::Result<Option<Port>> {
+        let Some(mut port) = self.open(local, FRAME_COUNT - MAX_WAITING_FRAMES)? else {
             return Ok(None);
         };
-        let (SocketAddr::V4(own), SocketAddr::V4(server)) = (own, server) else {
+        let (SocketAddr::V4(local), SocketAddr::V4(server)) = (local, server) else {
             bail!("--xdp needs an IPv4 address")
         };
         port.headers = [
@@ -47,9 +47,9 @@ impl XdpOptions {
             &self.hardware.unwrap_or_default(),
             &[8, 0],
             &[0; 12],
-            &own.ip().octets(),
+            &local.ip().octets(),
             &server.ip().octets(),
-            &own.port().to_be_bytes(),
+            &local.port().to_be_bytes(),
             &server.port().to_be_bytes(),
             &[0; 4],
         ]
@@ -83,7 +83,7 @@ impl XdpOptions {
     }
 }
 
-fn hardware(text: &str) -> Result<Hardware, &'static str> {
+fn hardware(text: &str) -> Result<HardwareAddress, &'static str> {
     let bytes: Option<Vec<u8>> = text
         .split(':')
         .map(|part| u8::from_str_radix(part, 16).ok())
@@ -100,7 +100,7 @@ pub struct Port {
     /// Frames for queries.
     spare: Vec<Frame>,
     received: Vec<Frame>,
-    /// Those of each query, without lengths and checksums.
+    /// The headers of each query, without lengths and checksums.
     headers: Vec<u8>,
     envelope: Envelope,
 }
@@ -124,14 +124,14 @@ impl Port {
         self.rings.reclaim(|_, frame| self.spare.push(frame));
     }
 
-    /// Passes the waiting messages to `each`, and returns the number of frames.
-    pub fn receive(&mut self, mut each: impl FnMut(&[u8])) -> usize {
+    /// Passes the waiting messages to `on_message`, and returns the number of frames.
+    pub fn receive(&mut self, mut on_message: impl FnMut(&[u8])) -> usize {
         self.rings.receive(BATCH, &mut self.received);
         let count = self.received.len();
         for frame in self.received.drain(..) {
             let bytes = &self.rings.bytes(&frame)[..frame.length];
             if let Some(message) = Envelope::of(bytes).and_then(|envelope| envelope.message(bytes)) {
-                each(message);
+                on_message(message);
             }
             self.rings.free(frame);
         }

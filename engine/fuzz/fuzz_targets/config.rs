@@ -22,14 +22,14 @@ struct Scenario {
     networks: [Network; 8],
     zone: (u8, [Option<u8>; 4]),
     steered: [Steering; 6],
-    asked: [Asked; 8],
+    queries: [TestQuery; 8],
     changes: Vec<Vec<Step>>,
 }
 
 /// A query for a name and type by number. The client is at the edge of a network, or sends a subnet around that
 /// address.
 #[derive(Arbitrary, Debug)]
-struct Asked {
+struct TestQuery {
     name: u8,
     kind: u8,
     client: u8,
@@ -39,28 +39,28 @@ struct Asked {
 fuzz_target!(|scenario: Scenario| {
     let published = Published::default();
     let (mut config, steps) = Config::begin(&scenario.networks, scenario.zone.0, &scenario.zone.1);
-    published.publish(&message(&steps), true).expect("a sound zone");
+    published.publish(&message(&steps), true).expect("a valid zone");
     let first = scenario.steered.map(Step::Steer).to_vec();
     for steps in std::iter::once(&first).chain(&scenario.changes) {
         let before = Snapshot::clone(&published.current());
-        let world_before = config.clone();
-        let mut numbered = 0;
+        let config_before = config.clone();
+        let mut plan_count = 0;
         let bytes: Vec<u8> = steps
             .iter()
-            .flat_map(|step| config.take(step, &mut numbered))
+            .flat_map(|step| config.take(step, &mut plan_count))
             .collect();
         published
             .publish(&message(&bytes), false)
-            .expect("a sound change");
-        for asked in &scenario.asked {
-            asked.of(&before, &world_before);
-            asked.of(&published.current(), &config);
+            .expect("a valid change");
+        for query in &scenario.queries {
+            query.check(&before, &config_before);
+            query.check(&published.current(), &config);
         }
     }
 });
 
-impl Asked {
-    fn of(&self, snapshot: &Snapshot, config: &Config) {
+impl TestQuery {
+    fn check(&self, snapshot: &Snapshot, config: &Config) {
         let name = query_name(self.name);
         let kind = [1, 5, 28, 16][usize::from(self.kind) % 4];
         let edge = config.client_classes.at_edge(self.client);
@@ -77,15 +77,13 @@ impl Asked {
             // With rotation, each response may follow another CNAME, and has its own scope.
             if !parsed.truncated {
                 let scope = ReferenceResolver::check(config, &name, kind, client, &parsed);
-                let expected = subnet.map(|_| {
-                    if expected_subnet.is_some() {
-                        usize::from(scope)
-                    } else {
-                        0
-                    }
-                });
-                let back = parsed.opt.and_then(|opt| opt.response_subnet());
-                assert_eq!(back.map(|back| back.scope), expected, "the scope");
+                let expected = match (subnet, expected_subnet) {
+                    (None, _) => None,
+                    (Some(_), None) => Some(0),
+                    (Some(_), Some(_)) => Some(usize::from(scope)),
+                };
+                let returned = parsed.opt.and_then(|opt| opt.response_subnet());
+                assert_eq!(returned.map(|returned| returned.scope), expected, "the scope");
             }
         }
     }

@@ -13,15 +13,15 @@ fuzz_target!(|bytes: &[u8]| {
     let start = usize::from(start) % 20;
     assert_eq!(skip(bytes, start).ok(), skip_name(bytes, start));
     let read = Name::read(bytes, start).ok();
-    let slow = uncompressed(bytes, start);
+    let expected = uncompressed(bytes, start);
     assert_eq!(
         read.map(|(name, end)| (name.as_wire().to_vec(), end)),
-        slow.as_ref().map(|(labels, end)| (wire(labels), *end))
+        expected.as_ref().map(|(labels, end)| (wire(labels), *end))
     );
-    if let Some((labels, end)) = slow {
+    if let Some((labels, end)) = expected {
         walks_up_and_down(&labels);
         if let Some((other, _)) = uncompressed(bytes, end) {
-            let within = wire_labels(&labels).ends_with(&wire_labels(&other));
+            let within = lower_case(&labels).ends_with(&lower_case(&other));
             assert_eq!(is_within(&wire(&labels), &wire(&other)), within);
             let joined = Name::joined(&wire(&labels)[..wire(&labels).len() - 1], &wire(&other));
             let whole = [labels, other].concat();
@@ -34,18 +34,18 @@ fuzz_target!(|bytes: &[u8]| {
     }
 });
 
-fn wire_labels(labels: &Labels) -> Labels {
+fn lower_case(labels: &Labels) -> Labels {
     labels.iter().map(|label| label.to_ascii_lowercase()).collect()
 }
 
 fn walks_up_and_down(labels: &Labels) {
     let name = wire(labels);
-    let all: Vec<Vec<u8>> = (0..=labels.len())
+    let ancestors: Vec<Vec<u8>> = (0..=labels.len())
         .map(|skipped| wire(&labels[skipped..].to_vec()))
         .collect();
-    assert!(self_and_ancestors(&name).eq(all.iter().map(Vec::as_slice)));
-    for ancestor in &all {
-        let on_the_way = all.iter().rev().filter(|name| name.len() >= ancestor.len());
+    assert!(self_and_ancestors(&name).eq(ancestors.iter().map(Vec::as_slice)));
+    for ancestor in &ancestors {
+        let on_the_way = ancestors.iter().rev().filter(|name| name.len() >= ancestor.len());
         assert!(down_from(ancestor, &name).eq(on_the_way.map(Vec::as_slice)));
     }
 }

@@ -25,7 +25,9 @@ fuzz_target!(|bytes: &[u8]| {
     };
     let options = match first % 4 {
         0 => bytes.to_vec(),
-        which => option([8, 10, 11][usize::from(which) - 1], bytes),
+        1 => option(8, bytes),
+        2 => option(10, bytes),
+        _ => option(11, bytes),
     };
     for snapshot in EXAMPLES.iter() {
         check_response(snapshot, NO_QUESTION, &options);

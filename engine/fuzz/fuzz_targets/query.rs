@@ -21,7 +21,7 @@ const LABELS: [&[u8]; 8] = [
 
 fuzz_target!(|bytes: &[u8]| {
     try_all(bytes);
-    // The same with valid header and name: only type, class and the rest are random.
+    // Another query gets a valid header and name: only type, class and the rest are random.
     if let Some((&first, rest)) = bytes.split_first() {
         let header = b"\x00\x07\x00\x00\x00\x01\x00\x00\x00\x00\x00\x01";
         let label = LABELS[usize::from(first) % LABELS.len()];

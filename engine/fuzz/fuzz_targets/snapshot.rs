@@ -18,7 +18,7 @@ use model::steps::message;
 const QUERY: &[u8] = b"\x00\x07\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x03www\x07example\x03com\x00\x00";
 
 thread_local! {
-    static SOUND: RefCell<Arc<Published>> = RefCell::new(published(2));
+    static EXAMPLE: RefCell<Arc<Published>> = RefCell::new(published(2));
 }
 
 fuzz_target!(|steps: &[u8]| {
@@ -28,13 +28,17 @@ fuzz_target!(|steps: &[u8]| {
     if empty.publish(&message, true).is_ok() {
         ask_all(&empty.current());
     }
-    SOUND.with_borrow_mut(|sound| {
-        let before = Arc::as_ptr(&sound.current());
-        if sound.publish(&message, false).is_ok() {
-            ask_all(&sound.current());
-            *sound = published(2);
+    EXAMPLE.with_borrow_mut(|example| {
+        let before = Arc::as_ptr(&example.current());
+        if example.publish(&message, false).is_ok() {
+            ask_all(&example.current());
+            *example = published(2);
         } else {
-            assert_eq!(Arc::as_ptr(&sound.current()), before, "something of it was kept");
+            assert_eq!(
+                Arc::as_ptr(&example.current()),
+                before,
+                "a refused change replaced the snapshot"
+            );
         }
     });
 });

@@ -73,14 +73,16 @@ struct Wire {
 }
 
 impl Wire {
-    fn cut(&mut self, most: usize) -> io::Result<usize> {
-        let cut = self
+    /// The number of bytes that the next read or write transfers, at most `max_length`.
+    fn cut(&mut self, max_length: usize) -> io::Result<usize> {
+        let index = self.step % self.sizes.len().max(1);
+        let size = self
             .sizes
-            .get(self.step % self.sizes.len().max(1))
-            .map_or(most, |cut| usize::from(*cut));
+            .get(index)
+            .map_or(max_length, |size| usize::from(*size));
         self.step += 1;
-        match cut.min(most) {
-            0 if most > 0 => Err(ErrorKind::WouldBlock.into()),
+        match size.min(max_length) {
+            0 if max_length > 0 => Err(ErrorKind::WouldBlock.into()),
             count => Ok(count),
         }
     }
@@ -91,8 +93,8 @@ struct Shared(Rc<RefCell<Wire>>);
 impl Read for Shared {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let mut wire = self.0.borrow_mut();
-        let most = buffer.len().min(wire.input.len());
-        let count = wire.cut(most)?;
+        let max_length = buffer.len().min(wire.input.len());
+        let count = wire.cut(max_length)?;
         buffer[..count].copy_from_slice(&wire.input[..count]);
         wire.input.drain(..count);
         Ok(count)
@@ -118,16 +120,16 @@ fuzz_target!(|scenario: Scenario| {
     sizes.push(255);
     CONTEXTS.with(|[streamed, single]| {
         let expected = answer_each(single, &bytes);
-        let got = in_pieces(streamed, &bytes, sizes);
+        let actual = in_pieces(streamed, &bytes, sizes);
         assert_eq!(
-            got, expected,
+            actual, expected,
             "the stream's answers differ from those of each message by itself"
         );
     });
 });
 
 fn answer_each(context: &ServeContext, mut bytes: &[u8]) -> Vec<u8> {
-    let mut all = Vec::new();
+    let mut responses = Vec::new();
     let mut worker = Worker::from_seed(1);
     let mut out = Vec::new();
     let client = Client {
@@ -151,11 +153,11 @@ fn answer_each(context: &ServeContext, mut bytes: &[u8]) -> Vec<u8> {
         if outcome.is_none_or(|outcome| outcome.signed) {
             break;
         }
-        all.extend((out.len() as u16).to_be_bytes());
-        all.extend(&out);
+        responses.extend((out.len() as u16).to_be_bytes());
+        responses.extend(&out);
         bytes = &rest[message.len()..];
     }
-    all
+    responses
 }
 
 fn in_pieces(context: &ServeContext, bytes: &[u8], sizes: Vec<u8>) -> Vec<u8> {

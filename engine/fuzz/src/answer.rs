@@ -12,7 +12,7 @@ pub enum Answer {
     Failure,
     /// Groups of records, each with its selection and its size.
     Records(Draw, Vec<(Draw, u8)>),
-    /// A CNAME to one of these.
+    /// A CNAME to one of these names, with the selections of the answer and of its only group.
     Names(Draw, Draw, Vec<u8>),
 }
 
@@ -63,7 +63,7 @@ impl Answer {
             Self::Records(_, groups) => groups
                 .iter()
                 .enumerate()
-                .map(|(group, (draw, count))| (*draw, own_data(key, number, group, *count)))
+                .map(|(group, (draw, count))| (*draw, unique_data(key, number, group, *count)))
                 .collect(),
         }
     }
@@ -82,7 +82,9 @@ impl Answer {
         let groups = self.groups(key, number);
         let mut bytes = list(draw, groups.len());
         for (draw, data) in groups {
-            bytes.push(u8::from(self.is_alias(key.1) && key.1 != 5));
+            let (_, kind) = *key;
+            let is_pool_of_names = self.is_alias(kind) && kind != 5;
+            bytes.push(u8::from(is_pool_of_names));
             bytes.extend(list(draw, data.len()));
             data.iter().for_each(|data| bytes.extend(rdata(data)));
         }
@@ -91,14 +93,15 @@ impl Answer {
 }
 
 /// Records that no other answer and no other name has.
-fn own_data(key: &(Labels, u16), answer: usize, group: usize, count: u8) -> Vec<Vec<u8>> {
-    let name = number_of(&key.0);
-    let own = |member: u8| match key.1 {
+fn unique_data(key: &(Labels, u16), answer: usize, group: usize, count: u8) -> Vec<Vec<u8>> {
+    let (labels, kind) = key;
+    let name = number_of(labels);
+    let data_of = |member: u8| match kind {
         1 => vec![name, answer as u8, group as u8, member],
         28 => [vec![name, answer as u8, group as u8, member], vec![0; 12]].concat(),
         _ => wire(&target(name.wrapping_mul(7).wrapping_add(member))),
     };
-    (0..count).map(own).collect()
+    (0..count).map(data_of).collect()
 }
 
 fn list(draw: Draw, count: usize) -> Vec<u8> {

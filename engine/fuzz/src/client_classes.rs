@@ -11,7 +11,7 @@ const PRIVATE: usize = 3;
 /// length.
 #[derive(Arbitrary, Clone, Copy, Debug)]
 pub struct Network {
-    of: u8,
+    family_and_class: u8,
     bits: u16,
     prefix: u8,
 }
@@ -40,12 +40,16 @@ fn width(v6: bool) -> u32 {
 
 /// The network with this prefix length that contains an address.
 fn around(v6: bool, address: u128, prefix: u32) -> Net {
-    let rest = width(v6) - prefix;
-    let ones = if rest == 128 { u128::MAX } else { (1 << rest) - 1 };
+    let host_bits = width(v6) - prefix;
+    let host_mask = if host_bits == 128 {
+        u128::MAX
+    } else {
+        (1 << host_bits) - 1
+    };
     Net {
         v6,
-        first: address & !ones,
-        last: address | ones,
+        first: address & !host_mask,
+        last: address | host_mask,
     }
 }
 
@@ -71,13 +75,13 @@ pub fn network_around(client: IpAddr, prefix: u8) -> (u8, IpAddr) {
 }
 
 impl ClientClasses {
-    /// With these networks.
+    /// Client classes with these networks.
     pub fn new(networks: &[Network]) -> Self {
         let net = |network: &Network| {
-            let v6 = network.of & 4 != 0;
+            let v6 = network.family_and_class & 4 != 0;
             let address = u128::from(network.bits) << (width(v6) - 16);
             let net = around(v6, address, u32::from(network.prefix) % (width(v6) + 1));
-            (net, usize::from(network.of % 4))
+            (net, usize::from(network.family_and_class % 4))
         };
         Self {
             networks: networks.iter().map(net).collect(),
@@ -85,16 +89,16 @@ impl ClientClasses {
     }
 
     /// The first address of a network, or after one; or the address before that.
-    pub fn at_edge(&self, which: u8) -> IpAddr {
-        let v6 = which & 1 != 0;
+    pub fn at_edge(&self, selector: u8) -> IpAddr {
+        let v6 = selector & 1 != 0;
         let edges = self.edges(v6);
-        let edge = edges[usize::from(which / 4) % edges.len()];
-        address(v6, edge.saturating_sub(u128::from(which / 2 % 2)))
+        let edge = edges[usize::from(selector / 4) % edges.len()];
+        address(v6, edge.saturating_sub(u128::from(selector / 2 % 2)))
     }
 
     fn class(&self, v6: bool, address: u128) -> usize {
-        let here = |net: &Net| net.v6 == v6 && net.first <= address && address <= net.last;
-        let last = self.networks.iter().rev().find(|(net, _)| here(net));
+        let contains_address = |net: &Net| net.v6 == v6 && net.first <= address && address <= net.last;
+        let last = self.networks.iter().rev().find(|(net, _)| contains_address(net));
         last.map_or(0, |(_, class)| *class)
     }
 
@@ -132,9 +136,9 @@ impl ClientClasses {
 
     /// The value for an address, and the length of the shortest prefix around it in which all addresses have the same
     /// value.
-    pub fn find(&self, client: IpAddr, of_class: impl Fn(usize) -> usize) -> (usize, u8) {
+    pub fn find(&self, client: IpAddr, value_of_class: impl Fn(usize) -> usize) -> (usize, u8) {
         let (v6, address) = number(client);
-        let value = |address| of_class(self.class(v6, address));
+        let value = |address| value_of_class(self.class(v6, address));
         let edges = self.edges(v6);
         let holds = |prefix: &u32| {
             let net = around(v6, address, *prefix);
@@ -157,16 +161,19 @@ impl ClientClasses {
         for count in [4, v4.len() as u32, v6.len() as u32] {
             step.extend(count.to_le_bytes());
         }
-        v4.iter()
-            .for_each(|edge| step.extend((*edge as u32).to_le_bytes()));
-        v4.iter()
-            .for_each(|edge| step.extend((self.class(false, *edge) as u16).to_le_bytes()));
-        for edge in &v6 {
-            step.extend(((edge >> 64) as u64).to_le_bytes());
-            step.extend((*edge as u64).to_le_bytes());
+        for &edge in &v4 {
+            step.extend((edge as u32).to_le_bytes());
         }
-        v6.iter()
-            .for_each(|edge| step.extend((self.class(true, *edge) as u16).to_le_bytes()));
+        for &edge in &v4 {
+            step.extend((self.class(false, edge) as u16).to_le_bytes());
+        }
+        for &edge in &v6 {
+            step.extend(((edge >> 64) as u64).to_le_bytes());
+            step.extend((edge as u64).to_le_bytes());
+        }
+        for &edge in &v6 {
+            step.extend((self.class(true, edge) as u16).to_le_bytes());
+        }
         step.push(10);
         step.extend((PRIVATE as u16).to_le_bytes());
         step

@@ -25,7 +25,7 @@ const NAMES: [&[&str]; 11] = [
     &["a", "w"],
 ];
 /// Labels that are put before names in queries, so that wildcards match.
-const BELOW: [&[&str]; 5] = [&[], &[], &["q"], &["Q", "a"], &["q", "*"]];
+const PREFIXES: [&[&str]; 5] = [&[], &[], &["q"], &["Q", "a"], &["q", "*"]];
 /// The record types that can be steered.
 const KINDS: [u16; 3] = [1, 5, 28];
 
@@ -36,16 +36,14 @@ pub fn config_name(number: u8) -> Labels {
 
 /// A name of the configuration, or one below it.
 pub fn query_name(number: u8) -> Labels {
-    let below = BELOW[usize::from(number) / NAMES.len() % BELOW.len()];
-    [labels(below), config_name(number % NAMES.len() as u8)].concat()
+    let prefix = PREFIXES[usize::from(number) / NAMES.len() % PREFIXES.len()];
+    [labels(prefix), config_name(number % NAMES.len() as u8)].concat()
 }
 
 /// The number of a name.
 pub fn number_of(name: &Labels) -> u8 {
-    let all = 0..NAMES.len() as u8;
-    all.into_iter()
-        .find(|number| config_name(*number) == *name)
-        .unwrap_or(0)
+    let mut numbers = 0..NAMES.len() as u8;
+    numbers.find(|number| config_name(*number) == *name).unwrap_or(0)
 }
 
 /// The target of a CNAME: usually a name of the configuration.
@@ -151,9 +149,12 @@ impl Config {
         let plan = [0, 2, 4, 6].map(|shift| usize::from(steering.plan >> shift & 3));
         let mut step = vec![5, 4, 0, 0, 0];
         let lines: [u16; 4] = [0, 1, 1, 2];
-        plan.iter()
-            .for_each(|answer| step.extend((*answer as u16).to_le_bytes()));
-        lines.iter().for_each(|line| step.extend(line.to_le_bytes()));
+        for answer in plan {
+            step.extend((answer as u16).to_le_bytes());
+        }
+        for line in lines {
+            step.extend(line.to_le_bytes());
+        }
         step.extend(b"\x03\x00\x01x\x01y\x01z");
         step.push(6);
         step.extend(name(&key.0));
@@ -205,13 +206,14 @@ impl Config {
 
     /// Whether the name exists: it has data, or a name below it does.
     pub fn exists(&self, name: &Labels) -> bool {
+        if name.is_empty() {
+            return false;
+        }
         let steered = self.steered.keys().map(|(owner, _)| owner);
-        let mut owners = steered.chain(self.own.keys()).chain(std::iter::once(&NO_LABELS));
-        *name == config_name(0) || owners.any(|owner| owner.ends_with(name) && !name.is_empty())
+        let mut owners = steered.chain(self.own.keys());
+        *name == config_name(0) || owners.any(|owner| owner.ends_with(name))
     }
 }
-
-static NO_LABELS: Labels = Labels::new();
 
 fn record(owner: &Labels, kind: u16, data: &[u8]) -> Vec<u8> {
     let mut bytes = name(owner);

@@ -38,8 +38,11 @@ impl Opt {
 
     /// The data of all options with this code.
     pub fn all(&self, code: usize) -> Vec<&Vec<u8>> {
-        let found = self.options.iter().filter(|(known, _)| *known == code);
-        found.map(|(_, data)| data).collect()
+        let matching = self
+            .options
+            .iter()
+            .filter(|(option_code, _)| *option_code == code);
+        matching.map(|(_, data)| data).collect()
     }
 
     /// Returns nothing if there are two subnets, or one that RFC 7871 section 6 forbids in a query.
@@ -47,7 +50,7 @@ impl Opt {
         match self.all(8)[..] {
             [] => Some(None),
             [data] => Subnet::of(data)
-                .filter(|found| found.scope == 0 && found.family < 3)
+                .filter(|subnet| subnet.scope == 0 && subnet.family < 3)
                 .map(Some),
             _ => None,
         }
@@ -70,13 +73,13 @@ impl Subnet {
         let [high, low, prefix, scope] = *data.get(..4)? else {
             return None;
         };
-        let found = Self {
+        let subnet = Self {
             family: usize::from(high) * 256 + usize::from(low),
             prefix: usize::from(prefix),
             scope: usize::from(scope),
             octets: data[4..].to_vec(),
         };
-        found.check_data().then_some(found)
+        subnet.check_data().then_some(subnet)
     }
 
     fn check_data(&self) -> bool {
@@ -102,21 +105,24 @@ impl Subnet {
 
     /// The bits of the address as far as it was sent.
     pub fn bits(&self) -> Vec<bool> {
-        let each = |octet: &u8| -> Vec<bool> { (0..8).map(|bit| octet & (128 >> bit) != 0).collect() };
-        self.octets.iter().flat_map(each).collect()
+        let bits_of = |octet: &u8| -> Vec<bool> { (0..8).map(|bit| octet & (128 >> bit) != 0).collect() };
+        self.octets.iter().flat_map(bits_of).collect()
     }
 }
 
 fn options(mut rest: &[u8]) -> Option<Vec<(usize, Vec<u8>)>> {
-    let mut found = Vec::new();
+    let mut options = Vec::new();
     while !rest.is_empty() {
-        let [c0, c1, l0, l1] = *rest.get(..4)? else {
+        let [code_high, code_low, length_high, length_low] = *rest.get(..4)? else {
             return None;
         };
-        let length = usize::from(l0) * 256 + usize::from(l1);
+        let length = usize::from(length_high) * 256 + usize::from(length_low);
         let data = rest.get(4..4 + length)?;
-        found.push((usize::from(c0) * 256 + usize::from(c1), data.to_vec()));
+        options.push((
+            usize::from(code_high) * 256 + usize::from(code_low),
+            data.to_vec(),
+        ));
         rest = &rest[4 + length..];
     }
-    Some(found)
+    Some(options)
 }

@@ -13,7 +13,7 @@ pub static EXAMPLES: LazyLock<[Snapshot; 2]> = LazyLock::new(|| {
     let with_options = published(16);
     with_options
         .publish(&message(&server_options()), false)
-        .expect("a sound change");
+        .expect("a valid change");
     [&published(16), &with_options].map(|published| Snapshot::clone(&published.current()))
 });
 

@@ -65,7 +65,8 @@ pub fn expected(message: &[u8], all_options: bool) -> Expected {
         .filter(|_| all_options && version == 0)
         .and_then(Opt::cookie);
     let invalid_cookie = cookie.is_some_and(|cookie| cookie.len() != 8 && !(16..=40).contains(&cookie.len()));
-    expected.kind = if message[2] / 8 % 16 != 0 {
+    let opcode = message[2] / 8 % 16;
+    expected.kind = if opcode != 0 {
         Kind::Error(4)
     } else if !valid || invalid_cookie {
         Kind::Error(1)
@@ -108,14 +109,11 @@ fn read(message: &[u8]) -> Option<(Option<Question>, Option<Record>)> {
     };
     let [answers, authorities, additionals] = sections(message, at, false)?;
     let is_signature = |record: &&Record| record.kind == TSIG;
-    let all = answers.iter().chain(&authorities).chain(&additionals);
-    if all.filter(is_signature).count()
-        != additionals
-            .last()
-            .iter()
-            .filter(|last| is_signature(last))
-            .count()
-    {
+    let records = answers.iter().chain(&authorities).chain(&additionals);
+    let signature_count = records.filter(is_signature).count();
+    let ends_with_signature = additionals.last().is_some_and(|last| last.kind == TSIG);
+    let allowed_signatures = if ends_with_signature { 1 } else { 0 };
+    if signature_count != allowed_signatures {
         return None;
     }
     let misplaced = answers

@@ -33,7 +33,7 @@ pub fn check(
     let Some(response) = response else {
         assert!(
             matches!(expected.kind, Kind::NoResponse),
-            "a query was met with silence"
+            "a query was not answered"
         );
         return None;
     };
@@ -41,10 +41,13 @@ pub fn check(
     assert!(response.len() <= max_size(&expected, transport), "too long");
     assert!(
         transport == Transport::Udp || !parsed.truncated,
-        "cut short over TCP"
+        "truncated over TCP"
     );
-    if let Some(asked) = &expected.question {
-        assert!(response[12..].starts_with(&asked.bytes), "another question");
+    if let Some(question_sent) = &expected.question {
+        assert!(
+            response[12..].starts_with(&question_sent.bytes),
+            "another question"
+        );
     }
     check_kind(&expected, &parsed);
     expected_options::check(
@@ -63,7 +66,7 @@ pub fn check(
 fn check_kind(expected: &Expected, parsed: &Parsed) {
     let is_bare = parsed.sections.iter().all(Vec::is_empty) && !parsed.authoritative;
     match &expected.kind {
-        Kind::NoResponse => panic!("what deserves silence was answered"),
+        Kind::NoResponse => panic!("a message that must be ignored was answered"),
         Kind::Error(code) => assert!(parsed.code == *code && is_bare, "code {} for {code}", parsed.code),
         Kind::Cookie => assert!(matches!(parsed.code, 0 | 23) && is_bare),
         Kind::ServerText(text) => {
@@ -74,12 +77,12 @@ fn check_kind(expected: &Expected, parsed: &Parsed) {
             let whole = [&[text.len() as u8], *text].concat();
             assert!(
                 parsed.code == 0 && (parsed.truncated || data == [whole]),
-                "an introduction"
+                "a wrong answer in class CHAOS"
             );
         }
         Kind::Answer => assert!(
             matches!(parsed.code, 0 | 2 | 3 | 5 | 6),
-            "code {} for a sound question",
+            "code {} for a valid question",
             parsed.code
         ),
     }
@@ -89,7 +92,7 @@ fn check_kind(expected: &Expected, parsed: &Parsed) {
 pub fn read(message: &[u8], response: &[u8]) -> Parsed {
     assert_eq!(response[..2], message[..2], "another id");
     assert_eq!(response[2] & 0xF9, message[2] & 0x79 | 0x80, "other flags");
-    assert_eq!(response[3] & 0xF0, 0, "flags that are not ours to set");
+    assert_eq!(response[3] & 0xF0, 0, "RA, Z, AD or CD is set");
     let end = match (response[4], response[5]) {
         (0, 0) => 12,
         (0, 1) => question(response).expect("the question can be read").1,
@@ -101,13 +104,13 @@ pub fn read(message: &[u8], response: &[u8]) -> Parsed {
         sections.iter().flatten().all(|record| record.kind != OPT),
         "an OPT that is not the last, or two"
     );
-    let high = opt.as_ref().map_or(0, |opt| opt.ttl / 0x100_0000);
+    let extended_code = opt.as_ref().map_or(0, |opt| opt.ttl / 0x100_0000);
     assert!(
         opt.as_ref().is_none_or(|opt| opt.ttl / 0x1_0000 % 256 == 0),
         "another EDNS version"
     );
     Parsed {
-        code: (high * 16) as u16 + u16::from(response[3] & 0x0F),
+        code: (extended_code * 16) as u16 + u16::from(response[3] & 0x0F),
         truncated: response[2] & 2 != 0,
         authoritative: response[2] & 4 != 0,
         sections,
@@ -144,6 +147,6 @@ pub fn check_duplicates(section: &[Record]) {
     let mut seen = std::collections::HashSet::new();
     for record in section {
         let key = (&record.owner, record.kind, &record.rdata);
-        assert!(seen.insert(key), "a record stands twice: {key:02x?}");
+        assert!(seen.insert(key), "a duplicate record: {key:02x?}");
     }
 }

@@ -46,15 +46,15 @@ pub fn question(message: &[u8]) -> Option<(Question, usize)> {
 /// The records of all three sections after the question. Returns nothing if they do not end with the message.
 pub fn sections(message: &[u8], after_question: usize, whole_names: bool) -> Option<[Vec<Record>; 3]> {
     let mut at = after_question;
-    let mut found = [Vec::new(), Vec::new(), Vec::new()];
-    for (section, records) in found.iter_mut().enumerate() {
+    let mut sections = [Vec::new(), Vec::new(), Vec::new()];
+    for (section, records) in sections.iter_mut().enumerate() {
         for _ in 0..number(message, 6 + 2 * section)? {
             let record = record(message, at, whole_names)?;
             at = record.at + record.rdata.len();
             records.push(record);
         }
     }
-    (at == message.len()).then_some(found)
+    (at == message.len()).then_some(sections)
 }
 
 fn record(message: &[u8], start: usize, whole_names: bool) -> Option<Record> {

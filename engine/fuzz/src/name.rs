@@ -16,11 +16,11 @@ fn parse(bytes: &[u8], start: usize) -> Option<ParsedName> {
     loop {
         let first = usize::from(*bytes.get(at)?);
         if first >= 0xC0 {
-            let to = (first - 0xC0) * 256 + usize::from(*bytes.get(at + 1)?);
-            return (to < start).then_some(ParsedName {
+            let target = (first - 0xC0) * 256 + usize::from(*bytes.get(at + 1)?);
+            return (target < start).then_some(ParsedName {
                 labels,
                 end: at + 2,
-                pointer: Some(to),
+                pointer: Some(target),
             });
         }
         if first > 63 {
@@ -49,24 +49,24 @@ pub fn length(labels: &Labels) -> usize {
 
 /// An uncompressed name at `start`, and the offset after it.
 pub fn uncompressed(bytes: &[u8], start: usize) -> Option<(Labels, usize)> {
-    let found = parse(bytes, start)?;
-    found.pointer.is_none().then_some((found.labels, found.end))
+    let parsed = parse(bytes, start)?;
+    parsed.pointer.is_none().then_some((parsed.labels, parsed.end))
 }
 
 /// The offset after a name. A compression pointer must point to an earlier offset, and is not followed.
 pub fn skip_name(bytes: &[u8], start: usize) -> Option<usize> {
-    parse(bytes, start).map(|found| found.end)
+    parse(bytes, start).map(|parsed| parsed.end)
 }
 
 /// A name that may be compressed, and the offset after it. Each pointer must point to an earlier offset than the one
 /// before.
 pub fn decompress(bytes: &[u8], start: usize) -> Option<(Labels, usize)> {
-    let found = parse(bytes, start)?;
-    let mut labels = found.labels;
-    if let Some(to) = found.pointer {
-        labels.extend(decompress(bytes, to)?.0);
+    let parsed = parse(bytes, start)?;
+    let mut labels = parsed.labels;
+    if let Some(target) = parsed.pointer {
+        labels.extend(decompress(bytes, target)?.0);
     }
-    (length(&labels) <= 255).then_some((labels, found.end))
+    (length(&labels) <= 255).then_some((labels, parsed.end))
 }
 
 /// The name in uncompressed wire format and lower case.

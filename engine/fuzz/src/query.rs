@@ -38,16 +38,14 @@ pub fn send(
     address: IpAddr,
     transport: Transport,
 ) -> Option<(Parsed, Outcome)> {
-    let answered = send_any(snapshot, message, address, transport)?;
-    answered
-        .0
-        .sections
-        .iter()
-        .for_each(|section| check_duplicates(section));
-    Some(answered)
+    let (parsed, outcome) = send_any(snapshot, message, address, transport)?;
+    for section in &parsed.sections {
+        check_duplicates(section);
+    }
+    Some((parsed, outcome))
 }
 
-/// The same for any snapshot: it is the task of its author to avoid duplicate records.
+/// Sends a query to any snapshot. Duplicate records are not checked: the author of the snapshot has to avoid them.
 pub fn send_any(
     snapshot: &Snapshot,
     message: &[u8],
@@ -79,23 +77,23 @@ pub fn send_any(
 
 /// If the fast path answers the query, `respond` must give the same response.
 fn compare_fast_path(snapshot: &Snapshot, message: &[u8], client: Client) {
-    let mut short = Datagram::default();
-    let mut long = Vec::new();
+    let mut datagram = Datagram::default();
+    let mut response = Vec::new();
     // The buffer may contain old data after the message. Here it looks like the continuation of a query with a client
     // subnet.
-    for (byte, left) in short.buffer.iter_mut().zip(OLD_DATA.iter().cycle()) {
-        *byte = *left;
+    for (byte, old_byte) in datagram.buffer.iter_mut().zip(OLD_DATA.iter().cycle()) {
+        *byte = *old_byte;
     }
-    short.set_query(message);
-    BOTH_PATHS.with_borrow_mut(|[one, other]| {
-        if let Some(outcome) = fast_path::answer(snapshot, &mut short, client.address, one) {
+    datagram.set_query(message);
+    BOTH_PATHS.with_borrow_mut(|[fast_worker, slow_worker]| {
+        if let Some(outcome) = fast_path::answer(snapshot, &mut datagram, client.address, fast_worker) {
             assert_eq!(
-                respond(snapshot, message, client, other, &mut long),
+                respond(snapshot, message, client, slow_worker, &mut response),
                 Some(outcome)
             );
-            assert_eq!(short.message(), long);
+            assert_eq!(datagram.message(), response);
         } else {
-            assert!(short.message() == message || message.len() > MAX_QUERY_LENGTH);
+            assert!(datagram.message() == message || message.len() > MAX_QUERY_LENGTH);
         }
     });
 }
@@ -103,12 +101,12 @@ fn compare_fast_path(snapshot: &Snapshot, message: &[u8], client: Client) {
 /// Rate limits must count the response under the name in the question, or one above it; or under no name if there is
 /// no question.
 fn check_counted_name(response: &[u8], at: usize) {
-    let Some((asked, end)) = question(response).filter(|_| response[5] == 1) else {
+    let Some((question, end)) = question(response).filter(|_| response[5] == 1) else {
         return assert_eq!(at, 12);
     };
     let (counted, counted_end) = uncompressed(response, at).expect("a name");
     assert!(
-        asked.name.ends_with(&counted) && counted_end == end - 4,
+        question.name.ends_with(&counted) && counted_end == end - 4,
         "{:?}",
         wire(&counted)
     );
@@ -116,14 +114,14 @@ fn check_counted_name(response: &[u8], at: usize) {
 
 /// After truncation for the rate limit, the id, the question and the OPT record must be left.
 fn check_truncation(message: &[u8], response: &[u8], parsed: &Parsed) {
-    let mut short = response.to_vec();
-    let length = truncate(&mut short);
-    short.truncate(length);
-    let left = read(message, &short);
-    assert!(left.truncated && left.sections.iter().all(Vec::is_empty));
+    let mut truncated = response.to_vec();
+    let length = truncate(&mut truncated);
+    truncated.truncate(length);
+    let remaining = read(message, &truncated);
+    assert!(remaining.truncated && remaining.sections.iter().all(Vec::is_empty));
     assert_eq!(
-        left.opt.map(|opt| opt.options),
+        remaining.opt.map(|opt| opt.options),
         parsed.opt.as_ref().map(|opt| opt.options.clone())
     );
-    assert_eq!(response[4..6], short[4..6]);
+    assert_eq!(response[4..6], truncated[4..6]);
 }

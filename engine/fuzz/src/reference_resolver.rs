@@ -11,8 +11,9 @@ use crate::name::{uncompressed, wire, Labels};
 /// The largest number of steered records in a response.
 const MAX_RECORDS: usize = 50;
 /// The longest CNAME chain that is followed.
-const MAX_CHAIN: usize = 16;
+const MAX_CHAIN_LENGTH: usize = 16;
 const CNAME: u16 = 5;
+const SOA: u16 = 6;
 
 /// What follows after a name.
 enum Next {
@@ -37,12 +38,12 @@ impl<'w> ReferenceResolver<'w> {
     /// Checks a complete response to `sender`, whose query may have a client subnet. Returns the scope.
     pub fn check(
         config: &'w Config,
-        asked: &Labels,
+        queried_name: &Labels,
         kind: u16,
         (sender, subnet): (IpAddr, Option<IpAddr>),
         parsed: &'w Parsed,
     ) -> u8 {
-        let mut reference_resolver = Self {
+        let mut resolver = Self {
             config,
             kind,
             sender,
@@ -51,39 +52,29 @@ impl<'w> ReferenceResolver<'w> {
             scope: 0,
             denied: false,
         };
-        let inside = asked.ends_with(&config_name(0));
-        let (code, steps) = if inside {
-            reference_resolver.follow(asked)
+        let is_in_zone = queried_name.ends_with(&config_name(0));
+        let (code, steps) = if is_in_zone {
+            resolver.follow(queried_name)
         } else {
             (5, 0)
         };
         assert_eq!(parsed.code, code);
         assert_eq!(
             parsed.authoritative,
-            inside && (code != 2 || steps > 0),
+            is_in_zone && (code != 2 || steps > 0),
             "authoritative"
         );
-        assert!(
-            reference_resolver.records.is_empty(),
-            "records that nobody asked for"
-        );
-        let soa: Vec<u16> = parsed.sections[1].iter().map(|record| record.kind).collect();
-        assert_eq!(
-            soa,
-            if reference_resolver.denied {
-                vec![6]
-            } else {
-                vec![]
-            },
-            "the authority section"
-        );
-        reference_resolver.scope
+        assert!(resolver.records.is_empty(), "unexpected records");
+        let authority: Vec<u16> = parsed.sections[1].iter().map(|record| record.kind).collect();
+        let expected_authority = if resolver.denied { vec![SOA] } else { vec![] };
+        assert_eq!(authority, expected_authority, "the authority section");
+        resolver.scope
     }
 
     /// The response code of the last name, and the length of the CNAME chain.
-    fn follow(&mut self, asked: &Labels) -> (u16, usize) {
+    fn follow(&mut self, queried_name: &Labels) -> (u16, usize) {
         let mut chain = Vec::new();
-        let mut name = lower(asked);
+        let mut name = lower(queried_name);
         loop {
             match self.step(&name) {
                 Next::End(code) => return (code, chain.len()),
@@ -92,7 +83,7 @@ impl<'w> ReferenceResolver<'w> {
                     name = target;
                 }
             }
-            let ends = chain.contains(&name) || chain.len() == MAX_CHAIN;
+            let ends = chain.contains(&name) || chain.len() == MAX_CHAIN_LENGTH;
             if ends || !name.ends_with(&config_name(0)) {
                 return (0, chain.len());
             }
@@ -100,7 +91,7 @@ impl<'w> ReferenceResolver<'w> {
     }
 
     fn step(&mut self, name: &Labels) -> Next {
-        let Some(here) = self.matching_name(name) else {
+        let Some(owner) = self.matching_name(name) else {
             self.denied = true;
             return Next::End(3);
         };
@@ -108,23 +99,23 @@ impl<'w> ReferenceResolver<'w> {
         let steered = |kind| {
             config
                 .steered
-                .get(&(here.clone(), kind))
+                .get(&(owner.clone(), kind))
                 .map(|steered| (kind, steered))
         };
-        let alias = steered(CNAME).filter(|_| here != config_name(0));
-        let asked = steered(self.kind).filter(|_| self.kind != CNAME);
-        for (kind, steered) in alias.into_iter().chain(asked) {
-            if let Some(next) = self.steered(name, &(here.clone(), kind), steered) {
+        let alias = steered(CNAME).filter(|_| owner != config_name(0));
+        let of_queried_kind = steered(self.kind).filter(|_| self.kind != CNAME);
+        for (kind, steered) in alias.into_iter().chain(of_queried_kind) {
+            if let Some(next) = self.steered(name, &(owner.clone(), kind), steered) {
                 return next;
             }
         }
-        match config.own.get(&here) {
+        match config.own.get(&owner) {
             Some(Some(target)) => self.alias(name, &[wire(target)]),
             Some(None) if self.kind == 1 => {
                 self.take(name, 1, &[b"ownA".to_vec()], 1);
                 Next::End(0)
             }
-            _ => self.alias_of_addresses(name, &here).unwrap_or_else(|| {
+            _ => self.alias_of_addresses(name, &owner).unwrap_or_else(|| {
                 self.denied = true;
                 Next::End(0)
             }),
@@ -132,10 +123,10 @@ impl<'w> ReferenceResolver<'w> {
     }
 
     /// The CNAME that this client gets in place of addresses also answers types without records, except at the apex.
-    fn alias_of_addresses(&mut self, name: &Labels, here: &Labels) -> Option<Next> {
+    fn alias_of_addresses(&mut self, name: &Labels, owner: &Labels) -> Option<Next> {
         let is_names = |answer: &Answer| matches!(answer, Answer::Names(..));
-        for kind in [1, 28].into_iter().filter(|_| *here != config_name(0)) {
-            let key = (here.clone(), kind);
+        for kind in [1, 28].into_iter().filter(|_| *owner != config_name(0)) {
+            let key = (owner.clone(), kind);
             let steered = self.config.steered.get(&key);
             let Some(steered) = steered.filter(|steered| steered.answers.iter().any(is_names)) else {
                 continue;
@@ -170,16 +161,16 @@ impl<'w> ReferenceResolver<'w> {
         }
         let groups = answer.groups(key, number);
         let groups: Vec<_> = groups.into_iter().filter(|(_, data)| !data.is_empty()).collect();
-        let all: Vec<Vec<u8>> = groups.iter().flat_map(|(_, data)| data.clone()).collect();
-        if all.is_empty() {
+        let all_data: Vec<Vec<u8>> = groups.iter().flat_map(|(_, data)| data.clone()).collect();
+        if all_data.is_empty() {
             return None;
         }
         if answer.is_alias(key.1) {
-            return Some(self.alias(name, &all));
+            return Some(self.alias(name, &all_data));
         }
-        let selected = |group: &(Draw, Vec<Vec<u8>>)| match group.0 {
+        let selected = |(draw, data): &(Draw, Vec<Vec<u8>>)| match draw {
             Draw::Weight => 1,
-            _ => group.1.len(),
+            _ => data.len(),
         };
         match answer {
             // Only one group is selected. The first record shows which.
@@ -191,7 +182,7 @@ impl<'w> ReferenceResolver<'w> {
                     .expect("a group of ours");
                 self.take(name, key.1, &group.1, selected(group));
             }
-            _ => self.take(name, key.1, &all, groups.iter().map(selected).sum()),
+            _ => self.take(name, key.1, &all_data, groups.iter().map(selected).sum()),
         }
         Some(Next::End(0))
     }
@@ -210,15 +201,15 @@ impl<'w> ReferenceResolver<'w> {
     }
 
     /// Checks the next `count` records, limited to the size of a response: they must have this name and type, and be
-    /// among these.
-    fn take(&mut self, name: &Labels, kind: u16, among: &[Vec<u8>], count: usize) {
+    /// in `allowed_data`.
+    fn take(&mut self, name: &Labels, kind: u16, allowed_data: &[Vec<u8>], count: usize) {
         let count = count.min(MAX_RECORDS);
         assert!(self.records.len() >= count, "records are missing");
-        let (mine, rest) = self.records.split_at(count);
-        for record in mine {
+        let (taken, rest) = self.records.split_at(count);
+        for record in taken {
             assert_eq!(record.owner.as_ref().map(lower).as_ref(), Some(name));
             assert_eq!((record.kind, record.class, record.ttl), (kind, 1, 60));
-            assert!(among.contains(&record.rdata), "a record of another answer");
+            assert!(allowed_data.contains(&record.rdata), "a record of another answer");
         }
         self.records = rest;
     }

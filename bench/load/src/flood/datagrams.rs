@@ -15,9 +15,9 @@ use crate::syscalls::BATCH;
 use crate::xdp::XdpOptions;
 
 /// Pause between batches, which leaves CPU time to the server.
-const REST: Duration = Duration::from_micros(500);
+const PAUSE_BETWEEN_BATCHES: Duration = Duration::from_micros(500);
 /// How long to wait for the last responses.
-const TIMEOUT: Duration = Duration::from_millis(250);
+const LAST_RESPONSES_TIMEOUT: Duration = Duration::from_millis(250);
 const REFUSED: u8 = 5;
 
 /// The options of all floods of queries.
@@ -56,7 +56,7 @@ impl Datagrams {
         let mut pace = Pace::new(start, Some(self.rate));
         let mut counts = Counts::default();
         let mut now = start;
-        while now < start + self.seconds + TIMEOUT {
+        while now < start + self.seconds + LAST_RESPONSES_TIMEOUT {
             // At most one batch at a time; the rest is sent in the next rounds.
             let due = if now < start + self.seconds {
                 pace.due(now, BATCH)
@@ -71,7 +71,7 @@ impl Datagrams {
             pace.add(due);
             while channel.receive(|message| counts.add(message))? > 0 {}
             if due < BATCH {
-                sleep(REST);
+                sleep(PAUSE_BETWEEN_BATCHES);
             }
             now = Instant::now();
         }
@@ -83,8 +83,12 @@ impl Counts {
     fn add(&mut self, message: &[u8]) {
         if let Some(head) = head(message) {
             self.answered += 1;
-            self.refused += u64::from(head.rcode == REFUSED);
-            self.truncated += u64::from(head.truncated);
+            if head.rcode == REFUSED {
+                self.refused += 1;
+            }
+            if head.truncated {
+                self.truncated += 1;
+            }
         }
     }
 

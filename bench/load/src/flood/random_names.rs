@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::datagrams::Datagrams;
 use super::question::{labels, question};
 
-const LETTERS: usize = 12;
+const LABEL_LENGTH: usize = 12;
 
 /// Query random names that do not exist
 ///
@@ -36,5 +36,8 @@ impl RandomNames {
 
 fn label(rng: &mut Rng) -> Vec<u8> {
     let letters = repeat_with(|| rng.lowercase() as u8);
-    [LETTERS as u8].into_iter().chain(letters.take(LETTERS)).collect()
+    [LABEL_LENGTH as u8]
+        .into_iter()
+        .chain(letters.take(LABEL_LENGTH))
+        .collect()
 }

@@ -15,13 +15,13 @@ use crate::pace::{self, Pace};
 use crate::syscalls::raise_descriptors;
 
 /// The longest wait for events.
-const TICK: Duration = Duration::from_millis(10);
-const EVENTS: usize = 1024;
+const POLL_TIMEOUT: Duration = Duration::from_millis(10);
+const MAX_EVENTS_AT_ONCE: usize = 1024;
 const BYTE_INTERVAL: Duration = Duration::from_secs(1);
 /// File descriptors for other purposes.
-const OTHERS: usize = 16;
+const RESERVED_DESCRIPTORS: usize = 16;
 /// The byte that is sent: part of the length of a message (RFC 7766 section 8) that is never completed.
-const TRICKLE: u8 = 0xFF;
+const TRICKLE_BYTE: u8 = 0xFF;
 
 /// Keep connections open that send nothing, or one byte a second, and reopen closed ones
 ///
@@ -71,13 +71,13 @@ impl SilentTcp {
         let allowed = raise_descriptors()?;
         let wanted = self.connections as usize;
         ensure!(
-            wanted + OTHERS <= allowed,
+            wanted + RESERVED_DESCRIPTORS <= allowed,
             "{wanted} connections, but only {allowed} file descriptors are allowed"
         );
         let mut connections = Connections::of(self.to, wanted)?;
         let start = Instant::now();
         let mut pace = Pace::new(start, Some(self.rate));
-        let mut events = Events::with_capacity(EVENTS);
+        let mut events = Events::with_capacity(MAX_EVENTS_AT_ONCE);
         let mut next_bytes = start + BYTE_INTERVAL;
         loop {
             let now = Instant::now();
@@ -91,7 +91,7 @@ impl SilentTcp {
                 connections.trickle();
                 next_bytes = now + BYTE_INTERVAL;
             }
-            connections.poll.poll(&mut events, Some(TICK))?;
+            connections.poll.poll(&mut events, Some(POLL_TIMEOUT))?;
             for event in &events {
                 connections.handle_event(event.token().0);
             }
@@ -160,11 +160,11 @@ impl Connections {
     /// Sends one byte on each open connection.
     fn trickle(&mut self) {
         let mut failed = Vec::new();
-        for (index, one) in self.connections.iter_mut().enumerate() {
-            let Some(connection) = one.as_mut().filter(|one| one.open) else {
+        for (index, slot) in self.connections.iter_mut().enumerate() {
+            let Some(connection) = slot.as_mut().filter(|connection| connection.open) else {
                 continue;
             };
-            match connection.stream.write(&[TRICKLE]) {
+            match connection.stream.write(&[TRICKLE_BYTE]) {
                 Ok(count) => self.counts.sent += count as u64,
                 Err(error) if error.kind() == ErrorKind::WouldBlock => {}
                 Err(_) => failed.push(index),
