@@ -25,40 +25,40 @@ def packages() -> Iterator[str]:
     requirements = (ROOT / "packaging" / "requirements.txt").read_text()
     for name, version in re.findall(r"^([\w.-]+)==(\S+)", requirements, re.MULTILINE):
         yield f"pkg:pypi/{name}@{version}"
-    for one in tomllib.loads((ROOT / "engine" / "Cargo.lock").read_text())["package"]:
-        if "source" in one:  # the engine itself has none
-            yield f"pkg:cargo/{one['name']}@{one['version']}"
+    for package in tomllib.loads((ROOT / "engine" / "Cargo.lock").read_text())["package"]:
+        if "source" in package:  # the engine itself has none
+            yield f"pkg:cargo/{package['name']}@{package['version']}"
 
 
 def vulnerabilities(url: str, names: Sequence[str]) -> dict[str, list[str]]:
     """The identifiers of known vulnerabilities, by package URL."""
-    found: dict[str, list[str]] = {}
+    by_package: dict[str, list[str]] = {}
     queries = [(name, {"package": {"purl": name}}) for name in names]
     while queries:
-        part = queries[:MAX_QUERIES]
+        batch = queries[:MAX_QUERIES]
         queries = queries[MAX_QUERIES:]
-        sent = {"queries": [query for _, query in part]}
-        response = httpx.post(f"{url}/v1/querybatch", json=sent, timeout=60).raise_for_status()
-        for (name, query), result in zip(part, response.json()["results"], strict=True):
-            if known := [one["id"] for one in result.get("vulns", ())]:
-                found.setdefault(name, []).extend(known)
+        body = {"queries": [query for _, query in batch]}
+        response = httpx.post(f"{url}/v1/querybatch", json=body, timeout=60).raise_for_status()
+        for (name, query), result in zip(batch, response.json()["results"], strict=True):
+            if identifiers := [vulnerability["id"] for vulnerability in result.get("vulns", ())]:
+                by_package.setdefault(name, []).extend(identifiers)
             if token := result.get("next_page_token"):
                 queries.append((name, {**query, "page_token": token}))
-    return found
+    return by_package
 
 
 def main(url: str = OSV) -> int:
     """Prints the result; returns the exit code."""
     names = list(packages())
     try:
-        found = vulnerabilities(url, names)
+        by_package = vulnerabilities(url, names)
     except (httpx.HTTPError, httpx.InvalidURL, ValueError, KeyError) as error:
         print(f"NOT CHECKED: the database of vulnerabilities at {url} cannot be used: {error}", file=sys.stderr)
         return 2
-    for name, known in found.items():
-        print(f"{name}: {', '.join(known)}")
-    print(f"{len(names)} packages checked, {len(found)} with known vulnerabilities")
-    return 1 if found else 0
+    for name, identifiers in by_package.items():
+        print(f"{name}: {', '.join(identifiers)}")
+    print(f"{len(names)} packages checked, {len(by_package)} with known vulnerabilities")
+    return 1 if by_package else 0
 
 
 if __name__ == "__main__":

@@ -68,10 +68,10 @@ class Package:
     @property
     def date(self) -> str:
         """The date of the data, which is at the end of the version: 2.3.2026061719 → 2026-06-17."""
-        found = re.search(r"(\d{4})(\d\d)(\d\d)\d*$", self.version)
-        if not found:
+        match = re.search(r"(\d{4})(\d\d)(\d\d)\d*$", self.version)
+        if not match:
             raise SystemExit(f"{self.path}: no date in version {self.version}")
-        return "-".join(found.groups())
+        return "-".join(match.groups())
 
     def rows(self) -> Iterator[tuple[int, int, int, str]]:
         """(bits, first, last, AS number or country) of each row; addresses are numbers."""
@@ -113,24 +113,24 @@ def updated_layers() -> tuple[Layer, Layer]:
     """
     country, asn, *_ = embedded_layers()
     listed = listed_networks()
-    rows = (
-        (half.bits, half.first(position), half.last(position), listed[number])
-        for half in asn.halves
-        for position, index in enumerate(half.classes)
-        if (number := asn.facts[index].asn) in listed
-    )
+    rows: list[Row] = []
+    for half in asn.halves:
+        for position, index in enumerate(half.classes):
+            number = asn.facts[index].asn
+            if number in listed:
+                rows.append((half.bits, half.first(position), half.last(position), listed[number]))
     return country, build_layer(ASN, rows, asn.source)
 
 
 def build(country: Layer, asn: Layer) -> tuple[LineTable, dict[str, bytes]]:
     """The table from these layers and the curated lists, and the files of both."""
-    sources = ", ".join(one.source.file.removeprefix("@ip-location-db/") for one in (asn, country))
+    sources = ", ".join(layer.source.file.removeprefix("@ip-location-db/") for layer in (asn, country))
     lists = _sha256(b"".join(map(_curated, CURATED)))[:8]
     version = f"{asn.source.date} (ip-location-db {sources}, lists {SAME_LISTS.get(lists, lists)})"
     table = compose((country, asn, supernets(), special()), version)
-    return table, {f"{layer.name}.xz": pack_layer(layer) for layer in (country, asn)} | {
-        "table.zlib": pack_table(table)
-    }
+    files = {f"{layer.name}.xz": pack_layer(layer) for layer in (country, asn)}
+    files["table.zlib"] = pack_table(table)
+    return table, files
 
 
 def provinces_of(path: Path) -> Layer:
@@ -138,8 +138,8 @@ def provinces_of(path: Path) -> Layer:
     rows = FORMAT.read(path, ImportOptions(cities=True), lambda done, total: None)
     date = f"{datetime.fromtimestamp(FORMAT.built_at(path), UTC):%Y-%m-%d}"
     digest = _sha256(path.read_bytes())
-    by = ("IP Geolocation by DB-IP, https://db-ip.com",)
-    source = Source(FORMAT.name, "DB-IP City Lite", digest, date, "CC BY 4.0", by)
+    attribution = ("IP Geolocation by DB-IP, https://db-ip.com",)
+    source = Source(FORMAT.name, "DB-IP City Lite", digest, date, "CC BY 4.0", attribution)
     return build_layer(PROVINCE, rows_of_provinces(rows, embedded()), source)
 
 
@@ -201,31 +201,31 @@ def _download(name: str, cache: Path) -> Path:
     return cache / packed.stdout.split()[-1]
 
 
-def _packages(given: argparse.Namespace) -> tuple[Package, Package]:
-    asn = given.asn or _download("asn", given.cache)
-    country = given.country or _download("geo-whois-asn-country", given.cache)
+def _packages(arguments: argparse.Namespace) -> tuple[Package, Package]:
+    asn = arguments.asn or _download("asn", arguments.cache)
+    country = arguments.country or _download("geo-whois-asn-country", arguments.cache)
     return Package("asn", asn), Package("geo-whois-asn-country", country)
 
 
 def main() -> None:
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--asn", type=Path, help="the package @ip-location-db/asn (.tgz)")
-    options.add_argument("--country", type=Path, help="the package @ip-location-db/geo-whois-asn-country (.tgz)")
-    options.add_argument("--cache", type=Path, default=ROOT / ".cache/line-table", help="folder for downloads")
-    options.add_argument("--output", type=Path, default=DATA, help="the folder to write to")
-    options.add_argument("--relabel", action="store_true", help="update the present table from the curated lists")
-    options.add_argument("--provinces", type=Path, help="DB-IP's database of cities (.mmdb); default: keep the present")
-    given = options.parse_args()
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--asn", type=Path, help="the package @ip-location-db/asn (.tgz)")
+    parser.add_argument("--country", type=Path, help="the package @ip-location-db/geo-whois-asn-country (.tgz)")
+    parser.add_argument("--cache", type=Path, default=ROOT / ".cache/line-table", help="folder for downloads")
+    parser.add_argument("--output", type=Path, default=DATA, help="the folder to write to")
+    parser.add_argument("--relabel", action="store_true", help="update the present table from the curated lists")
+    parser.add_argument("--provinces", type=Path, help="DB-IP's database of cities (.mmdb); default: keep the present")
+    arguments = parser.parse_args()
 
-    country, asn = updated_layers() if given.relabel else layers_of(*_packages(given))
+    country, asn = updated_layers() if arguments.relabel else layers_of(*_packages(arguments))
     table, packed = build(country, asn)
-    layer = provinces_of(given.provinces) if given.provinces else provinces()
+    layer = provinces_of(arguments.provinces) if arguments.provinces else provinces()
     complete = compose((country, asn, supernets(), layer, special()), f"{table.version}, provinces {layer.source.date}")
     packed |= {"province.xz": pack_layer(layer), "with_provinces.zlib": pack_table(complete)}
     manifest = describe(table, packed, (asn, country)) | {"unmatched_lines": complete.unmatched}
     for name, content in packed.items():
-        (given.output / name).write_bytes(content)
-    (given.output / "manifest.json").write_text(json.dumps(manifest, indent=1) + "\n", encoding="utf-8")
+        (arguments.output / name).write_bytes(content)
+    (arguments.output / "manifest.json").write_text(json.dumps(manifest, indent=1) + "\n", encoding="utf-8")
     print(f"{sum(map(len, packed.values())):,} bytes, {json.dumps(manifest['counts'], indent=1)}")
 
 

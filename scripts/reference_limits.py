@@ -28,23 +28,28 @@ BOUNDS = ("ge", "gt", "le", "min_length", "max_length")
 
 def bounds(metadata: Iterable[Any]) -> dict[str, float]:
     """The constraints in the annotations of a field."""
-    found: dict[str, float] = {}
-    for one in metadata:
-        found |= bounds(getattr(one, "metadata", ()))
-        found |= {name: getattr(one, name) for name in BOUNDS if getattr(one, name, None) is not None}
-    return found
+    constraints: dict[str, float] = {}
+    for annotation in metadata:
+        constraints |= bounds(getattr(annotation, "metadata", ()))
+        for name in BOUNDS:
+            value = getattr(annotation, name, None)
+            if value is not None:
+                constraints[name] = value
+    return constraints
 
 
 def number(value: float) -> str:
-    """86,400 or 0.5."""
-    return f"{int(value) if value == int(value) else value:,}"
+    """The number as a text, such as 86,400 or 0.5."""
+    if value == int(value):
+        value = int(value)
+    return f"{value:,}"
 
 
-def span(least: float | None, most: float | None) -> str:
-    """1 to 100, at least 1, at most 100, or nothing."""
-    if least is None:
-        return "" if most is None else f"at most {number(most)}"
-    return f"at least {number(least)}" if most is None else f"{number(least)} to {number(most)}"
+def span(minimum: float | None, maximum: float | None) -> str:
+    """The range in words: "1 to 100", "at least 1", "at most 100", or an empty text."""
+    if minimum is None:
+        return "" if maximum is None else f"at most {number(maximum)}"
+    return f"at least {number(minimum)}" if maximum is None else f"{number(minimum)} to {number(maximum)}"
 
 
 def limits() -> Iterator[str]:
@@ -57,7 +62,9 @@ def limits() -> Iterator[str]:
     )
     for title, rows in _tables().items():
         yield f"## {title}\n\n| what | at most |\n|---|---:|"
-        yield from (f"| {what} | {most if isinstance(most, str) else number(most)} |" for what, most in rows.items())
+        for subject, limit in rows.items():
+            cell = limit if isinstance(limit, str) else number(limit)
+            yield f"| {subject} | {cell} |"
         yield ""
 
 

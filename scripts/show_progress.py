@@ -26,7 +26,7 @@ def main(command: list[str]) -> int:
             with suppress(subprocess.TimeoutExpired):
                 process.wait(1 if is_terminal else 15)
             output = Path(log.name).read_text(errors="replace")
-            step = {None: ["Starting", *STEP.findall(output)][-1], 0: "Done"}.get(process.returncode, "Failed")
+            step = _step(output, process.returncode)
             line = f"{time.monotonic() - began:4.0f} s  {step[:70]}"
             print(f"\r\x1b[K{line}" if is_terminal else f"{line}\n", end="", flush=True)
     if is_terminal:
@@ -34,6 +34,14 @@ def main(command: list[str]) -> int:
     if process.returncode:
         print(*output.splitlines()[-LINES_OF_FAILURE:], sep="\n", file=sys.stderr)
     return process.returncode
+
+
+def _step(output: str, exit_code: int | None) -> str:
+    """What the command is doing, or how it ended."""
+    if exit_code is not None:
+        return "Done" if exit_code == 0 else "Failed"
+    steps = STEP.findall(output)
+    return steps[-1] if steps else "Starting"
 
 
 if __name__ == "__main__":

@@ -27,8 +27,8 @@ from dns.edns import ECSOption
 from dns.message import make_query
 from playwright.sync_api import Browser, FloatRect, Page, ViewportSize, expect, sync_playwright
 
-HERE = Path(__file__).parent.parent
-sys.path[:0] = [str(HERE / "bench")]
+ROOT = Path(__file__).parent.parent
+sys.path[:0] = [str(ROOT / "bench")]
 
 from chromium import MISSING, find_chromium  # noqa: E402
 
@@ -38,8 +38,8 @@ from trunkline.console.pages import all_pages  # noqa: E402
 from trunkline.demo.processes import ExampleSetup, free_ports, running, taken_ports  # noqa: E402
 from trunkline.documents.reading.read import read_data  # noqa: E402
 
-ALL = HERE / "build" / "screenshots"
-DOCS = HERE / "docs" / "pictures"
+ALL_PAGES_FOLDER = ROOT / "build" / "screenshots"
+DOCS_FOLDER = ROOT / "docs" / "pictures"
 SIZES: dict[str, ViewportSize] = {
     "laptop": {"width": 1280, "height": 800},
     "phone": {"width": 390, "height": 844},
@@ -47,14 +47,14 @@ SIZES: dict[str, ViewportSize] = {
 THEMES = ("light", "dark")
 LANGUAGES = {"en": "en-US", "zh": "zh-CN"}
 CANVAS = "/domains/gtm.example.com/A"
-PARAMETERS = {
+EXAMPLE_PATHS = {
     "/domains/{name:path}/{type}": CANVAS,
     "/zones/{name:path}": "/zones/example.com",
     "/pools/{name}": "/pools/Global",
     "/addresses/{name}": "/addresses/server-mobile",
     "/monitors/{name}": "/monitors/web",
 }
-DRAWN = """async () => {
+WAIT_UNTIL_DRAWN = """async () => {
     await document.fonts.ready;
     await Promise.all([...document.images].map(image => image.decode().catch(() => {})));
     await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));
@@ -73,7 +73,7 @@ CHINESE_NAMES = {
     "monitor": {"web": "网站首页"},
 }
 
-COUNTED = 20
+WARM_UP_SECONDS = 20
 """Seconds of queries before the first picture."""
 
 
@@ -102,21 +102,21 @@ def _take_all_pages(browser: Browser) -> None:
             with _logged_in(browser, url, token, size, theme, language) as page:
                 for path in _paths():
                     _open(page, url, path)
-                    _take_whole(page, ALL / f"{_name(path)}-{language}-{theme}-{size}.png")
-    print(f"{len(list(ALL.glob('*.png')))} screenshots in {ALL.relative_to(HERE)}")
+                    _take_whole(page, ALL_PAGES_FOLDER / f"{_name(path)}-{language}-{theme}-{size}.png")
+    print(f"{len(list(ALL_PAGES_FOLDER.glob('*.png')))} screenshots in {ALL_PAGES_FOLDER.relative_to(ROOT)}")
 
 
 def _take_pictures_of_docs(browser: Browser, language: str) -> None:
     """The preview of a drain; then Home and the canvas while a server is down."""
     t = Translator(language)
     is_chinese = language == "zh"
-    suffix = "-zh" * is_chinese
+    suffix = "-zh" if is_chinese else ""
     drained = CHINESE_NAMES["address"]["server-telecom"] if is_chinese else "server-telecom"
     with _tutorial() as (url, token, setup), Client(f"http://127.0.0.1:{setup.http_port}", token) as client:
         _add_objects(client, CHINESE_NAMES if is_chinese else {})
         visit = partial(_logged_in, browser, url, token, language=language, scale=2)
         with _queries(setup.dns_port), visit("laptop", "light") as page:
-            time.sleep(COUNTED)
+            time.sleep(WARM_UP_SECONDS)
             page.set_viewport_size({"width": 1280, "height": 1100})
             _open(page, url, "/addresses")
             page.get_by_role("button", name=t("Drain {name}", name=drained)).click()
@@ -125,11 +125,11 @@ def _take_pictures_of_docs(browser: Browser, language: str) -> None:
             setup.signal_server("unicom", signal.SIGSTOP)
             _open(page, url, "/")
             expect(page.locator(".incident-list > li")).to_contain_text(t("Down"), timeout=30_000)
-            time.sleep(COUNTED / 4)
+            time.sleep(WARM_UP_SECONDS / 4)
             _save(_down_to(page, "section:has(table.domains)"), f"home{suffix}")
             with visit("phone", "light") as phone:
                 _open(phone, url, "/")
-                time.sleep(COUNTED / 4)
+                time.sleep(WARM_UP_SECONDS / 4)
                 _save(phone.screenshot(animations="disabled"), f"home-phone{suffix}")
             page.emulate_media(color_scheme="dark" if is_chinese else "light")
             _open(page, url, CANVAS)
@@ -141,7 +141,7 @@ def _add_objects(client: Client, new_names: Mapping[str, Mapping[str, str]]) -> 
     weighted = {"policy": "weight", "pools": [{"pool": "Telecom", "weight": 2}, {"pool": "Mobile"}]}
     others = {"shop": {}, "api": weighted, "img": {"policy": "sequence", "pools": [{"pool": "Mobile"}]}}
     domains = [gtm | fields | {"name": f"{name}.example.com"} for name, fields in others.items()]
-    client.apply([one.document for one in read_data({"access_domains": domains})])
+    client.apply([parsed.document for parsed in read_data({"access_domains": domains})])
     client.patch("address", "server-mobile", {"capacity": 1000})
     for kind, names in new_names.items():
         for old, new in names.items():
@@ -173,15 +173,17 @@ def _queries(port: int) -> Iterator[None]:
 
 def _down_to(page: Page, selector: str) -> bytes:
     """The window without what is below that element."""
-    bottom = page.locator(selector).evaluate("(one) => one.getBoundingClientRect().bottom")
+    bottom = page.locator(selector).evaluate("(element) => element.getBoundingClientRect().bottom")
     clip: FloatRect = {"x": 0, "y": 0, "width": SIZES["laptop"]["width"], "height": round(bottom) + 14}
     return page.screenshot(clip=clip, animations="disabled")
 
 
 def _save(picture: bytes, name: str) -> None:
-    """With 256 colours, in a third of the size."""
+    """Saves a picture for the docs with 256 colours, which takes a third of the size."""
     command = ["pngquant", "--nofs", "--speed", "1", "--strip", "-"]
-    (DOCS / f"{name}.png").write_bytes(subprocess.run(command, input=picture, capture_output=True, check=True).stdout)
+    (DOCS_FOLDER / f"{name}.png").write_bytes(
+        subprocess.run(command, input=picture, capture_output=True, check=True).stdout
+    )
 
 
 @contextmanager
@@ -217,7 +219,7 @@ def _logged_in(
 def _open(page: Page, url: str, path: str) -> None:
     page.goto(f"{url}{path}")
     page.wait_for_function("window.did_handshake === true")
-    page.evaluate(DRAWN)
+    page.evaluate(WAIT_UNTIL_DRAWN)
     if path == "/":
         page.locator(".recent li").first.wait_for()
 
@@ -231,7 +233,7 @@ def _take_whole(page: Page, file: Path) -> None:
 
 
 def _paths() -> list[str]:
-    return [PARAMETERS.get(page.path, page.path) for page in all_pages()]
+    return [EXAMPLE_PATHS.get(page.path, page.path) for page in all_pages()]
 
 
 def _name(path: str) -> str:

@@ -15,11 +15,11 @@ from compare.results import KEPT, load_results  # noqa: E402
 
 def main(source: Path = KEPT, docs: Path = ROOT / "docs") -> None:
     """Writes the page and its plot."""
-    kept = load_results(source)
-    if not kept:
+    results = load_results(source)
+    if not results:
         sys.exit(f"{source} has no results yet: run make bench")
-    (docs / "performance.md").write_text(page(kept))
-    (docs / "performance.svg").write_text(plot(kept))
+    (docs / "performance.md").write_text(page(results))
+    (docs / "performance.svg").write_text(plot(results))
 
 
 if __name__ == "__main__":

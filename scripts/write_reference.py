@@ -121,38 +121,44 @@ def _capitalized(text: str) -> str:
 
 
 def _type(annotation: Any, metadata: Sequence[Any] = ()) -> str:
-    """In words, with the limits that the annotations set."""
+    """The type in words, with the limits that the annotations set."""
     origin = get_origin(annotation)
-    inner = [one for one in get_args(annotation) if one is not Ellipsis]
+    arguments = [argument for argument in get_args(annotation) if argument is not Ellipsis]
     limit = bounds(metadata)
     length = span(limit.get("min_length"), limit.get("max_length"))
+    length_note = f" ({length})" if length else ""
     if origin is Literal:
-        return ", ".join(f"`{value}`" for value in inner)
+        return ", ".join(f"`{value}`" for value in arguments)
     if origin is tuple:
-        return f"list{f' ({length})' if length else ''} of {_type(inner[0])}"
+        return f"list{length_note} of {_type(arguments[0])}"
     if origin is Mapping:
-        return f"mapping{f' ({length})' if length else ''} of {_type(inner[0])} to {_type(inner[1])}"
+        key, value = arguments
+        return f"mapping{length_note} of {_type(key)} to {_type(value)}"
     if origin in (typing.Union, types.UnionType):
-        return " or ".join(_type(one, metadata) for one in inner if one is not type(None))
+        return " or ".join(_type(argument, metadata) for argument in arguments if argument is not type(None))
     if origin is typing.Annotated:
-        return _type(inner[0], [*inner[1:], *metadata])
+        base, *annotations = arguments
+        return _type(base, [*annotations, *metadata])
     if isinstance(annotation, type) and issubclass(annotation, Enum):
         return ", ".join(f"`{member.value}`" for member in annotation)
     if annotation not in WORDS:
-        return f"[{_title(annotation)}](#{_title(annotation).lower().replace(' ', '-')})"
+        title = _title(annotation)
+        anchor = title.lower().replace(" ", "-")
+        return f"[{title}](#{anchor})"
     if "max_length" in limit:
         return f"text of {length} characters"
     above = f"above {number(limit['gt'])}" if "gt" in limit else ""
-    return ", ".join(filter(None, (WORDS[annotation], above, span(limit.get("ge"), limit.get("le")))))
+    parts = (WORDS[annotation], above, span(limit.get("ge"), limit.get("le")))
+    return ", ".join(part for part in parts if part)
 
 
 def _default(field: FieldInfo) -> str:
-    """Nothing for a part, whose own table has the defaults, or for a value that only stands for "not set"."""
+    """The default as a cell. It is empty for a part, which has its own table, and for a value that means "not set"."""
     if field.is_required():
         return "required"
     value = field.default
     if value and isinstance(value, tuple):
-        return ", ".join(f"`{one}`" for one in value)
+        return ", ".join(f"`{entry}`" for entry in value)
     is_unset = value == 0 and bounds(field.metadata).get("ge", 0) > 0
     if isinstance(value, BaseModel) or is_unset or value in (None, "", (), {}):
         return ""
@@ -166,9 +172,9 @@ def api() -> Iterator[str]:
     yield "| method | path | what | who |\n|---|---|---|---|"
     for path, methods in create_app(None).openapi()["paths"].items():  # type: ignore[arg-type]
         for method, route in methods.items():
-            what = _cell(". ".join(filter(None, (route["summary"], route.get("description")))))
-            who = ", ".join(route.get("x-roles", ["all"]))
-            yield f"| {method.upper()} | `{path}` | {what} | {who} |"
+            description = _cell(". ".join(filter(None, (route["summary"], route.get("description")))))
+            roles = ", ".join(route.get("x-roles", ["all"]))
+            yield f"| {method.upper()} | `{path}` | {description} | {roles} |"
 
 
 def command_line() -> Iterator[str]:
@@ -176,7 +182,8 @@ def command_line() -> Iterator[str]:
     yield "# Command line\n"
     yield "`trunkline COMMAND --help` shows the same in a terminal.\n"
     root = typer.main.get_command(__main__.command_line())
-    yield from _options("## Options of every command", (one for one in root.commands["show"].params if _is_shared(one)))
+    shared = [option for option in root.commands["show"].params if _is_shared(option)]
+    yield from _options("## Options of every command", shared)
     yield "`serve`, `agent`, `console` and `check` have only those that are listed with them.\n"
     yield "## Exit codes\n\n| code | meaning |\n|---|---|"
     yield from (f"| {code} | {meaning} |" for code, meaning in EXIT_CODES.items())
@@ -185,7 +192,7 @@ def command_line() -> Iterator[str]:
 
 
 def _commands(name: str, group: Any, listed: Container[str] = ()) -> Iterator[str]:
-    """`listed` are the rows of options that the page has already for this group."""
+    """A section for each command of a group. `listed` are the rows of options that the page already has."""
     for inner, command in group.commands.items():
         if command.hidden:
             continue
@@ -194,19 +201,24 @@ def _commands(name: str, group: Any, listed: Container[str] = ()) -> Iterator[st
         if hasattr(command, "commands"):
             common = _common_options(command) if inner == "scenario" else []
             yield from _options(COMMON_OF_SCENARIOS, common)
-            yield from (line.replace("## ", "### ", 1) for line in _commands(title, command, [*map(_row, common)]))
+            common_rows = [_row(option) for option in common]
+            yield from (line.replace("## ", "### ", 1) for line in _commands(title, command, common_rows))
             continue
         if example := re.search(r"^For example: (.*)$", command.help or "", re.MULTILINE):
             yield f"```sh\n{example[1]}\n```\n"
-        own = (one for one in command.params if (name == "trunkline" and inner in OWN_OPTIONS) or not _is_shared(one))
-        yield from _options("", (one for one in own if _row(one) not in listed))
+        options = command.params
+        lists_shared_options = name == "trunkline" and inner in OWN_OPTIONS
+        if not lists_shared_options:
+            options = [option for option in options if not _is_shared(option)]
+        yield from _options("", (option for option in options if _row(option) not in listed))
 
 
 def _common_options(group: Any) -> list[Any]:
-    """Those that all scenarios with servers have alike."""
+    """The options that all scenarios with servers have in common."""
     first, *others = (command.params for name, command in group.commands.items() if name != "custom")
-    rows = [{_row(one) for one in options} for options in others]
-    return [one for one in first if not _is_shared(one) and all(_row(one) in found for found in rows)]
+    rows_of_others = [{_row(option) for option in options} for options in others]
+    common_rows = set.intersection(*rows_of_others)
+    return [option for option in first if not _is_shared(option) and _row(option) in common_rows]
 
 
 def _is_shared(option: Any) -> bool:
@@ -215,7 +227,7 @@ def _is_shared(option: Any) -> bool:
 
 def _options(title: str, parameters: Iterable[Any]) -> Iterator[str]:
     """A table of options and arguments; nothing if there are none."""
-    rows = [_row(one) for one in parameters]
+    rows = [_row(parameter) for parameter in parameters]
     if rows:
         yield f"{title}\n\n| option | meaning |\n|---|---|".lstrip()
         yield from rows
@@ -223,10 +235,10 @@ def _options(title: str, parameters: Iterable[Any]) -> Iterator[str]:
 
 
 def _row(parameter: Any) -> str:
-    """With the values that it takes, and a default that its help does not mention."""
+    """The row of a parameter, with the values that it takes, and a default that its help does not mention."""
     meaning = _cell(getattr(parameter, "help", ""))
     default = parameter.default
-    choices = ", ".join(f"`{one}`" for one in _choices(parameter.type_descriptor.annotation))
+    choices = ", ".join(f"`{choice}`" for choice in _choices(parameter.type_descriptor.annotation))
     if values := choices or span(parameter.min, parameter.max):
         meaning += f" Values: {values}."
     is_plain = isinstance(default, str | float | int | Path) and not isinstance(default, bool)
@@ -240,11 +252,11 @@ def _choices(annotation: Any) -> list[Any]:
         return list(get_args(annotation))
     if isinstance(annotation, type) and issubclass(annotation, Enum):
         return [member.value for member in annotation]
-    return [one for inner in get_args(annotation) for one in _choices(inner)]
+    return [choice for inner in get_args(annotation) for choice in _choices(inner)]
 
 
 def _names(parameter: Any) -> str:
-    """Without those of earlier versions, which stand behind the present long name."""
+    """The names of a parameter, without the long names of earlier versions, which follow the current long name."""
     if parameter.param_type_name == "option":
         present = [name for name in parameter.opts if name == parameter.opts[0] or not name.startswith("--")]
         return ", ".join(f"`{name}`" for name in (*present, *parameter.secondary_opts))
@@ -271,7 +283,9 @@ def reasons() -> Iterator[str]:
     yield "`code` is one of these. The names in braces are its parameters; those in square brackets can be missing.\n"
     yield "| code | sentence |\n|---|---|"
     about_input = PROBLEMS | FILE_PROBLEMS | ERRORS
-    yield from (f"| `{code}` | {_sentence(one)} |" for code, one in TEMPLATES.items() if code not in about_input)
+    yield from (
+        f"| `{code}` | {_sentence(template)} |" for code, template in TEMPLATES.items() if code not in about_input
+    )
     yield f"\n## Problems and errors\n\n{ABOUT_PROBLEMS}\n"
     yield "| code | message | remedy |\n|---|---|---|"
     for code, template in about_input.items():
@@ -281,8 +295,14 @@ def reasons() -> Iterator[str]:
 
 def _sentence(template: str) -> str:
     """The template without the styles of its parameters, except the noun of a number."""
-    plain = _STYLE.sub(lambda found: f"{{{found[1]}}} {found[2]}" if "|" in found[0] else f"{{{found[1]}}}", template)
+    plain = _STYLE.sub(_without_style, template)
     return _cell(plain.replace("{{", "{").replace("}}", "}"))
+
+
+def _without_style(match: re.Match[str]) -> str:
+    placeholder = "{" + match[1] + "}"
+    has_noun = "|" in match[0]
+    return f"{placeholder} {match[2]}" if has_noun else placeholder
 
 
 def _branch(line: Line) -> Iterator[Line]:

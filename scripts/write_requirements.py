@@ -41,9 +41,9 @@ def main(options: list[str]) -> None:
     python = project["requires-python"].removeprefix(">=")
     needed: list[str] = project["dependencies"]
     write(COMPLETE, "All packages that trunkline needs", needed, python, options)
-    node = [one for one in needed if name_of(one) not in CONSOLE_AND_ALERTS]
-    same = ["--constraints", str(COMPLETE)]
-    write(NODE, "The packages that a node without console and alerts needs", node, python, options + same)
+    node = [requirement for requirement in needed if name_of(requirement) not in CONSOLE_AND_ALERTS]
+    same_versions = ["--constraints", str(COMPLETE)]
+    write(NODE, "The packages that a node without console and alerts needs", node, python, options + same_versions)
 
 
 if __name__ == "__main__":

@@ -25,7 +25,9 @@ def main() -> None:
 def text_of(code: str) -> str:
     """The documents as YAML, with a description and the equivalent command."""
     model = SCENARIOS[code]
-    options_used: dict[str, Any] = {"enable": True} | ({} if model is Custom else CHECKS)
+    options_used: dict[str, Any] = {"enable": True}
+    if model is not Custom:
+        options_used |= CHECKS
     options = " ".join(f"--{name}" if value is True else f"--{name} {value:g}" for name, value in options_used.items())
     about = f"# {model.summary[0].upper()}{model.summary[1:]}.\n# The same as: trunkline scenario "
     documents = sections_to_yaml(sections_of(read_scenario(code, options_used).documents()))

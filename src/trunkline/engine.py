@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from itertools import chain
 from typing import NamedTuple
 
 from trunkline import _engine
@@ -58,7 +59,7 @@ class Counters:
     shed: int
     """Responses that were dropped because a queue of AF_XDP was overloaded: errors, and names that no zone lists."""
     socket_shed: int
-    """Responses of these kinds that were dropped because a UDP socket was overloaded."""
+    """Responses that were dropped because a UDP socket was overloaded: errors, and names that no zone lists."""
     socket_overflowed: int
     """Datagrams that the kernel dropped at a UDP socket, usually because its buffer was full."""
     connections_open: int
@@ -82,11 +83,11 @@ class Counters:
     @property
     def queries(self) -> Mapping[str, int]:
         """Received messages by transport, without failed ones."""
-        answered = {
-            transport: sum(self.by_transport[transport, code] for code in CODES.values()) for transport in TRANSPORTS
-        }
-        limited = {"udp": self.limited_dropped + self.shed + self.socket_shed, "tcp": 0}
-        return {each: answered[each] + self.silence[each] + limited[each] for each in TRANSPORTS}
+        queries = dict(self.silence)
+        for (transport, _), count in self.by_transport.items():
+            queries[transport] += count
+        queries["udp"] += self.limited_dropped + self.shed + self.socket_shed
+        return queries
 
     @property
     def dropped(self) -> int:
@@ -136,7 +137,7 @@ class ConnectionRequest(NamedTuple):
     """A TCP connection on which a request for Python arrived. Python answers the rest of it."""
 
     descriptor: int
-    """Open; the receiver closes it."""
+    """The open file descriptor, which the receiver closes."""
     client: str
     """The IP address of the client."""
     received: bytes
@@ -153,7 +154,7 @@ class Sockets(NamedTuple):
 
 
 class XdpSockets(NamedTuple):
-    """The file descriptors of an interface that is served through AF_XDP: those of the filter, and of each queue."""
+    """The file descriptors of an interface that is served through AF_XDP: the filter's, and each queue's."""
 
     interface: str
     number: int
@@ -166,8 +167,8 @@ class XdpSockets(NamedTuple):
 
     @property
     def descriptors(self) -> tuple[int, ...]:
-        """All of them."""
-        return (*self.filter, *(descriptor for queue in self.queues for descriptor in queue))
+        """The descriptors of the filter and of all queues."""
+        return tuple(chain(self.filter, *self.queues))
 
 
 class XdpDestination(NamedTuple):
@@ -197,7 +198,9 @@ class XdpState(NamedTuple):
     @property
     def mode(self) -> str:
         """From the fastest to the slowest: "zero-copy", "native" or "generic"."""
-        return "zero-copy" if self.is_zero_copy else "native" if self.is_native else "generic"
+        if self.is_zero_copy:
+            return "zero-copy"
+        return "native" if self.is_native else "generic"
 
 
 class Engine:
@@ -205,8 +208,10 @@ class Engine:
 
     def __init__(self) -> None:
         self._native = _engine.Engine()
-        self._own = Counter[tuple[str, str]]()
-        self._counted = dict[tuple[str, str], int]()
+        self._excluded: Counter[tuple[str, str]] = Counter()
+        """By transport and code: responses to this node's own queries, minus the responses that Python sent."""
+        self._reported: dict[tuple[str, str], int] = {}
+        """By transport and code: the last count that `counters` returned."""
 
     def publish(self, change: Change, *, whole: bool = False) -> None:
         """Apply a change to the current snapshot (`whole`: to an empty one) and publish the result.
@@ -221,7 +226,8 @@ class Engine:
         `SnapshotUnreadable` if it is invalid. An incomplete change at the end is ignored.
         """
         for number, change in enumerate(split_frames(encoded)):
-            self._native.publish(change, number == 0)
+            is_whole = number == 0
+            self._native.publish(change, is_whole)
 
     def answer(self, message: bytes, client: str, *, tcp: bool = False) -> bytes | None:
         """The response to `message` from the IP address `client`; None if it must not be answered.
@@ -231,24 +237,23 @@ class Engine:
         return self._native.answer(message, client, tcp)
 
     def bind(self, listen: Sequence[tuple[str, int]], *, threads: int = 1) -> list[tuple[str, int]]:
-        """Bind UDP and TCP at each (IP address, port), all or none, and return the addresses. Port 0 chooses a free
-        one.
+        """Bind UDP and TCP at each (IP address, port), all or none, and return the addresses.
 
-        `threads` answer the datagrams of each address. `AddressInUse` if another process uses it, `OSError` for other
-        reasons; both say what to do.
+        Port 0 chooses a free port. `threads` answer the datagrams of each address. `AddressInUse` if another process
+        uses an address, `OSError` for other reasons; both say what to do.
         """
         return self._native.bind(listen, threads)
 
-    def adopt(self, given: Sequence[Sockets]) -> None:
+    def adopt(self, sockets: Sequence[Sockets]) -> None:
         """Take over sockets that another process bound. The caller closes its own descriptors.
 
         Waiting queries are answered after `start`. `OSError` if a descriptor is not open.
         """
-        self._native.adopt(given)
+        self._native.adopt(sockets)
 
     def sockets(self) -> list[Sockets]:
         """All sockets in the order in which they were bound or adopted. `stop` closes them."""
-        return [Sockets(*one) for one in self._native.sockets()]
+        return [Sockets(*fields) for fields in self._native.sockets()]
 
     def attach_xdp(
         self, name: str, index: int, queues: int, *, native: bool = True, zero_copy: bool = True
@@ -260,12 +265,12 @@ class Engine:
         """
         return self._native.attach_xdp(name, index, queues, native, zero_copy)
 
-    def adopt_xdp(self, given: XdpSockets) -> None:
-        """The same without privileges, for an interface of another process. `OSError` if that is impossible.
+    def adopt_xdp(self, sockets: XdpSockets) -> None:
+        """Take over an interface of another process, which needs no privileges. `OSError` if that is impossible.
 
         The caller closes its own descriptors before `start`. The queues are read once the other process has stopped.
         """
-        self._native.adopt_xdp(given)
+        self._native.adopt_xdp(sockets)
 
     def select_xdp(self, name: str, destinations: Sequence[XdpDestination], mtu: int) -> None:
         """Take the queries to these destinations from an interface, and no others; at most 4,096 count.
@@ -276,11 +281,11 @@ class Engine:
 
     def xdp_sockets(self) -> list[XdpSockets]:
         """The descriptors of all attached or adopted interfaces. `stop` closes them."""
-        return [XdpSockets(*one) for one in self._native.xdp_sockets()]
+        return [XdpSockets(*fields) for fields in self._native.xdp_sockets()]
 
     def xdp_states(self) -> list[XdpState]:
-        """The current state of these interfaces."""
-        return [XdpState(*one) for one in self._native.xdp_states()]
+        """The current state of all attached or adopted interfaces."""
+        return [XdpState(*fields) for fields in self._native.xdp_states()]
 
     def start(self) -> None:
         """Start answering. Until then nothing is read from the sockets."""
@@ -292,12 +297,12 @@ class Engine:
 
     def exclude(self, transport: str, code: str) -> None:
         """Count one response less, because this node itself sent the query."""
-        self._own[transport, code] += 1
+        self._excluded[transport, code] += 1
 
     def include(self, transport: str, code: int) -> None:
         """Count a response that Python sent."""
         if code in CODES:
-            self._own[transport, CODES[code]] -= 1
+            self._excluded[transport, CODES[code]] -= 1
 
     def requests_descriptor(self) -> int:
         """A file descriptor that is readable while requests for Python wait. `ServerOptions.requests` has their kinds.
@@ -312,22 +317,21 @@ class Engine:
         At most 64 of each wait, and as many signed queries. Further ones are lost, and counted in `requests_lost`.
         """
         datagrams, connections = self._native.take_requests()
-        return datagrams, [ConnectionRequest(*one) for one in connections]
+        return datagrams, [ConnectionRequest(*fields) for fields in connections]
 
-    def _without_own(self, key: tuple[str, str], count: int) -> int:
-        """Never less than before: a counter that decreases looks like a restart."""
-        self._counted[key] = max(count - self._own[key], self._counted.get(key, 0))
-        return self._counted[key]
+    def _corrected_count(self, key: tuple[str, str], count: int) -> int:
+        """The engine's count after `exclude` and `include`. It never decreases, which would look like a restart."""
+        self._reported[key] = max(count - self._excluded[key], self._reported.get(key, 0))
+        return self._reported[key]
 
     def counters(self) -> Counters:
         """The current sums over all threads."""
         numbers, udp, tcp = self._native.counters()
         silence = {transport: numbers.pop(f"silence_{transport}") for transport in TRANSPORTS}
-        by_transport = {
-            (transport, name): self._without_own((transport, name), codes[code])
-            for transport, codes in zip(TRANSPORTS, (udp, tcp), strict=True)
-            for code, name in CODES.items()
-        }
+        by_transport = {}
+        for transport, counts in zip(TRANSPORTS, (udp, tcp), strict=True):
+            for code, name in CODES.items():
+                by_transport[transport, name] = self._corrected_count((transport, name), counts[code])
         return Counters(by_transport, silence, **numbers)
 
     def take_samples(self) -> list[Sample]:
@@ -335,8 +339,13 @@ class Engine:
 
         At most 1024 wait. Further ones are lost, and counted in `samples_lost`.
         """
-        samples = (Sample(*fields) for fields in self._native.take_samples())
-        return [sample._replace(line=lines_in(sample.line)[0]) if sample.line else sample for sample in samples]
+        samples = []
+        for fields in self._native.take_samples():
+            sample = Sample(*fields)
+            if sample.line:
+                sample = sample._replace(line=lines_in(sample.line)[0])
+            samples.append(sample)
+        return samples
 
     def queries_by_line(self) -> Mapping[str, int]:
         """The number of queries for steered names by line."""
@@ -352,7 +361,7 @@ class Engine:
         counted = self._native.queries_by_line_of(name, type_)
         return None if counted is None else dict(counted)
 
-    def top_names(self, most: int) -> tuple[list[NameCount], int]:
-        """The `most` requested steered names, and the number of queries for all others."""
-        named, others = self._native.top_names(most)
-        return [NameCount(*one) for one in named], others
+    def top_names(self, max_count: int) -> tuple[list[NameCount], int]:
+        """The `max_count` most requested steered names, and the number of queries for all other names."""
+        names, other_queries = self._native.top_names(max_count)
+        return [NameCount(*fields) for fields in names], other_queries

@@ -73,7 +73,7 @@ async def test_zone_that_is_deleted_meanwhile_does_not_count(tmp_path: Path) -> 
 
 
 async def test_node_fails_if_it_answers_no_zone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(probe, "TIMEOUT", 0.2)
+    monkeypatch.setattr(probe, "SELF_QUERY_TIMEOUT", 0.2)
     names = ["a.example", "b.example"]
     async with listening(tmp_path, *map(given.zone, names), refused=[f"{name}." for name in names]) as harness:
         with pytest.raises(NotReady, match="answers REFUSED for the zone"):
@@ -81,7 +81,7 @@ async def test_node_fails_if_it_answers_no_zone(tmp_path: Path, monkeypatch: pyt
 
 
 async def test_node_fails_if_its_port_is_silent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(probe, "TIMEOUT", 0.2)
+    monkeypatch.setattr(probe, "SELF_QUERY_TIMEOUT", 0.2)
     async with listening(tmp_path, given.zone("a.example")) as harness:
         harness.engine.answer = lambda *_, **__: None  # type: ignore[method-assign]
         with pytest.raises(NotReady, match="does not answer"):

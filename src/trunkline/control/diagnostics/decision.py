@@ -45,32 +45,32 @@ CNAME = "CNAME"
 
 @dataclass(frozen=True, slots=True)
 class DecisionState:
-    """Everything that an answer depends on: documents, availability and line table. `choice` is the choice of an access
-    domain for clients on these lines. `ranker` has the present times of the policy `fastest`; None for the past."""
+    """Everything that an answer depends on: documents, availability and line table."""
 
     config: Config
     availability: Availability
     table: LineTable
     choice: Callable[[AccessDomain, View], Choice | None]
+    """Returns the choice of an access domain for clients on these lines."""
     ranker: Ranker | None = None
+    """Has the current response times for the policy `fastest`; None for a state in the past."""
 
     @classmethod
     def now(cls, node: Node) -> DecisionState:
         """The state that the engine answers from; raises NotReady before there is any."""
-        found = node.published
-        choices = found.compiled.choices
+        published = node.published
+        choices = published.compiled.choices
         return cls(
-            found.compiled.config,
-            found.availability,
-            found.compiler.table,
+            published.compiled.config,
+            published.availability,
+            published.compiler.table,
             lambda domain, view: choices.get(domain.key, {}).get(view),
             node.rankings.ranker(time.monotonic()),
         )
 
     @classmethod
     def of(cls, config: Config, availability: Availability, table: LineTable) -> DecisionState:
-        """Any other state, such as one in the past. Its choices are made by the function that the engine's answers come
-        from."""
+        """A state that the engine does not answer from, such as a past one. It chooses answers as the node does."""
 
         def choice(domain: AccessDomain, view: View) -> Choice | None:
             return choose(domain, view, config, availability) if domain.enabled else None
@@ -87,7 +87,7 @@ class Decision:
     seen: Availability
     """The availability that the choice follows from."""
     line: str | None
-    """The line that decided in a list; or else the one whose locations did, if health differs by line."""
+    """The line that decided in a list. Without one, and if health differs by line: the line whose health counted."""
     slower: MemberReasons = field(default_factory=dict)
     """Why the policy `fastest` has not chosen available members."""
 
@@ -106,12 +106,17 @@ def keys_of(config: Config, names: Iterable[str], type_: str) -> Iterator[str]:
 
 
 def _keys_at(config: Config, owner: str, type_: str) -> Iterator[str]:
-    """An access domain of type CNAME answers every query type. One of type A or AAAA with domain names answers the
-    types of which the zone has no records."""
+    """The access domains with this name that could answer the type.
+
+    An access domain of type CNAME answers every query type. An access domain of type A or AAAA whose addresses are
+    domain names answers the types of which the zone has no records.
+    """
     yield from dict.fromkeys([f"{owner}/{type_}", f"{owner}/{CNAME}"])
     for other_type in ("A", "AAAA"):
         domain = config.access_domains.get(f"{owner}/{other_type}")
-        if domain and other_type != type_ and any(cname_targets(domain, config)) and _lacks(config, owner, type_):
+        if domain is None or other_type == type_:
+            continue
+        if any(cname_targets(domain, config)) and _lacks(config, owner, type_):
             yield domain.key
 
 
@@ -126,14 +131,19 @@ def _lacks(config: Config, owner: str, type_: str) -> bool:
 
 def find_decision(state: DecisionState, names: Iterable[str], type_: str, match: Match) -> Decision | None:
     """The choice behind the first of these names that has an access domain or a wildcard."""
-    for key in keys_of(state.config, names, type_):
-        if domain := state.config.access_domains.get(key):
-            view = tuple(filter(deciding_lines(domain, state.config, state.availability).__contains__, match.lines))
-            choice = state.choice(domain, view)
-            if choice and (domain.type == type_ or choice.is_alias or domain.type == CNAME):
-                by_health = split_lines(domain, state.config, state.availability)
-                line = choice.line or next(filter(by_health.__contains__, view), None)
-                return Decision(domain, choice, seen_by(view, domain, state.config, state.availability), line)
+    config = state.config
+    for key in keys_of(config, names, type_):
+        domain = config.access_domains.get(key)
+        if domain is None:
+            continue
+        deciding = deciding_lines(domain, config, state.availability)
+        view = tuple(line for line in match.lines if line in deciding)
+        choice = state.choice(domain, view)
+        if choice and (domain.type in (type_, CNAME) or choice.is_alias):
+            lines_with_own_health = split_lines(domain, config, state.availability)
+            health_line = next((line for line in view if line in lines_with_own_health), None)
+            availability = seen_by(view, domain, config, state.availability)
+            return Decision(domain, choice, availability, choice.line or health_line)
     return None
 
 
@@ -153,21 +163,21 @@ def why_unsteered(config: Config, names: Sequence[str], type_: str) -> Reason:
     if zone is None:
         return Reason("no_zone", name=queried)
     records = Reason("zone_records", zone=zone.name)
-    own_keys = (key for key in keys_of(config, names, type_) if key.endswith((f"/{type_}", f"/{CNAME}")))
-    key = next((key for key in own_keys if key in config.access_domains), None)
-    if key is None:
-        return steps(_why_no_wildcard(config, queried) or Reason("no_access_domain", name=queried, type=type_), records)
-    why = "access_domain_empty" if config.access_domains[key].enabled else "access_domain_disabled"
-    return steps(Reason(why, access_domain=key), records)
+    for key in keys_of(config, names, type_):
+        if key.endswith((f"/{type_}", f"/{CNAME}")) and key in config.access_domains:
+            code = "access_domain_empty" if config.access_domains[key].enabled else "access_domain_disabled"
+            return steps(Reason(code, access_domain=key), records)
+    cause = _why_no_wildcard(config, queried) or Reason("no_access_domain", name=queried, type=type_)
+    return steps(cause, records)
 
 
 def _why_no_wildcard(config: Config, queried: str) -> Reason | None:
     """The existing name that hides a wildcard from the queried name; None if there is no wildcard."""
-    because: str | None = None
+    hiding_name: str | None = None
     for child, parent in pairwise(with_parents(queried)):
-        because = because or existing_name(child, config)
+        hiding_name = hiding_name or existing_name(child, config)
         if wildcard := wildcard_below(parent, config):
-            return Reason("wildcard_hidden", access_domain=wildcard, name=because) if because else None
+            return Reason("wildcard_hidden", access_domain=wildcard, name=hiding_name) if hiding_name else None
     return None
 
 
@@ -182,14 +192,14 @@ def _considered_pool(state: DecisionState, ref: PoolReference, decision: Decisio
     status = decision.seen.pools[ref.pool]
     choice = decision.choice
     chosen = next((pool for pool in choice.pools if pool.name == ref.pool), None)
-    names = tuple(pool.name for pool in choice.pools)
-    first = _comes_first(ref.pool, names, order)
+    chosen_names = tuple(pool.name for pool in choice.pools)
+    first = _comes_first(ref.pool, chosen_names, order)
     if chosen:
         reason = chosen.reason
     elif status.available and ("", ref.pool) in decision.slower:
         reason = decision.slower["", ref.pool]
     else:
-        reason = why_not(ref, status, decision.domain.policy, choice.served, names, first=first)
+        reason = why_not(ref, status, decision.domain.policy, choice.served, chosen_names, first=first)
     row = Considered(ref.pool, chosen is not None, status.available, str(status.health), str(reason), reason, ref.lines)
     return replace(row, addresses=tuple(_addresses(state, decision, ref.pool, chosen)))
 
@@ -199,20 +209,21 @@ def _addresses(
 ) -> Iterator[Considered]:
     config = state.config
     statuses = decision.seen.addresses
-    names = tuple(address.name for address in chosen.addresses) if chosen else ()
+    chosen_names = tuple(address.name for address in chosen.addresses) if chosen else ()
     refs = sorted(config.pools[pool_name].addresses, key=lambda ref: (ref.serial, ref.address))
     order = [ref.address for ref in refs]
     for ref in refs:
         status = statuses[ref.address]
-        is_chosen = ref.address in names
+        is_chosen = ref.address in chosen_names
         reason = status.reason
         if status.available and not is_chosen and (pool_name, ref.address) in decision.slower:
             reason = decision.slower[pool_name, ref.address]
         elif chosen and not is_chosen:
-            first = _comes_first(ref.address, names, order)
-            reason = why_not(ref, status, config.pools[pool_name].policy, chosen.served, names, first=first)
-        if (whole := state.availability.addresses[ref.address]).is_split:
-            reason = whole.reason if reason is status.reason else several([reason, whole.reason])
+            first = _comes_first(ref.address, chosen_names, order)
+            reason = why_not(ref, status, config.pools[pool_name].policy, chosen.served, chosen_names, first=first)
+        overall = state.availability.addresses[ref.address]
+        if overall.is_split:
+            reason = overall.reason if reason is status.reason else several([reason, overall.reason])
         health = str(status.health)
         endpoint = config.addresses[ref.address].endpoint
         yield Considered(ref.address, is_chosen, status.available, health, str(reason), reason, ref.lines, endpoint)
@@ -221,7 +232,10 @@ def _addresses(
 def _comes_first(name: str, chosen: Sequence[str], order: Sequence[str]) -> bool:
     """Whether `name` is before everything that was chosen. This happens only if the policy does not return to an
     earlier member when it recovers."""
-    return bool(chosen) and order.index(name) < min(map(order.index, chosen))
+    if not chosen:
+        return False
+    first_chosen = min(order.index(member) for member in chosen)
+    return order.index(name) < first_chosen
 
 
 def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[str]) -> Reason | None:
@@ -234,23 +248,27 @@ def drain_or_disable(state: DecisionState, decision: Decision, lines: Sequence[s
     domain = decision.domain
     config = state.config
     lines_of = {ref.pool: frozenset(map(canonical, ref.lines)) for ref in domain.pools}
-    line = next((line for line in lines if any(line in own for own in lines_of.values())), None)
+    configured_lines = frozenset().union(*lines_of.values())
+    line = next((line for line in lines if line in configured_lines), None)
     if line is None or not find_policy(domain.policy).by_line:
         return None
-    own = [ref for ref in domain.pools if line in lines_of[ref.pool]]
-    names = tuple(ref.pool for ref in own)
-    others = [one for one in pool_members(domain, config, decision.seen.pools) if one.name not in names]
-    if not any(one.available for one in others):
+    refs_on_line = [ref for ref in domain.pools if line in lines_of[ref.pool]]
+    pool_names = tuple(ref.pool for ref in refs_on_line)
+    others = [member for member in pool_members(domain, config, decision.seen.pools) if member.name not in pool_names]
+    if not any(member.available for member in others):
         return None
-    drained = [Member(ref.pool, ref.serial, ref.weight, lines_of[ref.pool], Reason("disabled"), "pool") for ref in own]
-    with_line, without = (CandidateList(domain, some, config) for some in ([*others, *drained], others))
-    found = [
-        tuple(one.name for one in candidates.pick(best, parent_lines=domain.parent_lines).members)
-        for candidates, best in ((with_line, line), (without, without.best(lines)))
+    drained = [
+        Member(ref.pool, ref.serial, ref.weight, lines_of[ref.pool], Reason("disabled"), "pool") for ref in refs_on_line
     ]
-    if found[0] == found[1]:
+    with_drained = CandidateList(domain, [*others, *drained], config)
+    without_disabled = CandidateList(domain, others, config)
+    if_drained = with_drained.pick(line, parent_lines=domain.parent_lines)
+    if_disabled = without_disabled.pick(without_disabled.best(lines), parent_lines=domain.parent_lines)
+    pools_if_drained = tuple(member.name for member in if_drained.members)
+    pools_if_disabled = tuple(member.name for member in if_disabled.members)
+    if pools_if_drained == pools_if_disabled:
         return None
-    return Reason("drain_or_disable", pools=names, drained=found[0], disabled=found[1])
+    return Reason("drain_or_disable", pools=pool_names, drained=pools_if_drained, disabled=pools_if_disabled)
 
 
 async def availability_at(node: Node, config: Config, at: float) -> Availability:
@@ -262,14 +280,18 @@ async def availability_at(node: Node, config: Config, at: float) -> Availability
     entries = await node.store.last_per_subject("standing", until=at)
     if not entries and config.addresses:
         raise NotFound(Reason("health_unknown", at=at))
-    known = {entry.key: _status(entry) for entry in entries if entry.kind == Address.kind}
-    addresses = {name: known.get(name) or address_status(one, config, {}) for name, one in config.addresses.items()}
-    return Availability(addresses, {name: pool_status(pool, config, addresses) for name, pool in config.pools.items()})
+    logged = {entry.key: _status(entry) for entry in entries if entry.kind == Address.kind}
+    addresses = {}
+    for name, address in config.addresses.items():
+        addresses[name] = logged.get(name) or address_status(address, config, {})
+    pools = {name: pool_status(pool, config, addresses) for name, pool in config.pools.items()}
+    return Availability(addresses, pools)
 
 
 def _status(entry: LogEntry) -> Status:
-    """The status that answers were based on: if the brake held a change back, the one before it."""
+    """The status that answers were based on: if the brake held a change back, the status before that change."""
     status = read_status(entry.body)
     if entry.body.get("held"):
-        return Status(status.health, not status.available or status.is_split, Reason("was_held", cause=status.reason))
+        was_available = not status.available or status.is_split
+        return Status(status.health, was_available, Reason("was_held", cause=status.reason))
     return status

@@ -29,16 +29,17 @@ async def check_delegation(node: Node, name: str, lookup: parent_zone.Lookup) ->
     """Queries the servers of the parent zone, and then each name server of the zone. Raises NotFound if the zone is not
     hosted by this node."""
     zone = parent_zone.hosted_zone(node.config, name)
-    delegated, parent_problems = await _delegation_of_parent(zone, parent_zone.keys_in_use(node.config, zone), lookup)
-    own = tuple(sorted(_own_servers(zone)))
-    servers = await asyncio.gather(*(_check_server(zone, server, lookup) for server in sorted({*delegated, *own})))
-    problems = [
-        *parent_problems,
-        *_differences(delegated, own),
-        *(Reason("nameserver", name=one.name, cause=one.reason) for one in servers if not one.in_order),
+    keys = parent_zone.keys_in_use(node.config, zone)
+    delegated, parent_problems = await _delegation_of_parent(zone, keys, lookup)
+    listed = tuple(sorted(_servers_of_zone(zone)))
+    server_names = sorted({*delegated, *listed})
+    servers = await asyncio.gather(*(_check_server(zone, server, lookup) for server in server_names))
+    problems = [*parent_problems, *_differences(delegated, listed)]
+    problems += [
+        Reason("nameserver", name=server.name, cause=server.reason) for server in servers if not server.in_order
     ]
-    reason = several(problems) if problems else Reason("delegation_complete", names=own)
-    return Delegation(zone.name, not problems, str(reason), reason, tuple(sorted(delegated)), own, tuple(servers))
+    reason = several(problems) if problems else Reason("delegation_complete", names=listed)
+    return Delegation(zone.name, not problems, str(reason), reason, tuple(sorted(delegated)), listed, tuple(servers))
 
 
 async def _delegation_of_parent(
@@ -66,10 +67,10 @@ async def _ds_problems(
     zone: Zone, keys: ZoneKeys | None, address: str, lookup: parent_zone.Lookup
 ) -> tuple[Reason, ...]:
     """A problem if resolvers that validate do not accept the zone's answers, because of a DS record."""
-    found = await parent_zone.query_ds(zone.name, address, lookup)
-    if found is None:
+    ds_records = await parent_zone.query_ds(zone.name, address, lookup)
+    if ds_records is None:
         return ()
-    accepted, reason = parent_zone.judge([found], keys)
+    accepted, reason = parent_zone.judge([ds_records], keys)
     return () if accepted else (reason,)
 
 
@@ -84,20 +85,23 @@ def _servers_in(response: dns.message.Message, origin: dns.name.Name) -> frozens
     )
 
 
-def _own_servers(zone: Zone) -> Iterable[str]:
-    found = zone.contents.sets.get(zone.contents.origin, {}).get(RdataType.NS)
-    return [to_text(dns.name.from_text(rdata.to_text())) for rdata in found.rdatas] if found else []
-
-
-def _differences(delegated: frozenset[str], own: Sequence[str]) -> list[Reason]:
-    if not delegated or delegated == frozenset(own):
+def _servers_of_zone(zone: Zone) -> Iterable[str]:
+    """The name servers in the zone's own NS records."""
+    records = zone.contents.sets.get(zone.contents.origin, {}).get(RdataType.NS)
+    if not records:
         return []
-    differences = {"parent_omits": set(own) - delegated, "parent_adds": delegated - set(own)}
+    return [to_text(dns.name.from_text(rdata.to_text())) for rdata in records.rdatas]
+
+
+def _differences(delegated: frozenset[str], listed: Sequence[str]) -> list[Reason]:
+    if not delegated or delegated == frozenset(listed):
+        return []
+    differences = {"parent_omits": set(listed) - delegated, "parent_adds": delegated - set(listed)}
     return [Reason(code, names=tuple(sorted(names))) for code, names in differences.items() if names]
 
 
 async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> NameServer:
-    """The first address that does not answer correctly decides."""
+    """Queries each address of a name server. The first address that does not answer correctly decides the result."""
     addresses = await _addresses_of(zone, server, lookup)
     reason = Reason("nameserver_answers" if addresses else "nameserver_unresolved")
     serial = None
@@ -117,6 +121,11 @@ async def _check_server(zone: Zone, server: str, lookup: parent_zone.Lookup) -> 
 async def _addresses_of(zone: Zone, server: str, lookup: parent_zone.Lookup) -> tuple[str, ...]:
     """The addresses in the zone itself come first, because resolvers get them as glue."""
     name = dns.name.from_text(server)
-    own = zone.contents.sets.get(name, {})
-    found = [rdata.to_text() for kind in (RdataType.A, RdataType.AAAA) if kind in own for rdata in own[kind].rdatas]
-    return tuple(str(ip_address(one)) for one in found or await lookup.addresses(name))
+    record_sets = zone.contents.sets.get(name, {})
+    addresses = []
+    for kind in (RdataType.A, RdataType.AAAA):
+        if kind in record_sets:
+            addresses += [rdata.to_text() for rdata in record_sets[kind].rdatas]
+    if not addresses:
+        addresses = await lookup.addresses(name)
+    return tuple(str(ip_address(address)) for address in addresses)

@@ -34,10 +34,10 @@ from trunkline.reasons.reason import Reason
 from trunkline.results.diagnostics import Explanation
 from trunkline.steering.choice import ZONE_RECORDS, Draw
 
-MAX_CHAIN = 16
-"""CNAME records that are followed."""
+MAX_CHAIN_LENGTH = 16
+"""The largest number of CNAME records that are followed."""
 
-PAYLOAD = 1232
+UDP_PAYLOAD_SIZE = 1232
 """UDP payload size in bytes, as recommended by the DNS flag day 2020."""
 
 
@@ -64,7 +64,7 @@ def explain(node: Node, name: str, client: str, type_: str = "A") -> Explanation
 
 
 async def explain_at(node: Node, name: str, client: str, type_: str, at: float) -> Explanation:
-    """The same for a time in the past (seconds since the epoch), with the documents and the health of that time.
+    """Explains the answer at a past time (seconds since the epoch), with the documents and the health of that time.
 
     The line table is the current one, with the custom lines of that time. Raises NotFound if the logs do not go back
     that far.
@@ -80,10 +80,15 @@ async def explain_at(node: Node, name: str, client: str, type_: str, at: float) 
 def _explain(state: DecisionState, type_: str, client: str, answer: DnsAnswer, at: float | None = None) -> Explanation:
     match = state.table.find(client)
     decision = find_decision(state, answer.names, type_, match)
-    decision = with_present_times(state, decision, match) if decision else None
+    if decision:
+        decision = with_present_times(state, decision, match)
     choice = decision.choice if decision else None
     reason = choice.reason if choice else why_unsteered(state.config, answer.names, type_)
-    zone = state.config.zone_of(answer.names[0])
+    rule_name = None
+    if choice:
+        rule_name = choice.rule_name
+    elif state.config.zone_of(answer.names[0]):
+        rule_name = ZONE_RECORDS
     out_of_service = drain_or_disable(state, decision, match.lines) if decision else None
     return Explanation(
         name=answer.names[0],
@@ -96,7 +101,7 @@ def _explain(state: DecisionState, type_: str, client: str, answer: DnsAnswer, a
         policy=str(decision.domain.policy) if decision else None,
         line=decision.line if decision else None,
         rule=choice.rule if choice else None,
-        rule_name=choice.rule_name if choice else ZONE_RECORDS if zone else None,
+        rule_name=rule_name,
         because=str(reason),
         reason=reason,
         pools=considered(state, decision) if decision else (),
@@ -127,27 +132,33 @@ def _expected_answer(state: DecisionState, name: str, type_: str, client: str) -
 
 
 def _chain(config: Config, name: str, type_: str) -> list[str]:
-    """The name, and the targets of the zones' CNAME records from there."""
+    """The name, followed by the targets of the CNAME records that lead on from it within the zones."""
     names = [name]
-    while len(names) <= MAX_CHAIN and type_ != "CNAME":
+    while len(names) <= MAX_CHAIN_LENGTH and type_ != "CNAME":
         zone = config.zone_of(names[-1])
-        found = zone.contents.sets.get(dns.name.from_text(names[-1]), {}).get(RdataType.CNAME) if zone else None
-        if found is None:
+        if zone is None:
             break
-        names.append(normalize_name(found.rdatas[0].to_text()))
+        record_sets = zone.contents.sets.get(dns.name.from_text(names[-1]), {})
+        cname = record_sets.get(RdataType.CNAME)
+        if cname is None:
+            break
+        names.append(normalize_name(cname.rdatas[0].to_text()))
     return names
 
 
 def _network(match: Match, client: str) -> str:
     """The largest prefix around the client in which everyone is on the same lines."""
     address = ip_address(client)
-    return str(next(net for net in summarize_address_range(match.first, match.last) if address in net))
+    networks = summarize_address_range(match.first, match.last)
+    return str(next(network for network in networks if address in network))
 
 
 def client_query(name: str, type_: str, client: str) -> dns.message.Message:
     """A query for `name` with the client's full address in the client subnet option (RFC 7871)."""
     subnet = dns.edns.ECSOption(client, 32 if ip_address(client).version == 4 else 128)
-    return dns.message.make_query(dns.name.from_text(name), type_, use_edns=0, payload=PAYLOAD, options=[subnet])
+    return dns.message.make_query(
+        dns.name.from_text(name), type_, use_edns=0, payload=UDP_PAYLOAD_SIZE, options=[subnet]
+    )
 
 
 def normalize_query(name: str, type_: str) -> tuple[str, str]:
@@ -177,10 +188,11 @@ def read_response(name: str, response: dns.message.Message) -> DnsAnswer:
     chain = [rrset for rrset in response.answer if rrset.rdtype is dns.rdatatype.CNAME]
     answer = tuple(data_text(rdata) for rrset in response.answer if rrset not in chain for rdata in rrset)
     scopes = [option.scopelen for option in response.options if isinstance(option, dns.edns.ECSOption)]
+    targets = [normalize_name(rrset[0].target.to_text()) for rrset in chain]
     return DnsAnswer(
-        dns.rcode.to_text(response.rcode()),
-        answer or tuple(f"CNAME {rrset[0].target}" for rrset in chain),
-        min((rrset.ttl for rrset in response.answer), default=None),
-        scopes[0] if scopes else None,
-        (name, *(normalize_name(rrset[0].target.to_text()) for rrset in chain)),
+        rcode=dns.rcode.to_text(response.rcode()),
+        answer=answer or tuple(f"CNAME {rrset[0].target}" for rrset in chain),
+        ttl=min((rrset.ttl for rrset in response.answer), default=None),
+        scope=scopes[0] if scopes else None,
+        names=(name, *targets),
     )

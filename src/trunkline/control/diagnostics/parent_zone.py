@@ -38,14 +38,12 @@ QUERY_TIMEOUT = 3.0
 
 @dataclass(frozen=True)
 class Lookup:
-    """Looks up addresses and queries servers, all at `port`.
-
-    `resolver` and `parent` are IP addresses: of the resolver to use (default: the system's), and of a server of the
-    parent zone (default: looked up).
-    """
+    """Looks up addresses and queries servers, all at `port`."""
 
     resolver: str | None = None
+    """The IP address of the resolver; by default the system's resolver is used."""
     parent: str | None = None
+    """The IP address of a server of the parent zone; by default the servers are looked up."""
     port: int = 53
 
     @cached_property
@@ -58,11 +56,11 @@ class Lookup:
         return resolver
 
     async def addresses(self, name: dns.name.Name) -> list[str]:
-        found: list[str] = []
+        addresses: list[str] = []
         for kind in (RdataType.A, RdataType.AAAA):
             with suppress(dns.exception.DNSException, OSError):
-                found += [rdata.address for rdata in await self._resolver.resolve(name, kind)]
-        return found
+                addresses += [rdata.address for rdata in await self._resolver.resolve(name, kind)]
+        return addresses
 
     async def query(self, address: str, name: dns.name.Name, kind: RdataType) -> dns.message.Message:
         query = dns.message.make_query(name, kind, use_edns=0)
@@ -75,29 +73,31 @@ class Lookup:
         if self.parent:
             return [self.parent]
         parent = await dns.asyncresolver.zone_for_name(origin.parent(), IN, resolver=self._resolver)
-        found = await self._resolver.resolve(parent, RdataType.NS)
-        return [address for rdata in found for address in await self.addresses(rdata.target)]
+        addresses = []
+        for rdata in await self._resolver.resolve(parent, RdataType.NS):
+            addresses += await self.addresses(rdata.target)
+        return addresses
 
 
 def parent_not_found(error: Exception) -> Reason:
     """Why `Lookup.parent_servers` failed."""
-    if isinstance(error, dns.resolver.NoRootSOA):  # it looks for the parent up to the root
+    if isinstance(error, dns.resolver.NoRootSOA):  # the search for the parent zone went up to the root
         return Reason("resolver_without_root")
     return Reason("parent_not_found", error=str(error))
 
 
 async def check_parent_ds(node: Node, name: str, lookup: Lookup) -> ParentDs:
-    """Queries every server of the parent zone. Raises NotFound if the zone is not hosted here."""
+    """Queries every server of the parent zone. Raises NotFound if this node does not host the zone."""
     zone = hosted_zone(node.config, name)
-    found = await parent_ds(name, lookup)
-    if isinstance(found, Reason):
-        return ParentDs(name, False, str(found), found)
+    ds_sets = await parent_ds(name, lookup)
+    if isinstance(ds_sets, Reason):
+        return ParentDs(name, False, str(ds_sets), ds_sets)
     config = node.config
     keys = keys_in_use(node.config, zone)
-    accepted, reason = judge(found, keys)
-    step = await off_loop(lambda: signing_step(zone, keys, config, time.time(), found), len(config.access_domains))
-    texts = sorted({rdata.to_text() for rdatas in found for rdata in rdatas})
-    ttl = max((rdatas.ttl for rdatas in found if rdatas), default=None)
+    accepted, reason = judge(ds_sets, keys)
+    step = await off_loop(lambda: signing_step(zone, keys, config, time.time(), ds_sets), len(config.access_domains))
+    texts = sorted({rdata.to_text() for rdatas in ds_sets for rdata in rdatas})
+    ttl = max((rdatas.ttl for rdatas in ds_sets if rdatas), default=None)
     return ParentDs(name, accepted, str(reason), reason, tuple(texts), ttl, str(step), step)
 
 
@@ -120,8 +120,9 @@ async def parent_ds(name: str, lookup: Lookup) -> list[dns.rdataset.Rdataset] | 
         servers = await lookup.parent_servers(dns.name.from_text(name))
     except (dns.exception.DNSException, OSError) as error:
         return parent_not_found(error)
-    responses = await asyncio.gather(*(query_ds(name, one, lookup) for one in servers))
-    return [one for one in responses if one is not None] or Reason("parent_silent")
+    responses = await asyncio.gather(*(query_ds(name, server, lookup) for server in servers))
+    ds_sets = [response for response in responses if response is not None]
+    return ds_sets or Reason("parent_silent")
 
 
 async def query_ds(name: str, address: str, lookup: Lookup) -> dns.rdataset.Rdataset | None:
@@ -133,53 +134,61 @@ async def query_ds(name: str, address: str, lookup: Lookup) -> dns.rdataset.Rdat
         return None
     if response.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
         return None
-    found = response.get_rrset(response.answer, origin, IN, RdataType.DS)
-    return found if found is not None else dns.rdataset.Rdataset(IN, RdataType.DS)
+    records = response.get_rrset(response.answer, origin, IN, RdataType.DS)
+    return records if records is not None else dns.rdataset.Rdataset(IN, RdataType.DS)
 
 
-def judge(found: Sequence[dns.rdataset.Rdataset], keys: ZoneKeys | None) -> tuple[bool, Reason]:
-    """Whether resolvers that validate accept the zone's answers with these DS records, and why. Each server of the
-    parent has a set of them; `keys` are those that the zone is signed with."""
+def judge(ds_sets: Sequence[dns.rdataset.Rdataset], keys: ZoneKeys | None) -> tuple[bool, Reason]:
+    """Whether resolvers that validate accept the zone's answers with these DS records, and why.
+
+    `ds_sets` has the DS records of each server of the parent zone. The zone is signed with `keys`.
+    """
     if keys is None:
-        has_ds = any(found)
+        has_ds = any(ds_sets)
         return not has_ds, Reason("parent_with_ds" if has_ds else "parent_without_ds")
-    if any(rdatas and not any(fits(keys, one) for one in rdatas) for rdatas in found):
-        return False, Reason("parent_with_other_ds", name=keys.name)
-    tags = tuple(str(key.tag) for key in keys.keys if any(has_ds_of(rdatas, keys, key) for rdatas in found))
-    return True, Reason("parent_has_ds", tags=tags) if tags else Reason("parent_lacks_ds")
+    for rdatas in ds_sets:
+        if rdatas and not any(fits(keys, rdata) for rdata in rdatas):
+            return False, Reason("parent_with_other_ds", name=keys.name)
+    tags = tuple(str(key.tag) for key in keys.keys if any(has_ds_of(rdatas, keys, key) for rdatas in ds_sets))
+    reason = Reason("parent_has_ds", tags=tags) if tags else Reason("parent_lacks_ds")
+    return True, reason
 
 
 def signing_step(
-    zone: Zone, keys: ZoneKeys | None, config: Config, now: float, found: Sequence[dns.rdataset.Rdataset] = ()
+    zone: Zone, keys: ZoneKeys | None, config: Config, now: float, ds_sets: Sequence[dns.rdataset.Rdataset] = ()
 ) -> Reason:
-    """`found` has the DS records at each server of the parent, if these were queried: what the parent has already done
-    is not asked for again."""
+    """The next step in signing the zone or in rolling its key.
+
+    `ds_sets` has the DS records of each server of the parent zone, if these were queried. Steps that the parent zone
+    has already taken are then skipped.
+    """
     if keys is None:
         return Reason("signing_begins" if zone.dnssec else "not_signed")
     old = keys.keys[:-1]
     new = keys.newest
     if old and old[0].ends:
         return Reason("key_ends", tag=old[0].tag, at=old[0].ends)
-    if found and all(has_ds_of(one, keys, new) for one in found):
-        return _after_new_ds(zone, keys, found)
-    if (usable := ds_from(keys, zone, config)) > now:
-        return Reason("new_ds_too_early" if old else "ds_too_early", tag=new.tag, at=usable)
-    if old and (not found or any(found)):
+    if ds_sets and all(has_ds_of(rdatas, keys, new) for rdatas in ds_sets):
+        return _after_new_ds(zone, keys, ds_sets)
+    usable_from = ds_from(keys, zone, config)
+    if usable_from > now:
+        return Reason("new_ds_too_early" if old else "ds_too_early", tag=new.tag, at=usable_from)
+    if old and (not ds_sets or any(ds_sets)):
         return Reason("replace_ds", old=old[0].tag, new=new.tag, name=zone.name)
     return Reason("publish_ds", tag=new.tag)
 
 
-def _after_new_ds(zone: Zone, keys: ZoneKeys, found: Sequence[dns.rdataset.Rdataset]) -> Reason:
+def _after_new_ds(zone: Zone, keys: ZoneKeys, ds_sets: Sequence[dns.rdataset.Rdataset]) -> Reason:
     """The next step when all servers of the parent have the DS record of the newest key."""
     old = keys.keys[:-1]
     if not old:
         return Reason("nothing_to_do")
-    if any(has_ds_of(one, keys, old[0]) for one in found):
+    if any(has_ds_of(rdatas, keys, old[0]) for rdatas in ds_sets):
         return Reason("delete_old_ds", tag=old[0].tag, name=zone.name)
     return Reason("retire_key", name=zone.name)
 
 
 def has_ds_of(rdatas: dns.rdataset.Rdataset, keys: ZoneKeys, key: SigningKey) -> bool:
     """Whether the DS record of this key is among these records."""
-    only = keys.model_copy(update={"keys": (key,)})
-    return any(fits(only, one) for one in rdatas)
+    single_key = keys.model_copy(update={"keys": (key,)})
+    return any(fits(single_key, rdata) for rdata in rdatas)

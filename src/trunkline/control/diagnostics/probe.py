@@ -1,5 +1,4 @@
-"""The network probe: shows the answer for one client of each line. And whether this node answers over the network at
-all.
+"""The network probe, which shows the answer for one client of each line, and the check that this node answers at all.
 
 One query to the DNS port checks that it responds. The answers come directly from the engine: queries to the port would
 count as users' queries, and could be rate-limited.
@@ -37,13 +36,13 @@ from trunkline.steering.choice import ZONE_RECORDS
 QUERY_TIMEOUT = 2.0
 """Seconds to wait for the DNS port."""
 
-TIMEOUT = 1.0
-"""Seconds for a response, and for a correct one."""
+SELF_QUERY_TIMEOUT = 1.0
+"""Seconds that `query_self` waits for a response, and that it keeps trying to get a correct response."""
 
-GAP = 0.05
-"""Seconds between two queries."""
+SELF_QUERY_INTERVAL = 0.05
+"""Seconds between two queries of `query_self`."""
 
-MAX_ZONES = 8
+MAX_QUERIED_ZONES = 8
 """Maximum number of zones that are asked for in turn."""
 
 UNKNOWN_CLIENT = "192.0.2.1"
@@ -63,23 +62,33 @@ async def probe(node: Node, name: str, type_: str = "A", lines: Sequence[str] | 
     lines = [line_code(node.publisher.compiled.config, line) for line in lines or ()]
     wanted = lines or _default_lines(node, name, type_)
     clients = await asyncio.to_thread(_clients, node.publisher.compiler, wanted)
-    if lines and (without_clients := [line for line in lines if line not in clients]):
-        raise NotFound(Reason("line_without_clients", line=without_clients[0]))
-    port = await _query_port(node)
-    rows = [await _probe_line(node, name, type_, line, clients[line], port) for line in wanted if line in clients]
+    for line in lines:
+        if line not in clients:
+            raise NotFound(Reason("line_without_clients", line=line))
+    port_result = await _query_port(node)
+    rows = [
+        await _probe_line(node, name, type_, line, clients[line], port_result) for line in wanted if line in clients
+    ]
     return tuple(rows)
 
 
 def _clients(compiler: Compiler, lines: Iterable[str]) -> dict[str, str]:
     """A client for each line; lines without clients are left out."""
-    seen = {client: compiler.table.find(client).lines for client in compiler.representatives.values()}
-    found = {line: client_on(canonical(line), seen) or any_client_on(canonical(line), compiler.table) for line in lines}
-    return {line: client for line, client in found.items() if client}
+    lines_of_client = {client: compiler.table.find(client).lines for client in compiler.representatives.values()}
+    clients = {}
+    for line in lines:
+        code = canonical(line)
+        client = client_on(code, lines_of_client) or any_client_on(code, compiler.table)
+        if client:
+            clients[line] = client
+    return clients
 
 
 def client_on(code: str, clients: Mapping[str, tuple[str, ...]]) -> str | None:
-    """Of these clients with their lines, best first, the one with the best rank for this line; None if none is on
-    it."""
+    """The client in whose lines this line comes earliest; None if no client is on the line.
+
+    `clients` has the lines of each client, the best first.
+    """
     matching = [client for client, lines in clients.items() if code in lines]
     return min(matching, key=lambda client: clients[client].index(code), default=None)
 
@@ -89,13 +98,11 @@ def any_client_on(code: str, table: LineTable) -> str | None:
     classes = {number for number, lines in enumerate(table.classes) if code in lines}
     if not classes:
         return None  # saves searching a million ranges
-    found = (
-        str(to_address(ranges.bits, ranges.first(position)))
-        for ranges in table.client_classes.halves
-        for position, one in enumerate(ranges.classes)
-        if one in classes
-    )
-    return next(found, None)
+    for ranges in table.client_classes.halves:
+        for position, client_class in enumerate(ranges.classes):
+            if client_class in classes:
+                return str(to_address(ranges.bits, ranges.first(position)))
+    return None
 
 
 def _default_lines(node: Node, name: str, type_: str) -> list[str]:
@@ -104,10 +111,14 @@ def _default_lines(node: Node, name: str, type_: str) -> list[str]:
     names = query_engine(node, name, type_, UNKNOWN_CLIENT).names
     keys = [key for key in keys_of(config, names, type_) if key in config.access_domains]
     refs = config.access_domains[keys[0]].pools if keys else ()
-    shares = [share for ref in refs for share in (ref, *config.pools[ref.pool].addresses)]
-    configured = [line for share in shares for line in share.lines]
-    level_1 = [line.code for line in catalogue().values() if line.parent == DEFAULT]
-    return [*dict.fromkeys(line for line in (*config.lines, *configured, *level_1) if line != DEFAULT), DEFAULT]
+    lines = list(config.lines)
+    for pool_ref in refs:
+        lines += pool_ref.lines
+        for address_ref in config.pools[pool_ref.pool].addresses:
+            lines += address_ref.lines
+    lines += [line.code for line in catalogue().values() if line.parent == DEFAULT]
+    without_default = dict.fromkeys(line for line in lines if line != DEFAULT)
+    return [*without_default, DEFAULT]
 
 
 async def _query_port(node: Node) -> float | str:
@@ -123,29 +134,37 @@ async def _query_port(node: Node) -> float | str:
     return time.perf_counter() - started
 
 
-async def _probe_line(node: Node, name: str, type_: str, line: str, client: str, port: float | str) -> ProbeRow:
-    found = find_line(line)
-    own = node.publisher.compiled.config.lines.get(line)
-    title = found.name if found else own.title if own and own.title else line
-    if isinstance(port, str):
-        return ProbeRow(line, title, client, "no answer", (), None, None, port, text(port), None)
+async def _probe_line(node: Node, name: str, type_: str, line: str, client: str, port_result: float | str) -> ProbeRow:
+    """The row of a line. `port_result` is the result of `_query_port`."""
+    title = _title(node, line)
+    if isinstance(port_result, str):
+        return ProbeRow(line, title, client, "no answer", (), None, None, port_result, text(port_result), None)
     await asyncio.sleep(0)  # lets other tasks run between two lines
     started = time.perf_counter()
     answer = query_engine(node, name, type_, client)
-    milliseconds = (port + time.perf_counter() - started) * 1000
-    reason, rule_name = _why(node, answer.names, type_, client)
+    milliseconds = round((port_result + time.perf_counter() - started) * 1000, 2)
+    reason, rule_name = _reason_and_rule(node, answer.names, type_, client)
     content = answer.rcode, answer.answer, answer.ttl, answer.scope
-    return ProbeRow(line, title, client, *content, str(reason), reason, round(milliseconds, 2), rule_name)
+    return ProbeRow(line, title, client, *content, str(reason), reason, milliseconds, rule_name)
 
 
-def _why(node: Node, names: tuple[str, ...], type_: str, client: str) -> tuple[Reason, str | None]:
+def _title(node: Node, line: str) -> str:
+    """The name of a built-in line, the title of a custom line, or else the line's code."""
+    if built_in := find_line(line):
+        return built_in.name
+    custom = node.publisher.compiled.config.lines.get(line)
+    return custom.title if custom and custom.title else line
+
+
+def _reason_and_rule(node: Node, names: tuple[str, ...], type_: str, client: str) -> tuple[Reason, str | None]:
     """The reason for that answer, and the name of the rule that decided."""
     if node.stale:
         return node.reason, None
     state = DecisionState.now(node)
     if decision := find_decision(state, names, type_, state.table.find(client)):
         return decision.choice.reason, decision.choice.rule_name
-    return why_unsteered(state.config, names, type_), ZONE_RECORDS if state.config.zone_of(names[0]) else None
+    rule_name = ZONE_RECORDS if state.config.zone_of(names[0]) else None
+    return why_unsteered(state.config, names, type_), rule_name
 
 
 async def query_self(node: Node) -> str:
@@ -159,20 +178,22 @@ async def query_self(node: Node) -> str:
         raise NotReady("this node listens on no DNS port")
     host, port = node.asked_at
     attempt = 0
-    ends = monotonic() + TIMEOUT
+    deadline = monotonic() + SELF_QUERY_TIMEOUT
     while True:
-        zones = nsmallest(MAX_ZONES, node.publisher.compiled.snapshot.zones)
-        zone = dns.name.from_wire(zones[attempt % len(zones)], 0)[0] if zones else dns.name.root
+        zones = nsmallest(MAX_QUERIED_ZONES, node.publisher.compiled.snapshot.zones)
+        zone = dns.name.root
+        if zones:
+            zone, _ = dns.name.from_wire(zones[attempt % len(zones)], 0)
         query = dns.message.make_query(zone, "SOA")
         try:
-            response = await asyncio.to_thread(dns.query.udp, query, host, timeout=TIMEOUT, port=port)
+            response = await asyncio.to_thread(dns.query.udp, query, host, timeout=SELF_QUERY_TIMEOUT, port=port)
         except (dns.exception.DNSException, OSError) as error:
             raise NotReady(f"DNS at {host} port {port} does not answer: {error}") from None
         name = zone.to_text(omit_final_dot=True) or "."
         if not zones or (response.rcode() == dns.rcode.NOERROR and response.flags & dns.flags.AA):
             return f"{name} SOA"
-        if monotonic() >= ends:
+        if monotonic() >= deadline:
             code = dns.rcode.to_text(response.rcode())
             raise NotReady(f"DNS at {host} port {port} answers {code} for the zone {name}")
         attempt += 1
-        await asyncio.sleep(GAP)
+        await asyncio.sleep(SELF_QUERY_INTERVAL)

@@ -43,7 +43,7 @@ OTHER_LINE_RULES = FALLBACK_TO_OTHER_LINES.union(FALLBACK_RULES)
 
 @dataclass(frozen=True, slots=True)
 class Failing:
-    """What is assumed to fail: addresses, all addresses of pools, and all that serve a line or a narrower one.
+    """What is assumed to fail: addresses, all addresses of pools, and all addresses that serve a line or a part of it.
 
     `cuts` are texts such as `server-telecom:mobile`: the address fails only at the locations on that line.
     """
@@ -62,7 +62,8 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
     """
     published = node.published
     names = failing_addresses(failing, published.compiled.config)
-    cut, reports = _cut_verdicts(node, [_read_cut(one, published.compiled.config) for one in failing.cuts])
+    cuts = [_read_cut(text, published.compiled.config) for text in failing.cuts]
+    cut, reports = _cut_verdicts(node, cuts)
     ranker = node.rankings.ranker(time.monotonic(), reports) if cut else None
     held = node.publisher.held.statuses if node.publisher.held else ()
     counted = await asyncio.to_thread(node.recorder.meter.read)
@@ -72,7 +73,7 @@ async def simulate(node: Node, failing: Failing) -> Simulation:
 
 
 def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
-    """The names of all these addresses, each once."""
+    """The names of all addresses that fail, each once."""
     failing = Failing(
         [find_key(config, "address", name) for name in failing.addresses],
         failing.pools,
@@ -81,16 +82,21 @@ def failing_addresses(failing: Failing, config: Config) -> tuple[str, ...]:
     problems = [
         *_unknown("address", failing.addresses, config.addresses),
         *_unknown("pool", failing.pools, config.pools),
-        *_unknown("line", [one for one in failing.lines if not find_line(one)], config.lines),
+        *_unknown("line", [line for line in failing.lines if not find_line(line)], config.lines),
     ]
     if problems:
         raise DocumentError(problems)
-    domains = config.access_domains.values()
-    pools = (ref.pool for line in failing.lines for one in domains for ref in one.pools if _serves(ref, line))
-    in_pools = (ref.address for pool in (*failing.pools, *pools) for ref in config.pools[pool].addresses)
-    members = [ref for pool in config.pools.values() for ref in pool.addresses]
-    on_lines = (ref.address for line in failing.lines for ref in members if _serves(ref, line))
-    return tuple(dict.fromkeys([*failing.addresses, *in_pools, *on_lines]))
+    pools = list(failing.pools)
+    for line in failing.lines:
+        for domain in config.access_domains.values():
+            pools += [ref.pool for ref in domain.pools if _serves(ref, line)]
+    addresses = list(failing.addresses)
+    for pool_name in pools:
+        addresses += [ref.address for ref in config.pools[pool_name].addresses]
+    for line in failing.lines:
+        for pool in config.pools.values():
+            addresses += [ref.address for ref in pool.addresses if _serves(ref, line)]
+    return tuple(dict.fromkeys(addresses))
 
 
 def _read_cut(text: str, config: Config) -> tuple[str, str]:
@@ -100,32 +106,38 @@ def _read_cut(text: str, config: Config) -> tuple[str, str]:
         raise DocumentError([Problem("query", "cut", Reason("not_a_cut", given=repr(text)))])
     name = find_key(config, "address", text[: len(address)].strip())
     code = find_line_code(config, line.strip())
-    problems = [*_unknown("address", [name], config.addresses), *_unknown("line", [] if code else [line], config.lines)]
+    problems = list(_unknown("address", [name], config.addresses))
+    if not code:
+        problems += _unknown("line", [line], config.lines)
     if problems or code is None:
         raise DocumentError(problems)
     return name, canonical(code)
 
 
 def _cut_verdicts(node: Node, cuts: Iterable[tuple[str, str]]) -> tuple[Mapping[str, Verdicts], ReportsByTask]:
-    """By address, its verdicts if the locations on these lines found it down; and the reports that they follow from.
-    Raises DocumentError if none of these locations checks it."""
+    """The verdicts by address if the locations on these lines found it down, and the reports that lead to them.
+
+    Raises DocumentError if no location on the line checks the address.
+    """
     config = node.compiled_config
     now = time.time()
-    found: dict[str, dict[Task, Verdict]] = {}
+    verdicts: dict[str, dict[Task, Verdict]] = {}
     reports: dict[Task, dict[str, Report]] = {}
     for name, line in cuts:
         expected = expected_of(config, node.place, [name])
         is_checked = False
-        found.setdefault(name, {})
-        for task, one in expected.items():
-            known = reports.setdefault(task, dict(node.health.reports.get(task, {})))
-            for place in (place for place in one.places if line in (*lines_of_location(place, config), DEFAULT)):
-                known[place] = Report(task, place, TaskState.ALERT, ASSUMED_FAILURE.reason, now, inf)
-                is_checked = True
-            found[name][task] = one.verdict([*known.values()], node.health.verdicts.get(task, UNKNOWN), now)
+        verdicts.setdefault(name, {})
+        for task, expectation in expected.items():
+            by_location = reports.setdefault(task, dict(node.health.reports.get(task, {})))
+            for location in expectation.places:
+                if line == DEFAULT or line in lines_of_location(location, config):
+                    by_location[location] = Report(task, location, TaskState.ALERT, ASSUMED_FAILURE.reason, now, inf)
+                    is_checked = True
+            previous = node.health.verdicts.get(task, UNKNOWN)
+            verdicts[name][task] = expectation.verdict(list(by_location.values()), previous, now)
         if expected and not is_checked:
             raise DocumentError([Problem("query", "cut", Reason("no_location_on_line", line=line, address=name))])
-    return found, reports
+    return verdicts, reports
 
 
 def _simulate(
@@ -142,21 +154,23 @@ def _simulate(
     before = published.availability
     monitored = [name for name in names if config.addresses[name].monitors]
     assumed = {task: ASSUMED_FAILURE for name in monitored for task in tasks_of(config.addresses[name], config)}
-    cut = {name: found for name, found in (cut or {}).items() if name not in names}
-    assumed |= {task: verdict for found in cut.values() for task, verdict in found.items()}
+    cut = {name: cut_verdicts for name, cut_verdicts in (cut or {}).items() if name not in names}
+    for cut_verdicts in cut.values():
+        assumed.update(cut_verdicts)
     changed = {*monitored, *cut, *(name for name in held if name in config.addresses)}
     after = before.with_new_verdicts(config, {**verdicts, **assumed}, changed)
-    keys = {key for kind, key in config.dependents(("address", name) for name in changed) if kind == "access_domain"}
-    then = published.compiler.recompile(published.compiled, config, after, keys)
-    answers = answer_changes((published.compiler, published.compiled), (published.compiler, then), keys)
+    dependents = config.dependents(("address", name) for name in changed)
+    keys = {key for kind, key in dependents if kind == "access_domain"}
+    simulated = published.compiler.recompile(published.compiled, config, after, keys)
+    answers = answer_changes((published.compiler, published.compiled), (published.compiler, simulated), keys)
     split = {name: after.addresses[name].down_lines for name in cut if after.addresses[name].is_split}
     failed = [name for name in (*monitored, *cut) if name not in split and _fails(after.addresses[name])]
-    refusal = brake(len(answers), then)
+    refusal = brake(len(answers), simulated)
     rankings = _new_rankings(replace(ranker, availability=after), cut) if ranker else {}
     if any(rankings.values()):
         reordered = config.changed(chain.from_iterable(rankings.values()), (), config.revision)
-        then = published.compiler.recompile(published.compiled, reordered, after, keys)
-        answers = answer_changes((published.compiler, published.compiled), (published.compiler, then), keys)
+        simulated = published.compiler.recompile(published.compiled, reordered, after, keys)
+        answers = answer_changes((published.compiler, published.compiled), (published.compiler, simulated), keys)
     noticed = {*split, *failed, *(name for name, changed_orders in rankings.items() if changed_orders)}
     return Simulation(
         revision=config.revision,
@@ -169,19 +183,21 @@ def _simulate(
             if pool.enabled and before.pools[name].anywhere.available and not after.pools[name].anywhere.available
         ),
         answers=answers,
-        own_lines_lost=tuple(dict.fromkeys(_lost_lines(published.compiled, then, sorted(keys)))),
-        fallen_back=tuple(_fallbacks(published.compiled, then, sorted(keys))),
+        own_lines_lost=tuple(dict.fromkeys(_lost_lines(published.compiled, simulated, sorted(keys)))),
+        fallen_back=tuple(_fallbacks(published.compiled, simulated, sorted(keys))),
         brake=str(refusal or ""),
         brake_reason=refusal,
-        traffic=changed_loads(counted, published, published.compiler, then),
+        traffic=changed_loads(counted, published, published.compiler, simulated),
         down_for=split,
-        ignored_cuts=tuple(name for name, found in cut.items() if found and name not in noticed),
+        ignored_cuts=tuple(name for name, cut_verdicts in cut.items() if cut_verdicts and name not in noticed),
     )
 
 
 def _new_rankings(ranker: Ranker, addresses: Iterable[str]) -> dict[str, list[Ranking]]:
-    """By address, the orders that change in its lists with the policy `fastest`. Without health by line, that is how a
-    line leaves what it does not reach."""
+    """By address, the orders that change in its lists with the policy `fastest`.
+
+    Without health by line, a new order is how the clients of a line leave an address that they cannot reach.
+    """
     config = ranker.config
     if config.settings.by_line or not config.rankings:
         return {}
@@ -189,7 +205,8 @@ def _new_rankings(ranker: Ranker, addresses: Iterable[str]) -> dict[str, list[Ra
     rankings = {}
     for name in addresses:
         users = set(config.dependents([("address", name)]))
-        rankings[name], _ = ranker.documents_to_store(owner for owner in ranked if (owner.kind, owner.key) in users)
+        owners = (owner for owner in ranked if (owner.kind, owner.key) in users)
+        rankings[name], _ = ranker.documents_to_store(owners)
     return rankings
 
 
@@ -202,22 +219,23 @@ def _lost_lines(before: Compiled, after: Compiled, keys: Iterable[str]) -> Itera
     for key in keys:
         earlier = before.choices.get(key, {})
         lines = frozenset().union(*earlier)  # with health by line, the views may have more lines afterwards
-        for view, then in after.choices.get(key, {}).items():
-            if (choice := earlier.get(tuple(filter(lines.__contains__, view)))) is None:
+        for view, new in after.choices.get(key, {}).items():
+            earlier_view = tuple(line for line in view if line in lines)
+            old = earlier.get(earlier_view)
+            if old is None:
                 continue
-            is_on_own_line = choice.line not in (None, "default") and choice.rule not in OTHER_LINE_RULES
-            if is_on_own_line and then.rule in OTHER_LINE_RULES:
-                yield LostLine(
-                    key, choice.line or "", then.endpoints, then.rule, then.rule_name, str(then.reason), then.reason
-                )
+            is_on_own_line = old.line not in (None, "default") and old.rule not in OTHER_LINE_RULES
+            if is_on_own_line and new.rule in OTHER_LINE_RULES:
+                yield LostLine(key, old.line or "", new.endpoints, new.rule, new.rule_name, str(new.reason), new.reason)
 
 
 def _fallbacks(before: Compiled, after: Compiled, keys: Iterable[str]) -> Iterator[Fallback]:
+    """The access domains that would use a fallback rule that they do not use now."""
     for key in keys:
         choices = after.choices.get(key, {})
-        then = next((one for one in choices.values() if one.rule in FALLBACK_RULES), None)
-        if then and not any(one.rule == then.rule for one in before.choices[key].values()):
-            yield Fallback(key, then.rule, then.rule_name, then.endpoints, str(then.reason), then.reason)
+        new = next((choice for choice in choices.values() if choice.rule in FALLBACK_RULES), None)
+        if new and not any(choice.rule == new.rule for choice in before.choices[key].values()):
+            yield Fallback(key, new.rule, new.rule_name, new.endpoints, str(new.reason), new.reason)
 
 
 def _serves(share: Share, line: str) -> bool:

@@ -21,7 +21,7 @@ Measure = Callable[[Owner, str], Mapping[str, Measurement]]
 """The measurements of the members of a list, by name. The second argument is the member that the client gets."""
 
 MemberReasons = dict[tuple[str, str], Reason]
-"""Why members are not chosen, by the name of their pool and their own. Pools themselves have no such name."""
+"""Why members are not chosen, by (pool, address) for an address and by ("", pool) for a pool."""
 
 
 def with_times(choice: Choice, domain: AccessDomain, config: Config, measure: Measure) -> tuple[Choice, MemberReasons]:
@@ -40,25 +40,26 @@ def with_times(choice: Choice, domain: AccessDomain, config: Config, measure: Me
 
     if not choice.pools:
         return choice, not_chosen
-    pools = tuple(
-        pool._replace(steps=explained(pool.steps, config.pools[pool.name], pool.name, pool.addresses[0].name))
-        if pool.name
-        else pool
-        for pool in choice.pools
-    )
+    pools = []
+    for pool in choice.pools:
+        if pool.name:
+            pool_steps = explained(pool.steps, config.pools[pool.name], pool.name, pool.addresses[0].name)
+            pools.append(pool._replace(steps=pool_steps))
+        else:
+            pools.append(pool)
     steps = explained(choice.steps, domain, "", pools[0].name)
-    return replace(choice, pools=pools, steps=steps), not_chosen
+    return replace(choice, pools=tuple(pools), steps=steps), not_chosen
 
 
 def _why_chosen(stored: Reason, chosen: str, measured: Mapping[str, Measurement]) -> Reason:
-    """`stored` is what the order alone says."""
+    """The reason for the chosen member, with its time. `stored` is the reason that follows from the order alone."""
     time = _time(measured[chosen])
     gains = {name: member.faster_for for name, member in measured.items() if member.faster_for is not None}
     if stored.code == "not_measured":
         return stored if measured[chosen].seconds is None else Reason("not_ranked", name=chosen, time=time)
     if not gains:
         return Reason("with_time", cause=stored, time=time)
-    challenger = max(gains, key=gains.__getitem__)
+    challenger = max(gains, key=lambda name: gains[name])
     return Reason("kept_until_gain_lasts", name=chosen, time=time, other=challenger, cause=_gain(measured[challenger]))
 
 
