@@ -12,5 +12,10 @@ MISSING = "there is no Chromium here: install Debian's package `chromium`, or ru
 
 def find_chromium(*, windowless: bool = False) -> str | None:
     """The path of Chromium, or None; with `windowless` preferably the headless shell."""
-    names = ("chromium", "chromium-browser", "google-chrome")
-    return next(filter(None, map(shutil.which, (WINDOWLESS, *names) if windowless else names)), None)
+    names = ["chromium", "chromium-browser", "google-chrome"]
+    if windowless:
+        names.insert(0, WINDOWLESS)
+    for name in names:
+        if path := shutil.which(name):
+            return path
+    return None

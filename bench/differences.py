@@ -20,7 +20,7 @@ KEY = 25
 DNAME = 39
 DS = 43
 ANY = 255
-LONGEST_CHAIN = 16
+MAX_CHAIN_LENGTH = 16
 """The engine follows at most this many aliases."""
 ENDED = Response(NOERROR, 0, b"", (), frozenset(), frozenset(), None)
 
@@ -57,38 +57,40 @@ class Rule:
 
 def explain(pair: Pair) -> tuple[list[Rule], Pair]:
     """The rules that apply to the pair, and the pair without these differences."""
-    found = []
+    applied = []
     for rule in RULES:
         if pair.is_alike:
             break
         reduced = rule.remove(pair)
         if reduced is not pair:
-            found.append(rule)
+            applied.append(rule)
             pair = reduced
-    return found, pair
+    return applied, pair
 
 
 def whole_chain(pair: Pair) -> Pair:
     """Completes Knot's answer with the records of its last alias's target, until no alias is left, or one repeats."""
-    response = first = pair.theirs
-    if first is None or response is None or pair.query.type in (CNAME, ANY):
+    first = pair.theirs
+    if first is None or pair.query.type in (CNAME, ANY):
         return pair
+    response = first
     name = pair.query.name.lower()
-    answer = tuple[Records, ...]()
-    while (led := leads_away(response, name, pair.query.type)) is not None:
-        passed, name = led
-        passed_before = {one[0] for one in answer if one[1] == CNAME}
-        answer += tuple(one for one in passed if one not in answer)
-        aliases = [number for number, one in enumerate(answer) if one[1] == CNAME]
-        if len(aliases) >= LONGEST_CHAIN:
-            answer = answer[: aliases[LONGEST_CHAIN - 1] + 1]
-        if len(aliases) >= LONGEST_CHAIN or name in passed_before or not nearest(name):
+    answer: tuple[Records, ...] = ()
+    while (continuation := leads_away(response, name, pair.query.type)) is not None:
+        passed, name = continuation
+        passed_before = {records.owner for records in answer if records.type == CNAME}
+        answer += tuple(records for records in passed if records not in answer)
+        alias_indexes = [index for index, records in enumerate(answer) if records.type == CNAME]
+        is_too_long = len(alias_indexes) >= MAX_CHAIN_LENGTH
+        if is_too_long:
+            answer = answer[: alias_indexes[MAX_CHAIN_LENGTH - 1] + 1]
+        if is_too_long or name in passed_before or not nearest(name):
             response = ENDED
             break
         response = pair.ask_knot(name, pair.query.type)
     if response is first:
         return pair
-    answer += tuple(one for one in response.answer if one not in answer)
+    answer += tuple(records for records in response.answer if records not in answer)
     response = replace(
         response, answer=answer, flags=first.flags, question=first.question, opt=first.opt, duplicates=first.duplicates
     )
@@ -97,22 +99,27 @@ def whole_chain(pair: Pair) -> Pair:
 
 def leads_away(response: Response, name: bytes, type_: int) -> tuple[tuple[Records, ...], bytes] | None:
     """The records up to the first alias whose target is in another zone, or up to the last alias; and that target."""
-    aliases = {one[0]: one for one in response.answer if one[1] == CNAME}
+    aliases = {records.owner: records for records in response.answer if records.type == CNAME}
+    dnames = [records for records in response.answer if records.type == DNAME]
     passed: list[Records] = []
-    here = name
-    while here in aliases and aliases[here] not in passed:
-        moves = (one for one in response.answer if one[1] == DNAME and is_within(here, one[0]) and one not in passed)
-        passed += [*moves, aliases[here]]
-        (here,) = aliases[here][4]
-        if zone_for(here, type_) != zone_for(name, type_):
-            return tuple(passed), here
-    ends = bool(passed) and here not in aliases and len(passed) == len(response.answer) and not response.authority
-    return (tuple(passed), here) if ends and response.code == NOERROR else None
+    target = name
+    while target in aliases and aliases[target] not in passed:
+        passed += [dname for dname in dnames if is_within(target, dname.owner) and dname not in passed]
+        passed.append(aliases[target])
+        (target,) = aliases[target].data
+        if zone_for(target, type_) != zone_for(name, type_):
+            return tuple(passed), target
+    has_only_aliases = len(passed) == len(response.answer) and not response.authority
+    if passed and has_only_aliases and target not in aliases and response.code == NOERROR:
+        return tuple(passed), target
+    return None
 
 
 def zone_for(name: bytes, type_: int) -> bytes:
     """The zone that answers; for DS the parent zone."""
-    return nearest(name[1 + name[0] :] if type_ == DS and name != b"\0" else name)
+    if type_ == DS and name != b"\0":
+        name = name[1 + name[0] :]
+    return nearest(name)
 
 
 def some_for_any(pair: Pair) -> Pair:
@@ -123,7 +130,7 @@ def some_for_any(pair: Pair) -> Pair:
         return pair
     is_set = (
         len(ours.answer) == 1
-        and ours.answer[0][0] == theirs.answer[-1][0]
+        and ours.answer[0].owner == theirs.answer[-1].owner
         and is_known(ours.answer[0], pair.known_records)
     )
     is_front = theirs.answer[: len(ours.answer)] == ours.answer
@@ -131,33 +138,39 @@ def some_for_any(pair: Pair) -> Pair:
     return replace(pair, theirs=ours_alone) if is_set or is_front else pair
 
 
-def is_known(one: Records, known_records: frozenset[Records]) -> bool:
+def is_known(records: Records, known_records: frozenset[Records]) -> bool:
     """Whether a zone has this record set at the name, or at a wildcard that matches it."""
-    above = [one[0]]
+    name = records.owner
+    owners = [name]
     at = 0
-    while one[0][at]:
-        at += 1 + one[0][at]
-        above.append(b"\x01*" + one[0][at:])
-    return any((owner, *one[1:]) in known_records for owner in above)
+    while name[at]:
+        at += 1 + name[at]
+        owners.append(b"\x01*" + name[at:])
+    return any(records._replace(owner=owner) in known_records for owner in owners)
 
 
 def knot_duplicates(pair: Pair) -> Pair:
     """Knot may return the same record twice."""
-    return (
-        replace(pair, theirs=replace(pair.theirs, duplicates=False)) if pair.theirs and pair.theirs.duplicates else pair
-    )
+    if pair.theirs and pair.theirs.duplicates:
+        return replace(pair, theirs=replace(pair.theirs, duplicates=False))
+    return pair
 
 
 def extended_errors(pair: Pair) -> Pair:
     """Removes extended errors."""
     if pair.ours is None or pair.theirs is None:
         return pair
-    sides = [replace(response, opt=without_errors(response.opt)) for response in (pair.ours, pair.theirs)]
-    return pair if sides == [pair.ours, pair.theirs] else replace(pair, ours=sides[0], theirs=sides[1])
+    ours = replace(pair.ours, opt=without_errors(pair.ours.opt))
+    theirs = replace(pair.theirs, opt=without_errors(pair.theirs.opt))
+    if ours == pair.ours and theirs == pair.theirs:
+        return pair
+    return replace(pair, ours=ours, theirs=theirs)
 
 
 def without_errors(opt: Opt | None) -> Opt | None:
-    return opt and replace(opt, options=tuple(one for one in opt.options if one[0] != EXTENDED_ERROR))
+    if opt is None:
+        return None
+    return replace(opt, options=tuple((code, data) for code, data in opt.options if code != EXTENDED_ERROR))
 
 
 def useful_addresses(pair: Pair) -> Pair:
@@ -172,19 +185,20 @@ def useful_addresses(pair: Pair) -> Pair:
 
 def below_cuts(response: Response) -> frozenset[Records]:
     """The glue: addresses of name servers inside the delegated zone."""
-    cuts = [one[0] for one in response.authority if one[1] == NS]
-    return frozenset(one for one in response.additional if any(is_within(one[0], cut) for cut in cuts))
+    cuts = [records.owner for records in response.authority if records.type == NS]
+    return frozenset(records for records in response.additional if any(is_within(records.owner, cut) for cut in cuts))
 
 
 def glue_of_wildcards(pair: Pair) -> Pair:
     """Removes glue that Knot made from a wildcard."""
     theirs = pair.theirs
-    made = (
-        {one for one in below_cuts(theirs) - pair.known_records if is_known(one, pair.known_records)}
-        if theirs
-        else set()
-    )
-    return replace(pair, theirs=replace(theirs, additional=theirs.additional - made)) if theirs and made else pair
+    if theirs is None:
+        return pair
+    unlisted_glue = below_cuts(theirs) - pair.known_records
+    synthesized = {records for records in unlisted_glue if is_known(records, pair.known_records)}
+    if not synthesized:
+        return pair
+    return replace(pair, theirs=replace(theirs, additional=theirs.additional - synthesized))
 
 
 def refused_by_us(odd: str, code: int) -> Callable[[Pair], Pair]:
@@ -195,7 +209,9 @@ def refused_by_us(odd: str, code: int) -> Callable[[Pair], Pair]:
         theirs = pair.theirs
         if not pair.query.odd.startswith(odd) or not ours or not is_bare(ours) or ours.code != code:
             return pair
-        return replace(pair, theirs=ours if theirs is None else replace(ours, opt=theirs.opt and ours.opt))
+        if theirs is not None and theirs.opt is None:
+            return replace(pair, theirs=replace(ours, opt=None))
+        return replace(pair, theirs=ours)
 
     return remove
 
@@ -207,9 +223,14 @@ def is_bare(response: Response) -> bool:
 def no_types_of_data(pair: Pair) -> Pair:
     """Types that have no data: the engine returns an error code for each."""
     type_ = pair.query.type
-    if type_ not in (0, 41) and not 128 <= type_ <= 254:
+    if type_ in (0, 41, 128):
+        code = FORMERR
+    elif type_ in (251, 252):
+        code = REFUSED
+    elif 129 <= type_ <= 254:
+        code = NOTIMP
+    else:
         return pair
-    code = FORMERR if type_ in (0, 41, 128) else REFUSED if type_ in (251, 252) else NOTIMP
     return refused_by_us("type", code)(pair)
 
 
@@ -219,10 +240,10 @@ def beside_aliases(pair: Pair) -> Pair:
     theirs = pair.theirs
     if pair.query.type != KEY or not ours or not theirs or ours.code:
         return pair
-    here = min(ours.answer[-1][4]) if ours.answer else pair.query.name.lower()
+    name = min(ours.answer[-1].data) if ours.answer else pair.query.name.lower()
     passed = theirs.answer[: len(ours.answer)]
     rest = theirs.answer[len(ours.answer) :]
-    if passed != ours.answer or not rest or rest[0][:2] != (here, CNAME):
+    if passed != ours.answer or not rest or (rest[0].owner, rest[0].type) != (name, CNAME):
         return pair
     return replace(pair, theirs=replace(ours, flags=theirs.flags, opt=theirs.opt))
 

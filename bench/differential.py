@@ -3,7 +3,7 @@
 Both servers listen on loopback only. New zones are generated every 20,000 queries. `differences.py` lists the known
 differences with their reasons; any other is printed, and the exit code is 1.
 
-    python bench/differential.py --questions 1000000 --seed 1
+    make measure BENCH=differential OPTIONS="--questions 1000000 --seed 1"
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ import sys
 import time
 from collections import Counter
 from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 from differences import RULES, Pair, explain
 from knot import HOW_TO_INSTALL, is_installed, knot
@@ -24,8 +25,16 @@ from shared_zones import SharedZones, make_zones
 
 from trunkline.engine import Engine
 
-WINDOW = 1000
+WINDOW_SIZE = 1000
 """Queries that are generated, sent and compared together."""
+
+
+class Exchange(NamedTuple):
+    """A query with the responses of the engine and of Knot; None if there was no response."""
+
+    query: Query
+    ours: bytes | None
+    theirs: bytes | None
 
 
 @dataclass
@@ -56,7 +65,8 @@ class Comparison:
     """Sends queries to both servers, which have the same zones, and compares the responses."""
 
     def __init__(self, ours: Address, theirs: Address, zones: SharedZones) -> None:
-        self.sides = (QueryClient(ours), QueryClient(theirs))
+        self.engine = QueryClient(ours)
+        self.knot = QueryClient(theirs)
         self.zones = zones
         self.tally = Tally()
         self._known: dict[tuple[bytes, int], Response] = {}
@@ -68,32 +78,34 @@ class Comparison:
         (RFC 2308 section 3) without setting TC.
         """
         self.tally = Tally()
-        cut: list[tuple[Query, tuple[bytes | None, bytes | None]]] = []
-        for one, pair in self._both(queries):
-            self.tally.seen["TCP" if one.tcp else "UDP"] += 1
-            if pair[0] and not one.tcp and len(pair[0]) > one.limit:
-                self.tally.fault("longer than the limit", str(one))
-            if any(map(is_cut, pair)):
-                cut.append((one, pair))
+        truncated: list[Exchange] = []
+        for exchange in self._ask_both(queries):
+            query, ours, theirs = exchange
+            self.tally.seen["TCP" if query.tcp else "UDP"] += 1
+            if ours and not query.tcp and len(ours) > query.limit:
+                self.tally.fault("longer than the limit", str(query))
+            if is_truncated(ours) or is_truncated(theirs):
+                truncated.append(exchange)
             else:
-                self._judge(one, *pair)
-        again = self._both([replace(one, tcp=True) for one, _ in cut])
-        for (one, first), (_, second) in zip(cut, again, strict=True):
-            self.tally.seen[CUT[is_cut(first[0]), is_cut(first[1])]] += 1
-            if is_cut(first[0]) and second[0] and len(second[0]) <= one.limit:
-                self.tally.fault("truncated although it fits", str(one))
-            self._judge(one, second[0] if is_cut(first[0]) else first[0], second[1])
+                self._judge(query, ours, theirs)
+        repeated = self._ask_both([replace(exchange.query, tcp=True) for exchange in truncated])
+        for (query, ours, theirs), over_tcp in zip(truncated, repeated, strict=True):
+            self.tally.seen[TRUNCATED_BY[is_truncated(ours), is_truncated(theirs)]] += 1
+            if is_truncated(ours) and over_tcp.ours and len(over_tcp.ours) <= query.limit:
+                self.tally.fault("truncated although it fits", str(query))
+            complete = over_tcp.ours if is_truncated(ours) else ours
+            self._judge(query, complete, over_tcp.theirs)
         return self.tally
 
-    def _both(self, queries: list[Query]) -> list[tuple[Query, tuple[bytes | None, bytes | None]]]:
-        """Each query with both responses, those over UDP first."""
-        found = []
+    def _ask_both(self, queries: list[Query]) -> list[Exchange]:
+        """Each query with both responses; the queries over UDP come first."""
+        exchanges: list[Exchange] = []
         for tcp in (False, True):
-            mine = [one for one in queries if one.tcp == tcp]
-            messages = [one.message for one in mine]
-            ours, theirs = (side.over_tcp(messages) if tcp else side.over_udp(messages) for side in self.sides)
-            found += list(zip(mine, zip(ours, theirs, strict=True), strict=True))
-        return found
+            selected = [query for query in queries if query.tcp == tcp]
+            messages = [query.message for query in selected]
+            send = QueryClient.over_tcp if tcp else QueryClient.over_udp
+            exchanges += map(Exchange, selected, send(self.engine, messages), send(self.knot, messages))
+        return exchanges
 
     def _judge(self, query: Query, ours: bytes | None, theirs: bytes | None) -> None:
         """Compares the bytes, then the parsed responses, then applies the rules."""
@@ -104,11 +116,12 @@ class Comparison:
             self.tally.seen["identical bytes"] += 1
             return
         try:
-            mine, yours = (None if one is None else read(one) for one in (ours, theirs))
+            our_response = None if ours is None else read(ours)
+            their_response = None if theirs is None else read(theirs)
         except MalformedMessage as error:
             self.tally.fault(str(error), f"{query}\n  ours   {ours!r}\n  theirs {theirs!r}")
             return
-        rules, left = explain(Pair(query, mine, yours, self.zones.known_records, self.ask_knot))
+        rules, left = explain(Pair(query, our_response, their_response, self.zones.known_records, self.ask_knot))
         if not left.is_alike:
             self.tally.fault(kind_of(left), f"{query}\n  ours   {left.ours}\n  theirs {left.theirs}")
         elif rules:
@@ -121,20 +134,20 @@ class Comparison:
         key = (name, type_)
         if key not in self._known:
             message = header() + name + type_.to_bytes(2) + b"\0\1"
-            (answer,) = self.sides[1].over_tcp([message])
+            (answer,) = self.knot.over_tcp([message])
             self._known[key] = read(answer or b"")
         return self._known[key]
 
     def close(self) -> None:
-        for side in self.sides:
-            side.close()
+        self.engine.close()
+        self.knot.close()
 
 
-def is_cut(message: bytes | None) -> bool:
+def is_truncated(message: bytes | None) -> bool:
     return bool(message and message[2] & 2)
 
 
-CUT = {
+TRUNCATED_BY = {
     (True, True): "truncated by both",
     (True, False): "truncated by the engine alone",
     (False, True): "truncated by Knot alone",
@@ -149,18 +162,20 @@ def kind_of(left: Pair) -> str:
     return f"{left.query.odd or 'plain'}: {', '.join(fields)} (codes {left.ours.code}, {left.theirs.code})"
 
 
-def compare(questions: int, seed: int, names: int, each: int) -> Tally:
-    """Sends that many queries; after `each` queries new zones are generated."""
+def compare(questions: int, seed: int, names: int, queries_per_zone_set: int) -> Tally:
+    """Sends that many queries. New zones are generated after every `queries_per_zone_set` queries."""
     rng = random.Random(seed)
     tally = Tally()
     engine = Engine()
     (ours,) = engine.bind([("127.0.0.1", 0)])
     engine.start()
-    for start in range(0, questions, each):
+    for start in range(0, questions, queries_per_zone_set):
         zones = make_zones(rng, names)
         engine.publish(zones.change, whole=True)
-        queries = [random_query(rng) for _ in range(min(each, questions - start))]
-        tally.add(compare_on(zones, ours, [queries[at : at + WINDOW] for at in range(0, len(queries), WINDOW)]))
+        queries = [random_query(rng) for _ in range(min(queries_per_zone_set, questions - start))]
+        tally.add(
+            compare_on(zones, ours, [queries[at : at + WINDOW_SIZE] for at in range(0, len(queries), WINDOW_SIZE)])
+        )
     tally.seen["steered"] = engine.counters().steered
     engine.stop()
     return tally
@@ -179,10 +194,12 @@ def compare_on(zones: SharedZones, ours: Address, waiting: list[list[Query]]) ->
             except ServerHangs as error:
                 if error.args == (ours,):
                     raise
-                first = waiting.pop(0)
-                half = len(first) // 2
-                waiting[:0] = [part for part in (first[:half], first[half:]) if half]
-                tally.seen["never answered by Knot, which hangs"] += not half
+                window = waiting.pop(0)
+                half = len(window) // 2
+                if half:
+                    waiting[:0] = [window[:half], window[half:]]
+                else:
+                    tally.seen["never answered by Knot, which hangs"] += 1
             finally:
                 comparison.close()
     return tally
@@ -203,7 +220,7 @@ def main() -> None:
         print(f"{len(texts):>9,}  {kind}, such as {texts[0]}")
     for rule in RULES:
         print(f"{tally.rules[rule.title]:>9,}  {rule.title}: {rule.reason}")
-    print(", ".join(f"{count:,} {what}" for what, count in tally.seen.most_common()))
+    print(", ".join(f"{count:,} {kind}" for kind, count in tally.seen.most_common()))
     print(
         f"{options.questions:,} questions in {time.monotonic() - began:.0f} s, {tally.count:,} unexplained differences"
     )

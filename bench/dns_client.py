@@ -12,7 +12,7 @@ from ipaddress import ip_address
 from types import TracebackType
 from typing import Self
 
-WINDOW = 64
+MAX_OUTSTANDING = 64
 """Queries that may be unanswered at once."""
 
 TIMEOUT = 5.0
@@ -36,7 +36,9 @@ def decode(response: bytes) -> tuple[int, str]:
         return number, ""
     at = response.index(b"\0", 12) + 5  # past the question
     type_, length = struct.unpack_from("!2xH6xH", response, at)
-    return number, socket.inet_ntoa(response[at + 12 : at + 16]) if (type_, length) == (1, 4) else ""
+    if (type_, length) != (1, 4):
+        return number, ""
+    return number, socket.inet_ntoa(response[at + 12 : at + 16])
 
 
 class DnsClient:
@@ -66,26 +68,26 @@ class DnsClient:
 
     def query_all(self, questions: Iterable[Question]) -> Mapping[Question, str]:
         """The address for each question; raises TimeoutError if a response is missing."""
-        found: dict[Question, str] = {}
+        addresses: dict[Question, str] = {}
         under_way: dict[int, Question] = {}
         for number, question in enumerate(questions):
-            if len(under_way) == WINDOW:
-                self._take(under_way, found)
+            if len(under_way) == MAX_OUTSTANDING:
+                self._take(under_way, addresses)
             under_way[number & 0xFFFF] = question
             self._socket.send(encode(number & 0xFFFF, *question))
         while under_way:
-            self._take(under_way, found)
-        return found
+            self._take(under_way, addresses)
+        return addresses
 
-    def _take(self, under_way: dict[int, Question], found: dict[Question, str]) -> None:
+    def _take(self, under_way: dict[int, Question], addresses: dict[Question, str]) -> None:
         number, address = decode(self._socket.recv(4096))
-        found[under_way.pop(number)] = address
+        addresses[under_way.pop(number)] = address
 
     def answers_in(self, messages: list[bytes], until: threading.Event) -> Iterator[tuple[float, float]]:
         """Sends these queries repeatedly. After every 500 responses: the time of the last one, and the longest latency
         in seconds."""
-        sent = [0.0] * WINDOW
-        for slot in range(WINDOW):
+        sent = [0.0] * MAX_OUTSTANDING
+        for slot in range(MAX_OUTSTANDING):
             self._send(random.choice(messages), slot, sent)
         count = 0
         longest = 0.0

@@ -30,8 +30,9 @@ def endpoint(carrier: str, group: int) -> str:
 def expected(number: int, line: str, down: frozenset[str] = frozenset()) -> str:
     """The correct answer for clients on a line while these endpoints are down."""
     servers = [endpoint(carrier, group_of(number)) for carrier in CARRIERS]
-    own = [endpoint(line, group_of(number))] if line in CARRIERS else []
-    return next(server for server in [*own, *servers] if server not in down)
+    if line in CARRIERS:
+        servers.insert(0, endpoint(line, group_of(number)))
+    return next(server for server in servers if server not in down)
 
 
 def write_documents(folder: Path, *, port: int, interval: float, ttl: int = 60) -> None:

@@ -87,9 +87,8 @@ def _flood(node: Node, options: argparse.Namespace, name: str, flood: tuple[str,
         result = asyncio.run(_run_both(clients, options, flood, node.dns))
     print_row(name, f"clients: UDP {clients.udp}; TCP {clients.tcp}")
     if result:
-        print_row(
-            "", "flood: " + ", ".join(f"{what} {count:,}" for what, count in result.items() if isinstance(count, int))
-        )
+        counts = [f"{field} {count:,}" for field, count in result.items() if isinstance(count, int)]
+        print_row("", "flood: " + ", ".join(counts))
     print_row("", f"memory: {before:.1f} MiB before, {watch.peak:.1f} at most, {node.resident():.1f} after")
 
 

@@ -63,36 +63,37 @@ class Setup:
         self.publisher = Publisher(Engine(), TABLE)
         self.places = [LINES[FAILING]] if by_line else LINES
         self.health.expect(expected_of(self.config, "here"), 0)
-        self.health.add_reports((report(one, place, TaskState.OK) for one in LINES for place in LINES), 0)
+        self.health.add_reports((report(address, location, TaskState.OK) for address in LINES for location in LINES), 0)
 
     async def change(self, state: TaskState) -> float:
         """Seconds from the report that changes the verdict to the new answers."""
-        for place in self.places:
+        for location in self.places:
             began = time.perf_counter()
-            if changed := self.health.add_reports([report(LINES[FAILING], place, state)], 0):
+            if changed := self.health.add_reports([report(LINES[FAILING], location, state)], 0):
                 await self.publisher.publish_health(self.health.verdicts, changed)
                 took = time.perf_counter() - began
         reply = self.publisher.engine.answer(client_query("n7.example.com", "A", CLIENT).to_wire(), CLIENT, tcp=True)
         answer = read_response("n7.example.com", dns.message.from_wire(reply or b"")).answer
-        if answer != (f"192.0.2.{FAILING + 1 if state is TaskState.OK else 1}",):
+        server = FAILING + 1 if state is TaskState.OK else 1
+        if answer != (f"192.0.2.{server}",):
             raise SystemExit(f"wrong answer: {answer}")
         return took
 
 
-def report(address: str, place: str, state: TaskState) -> Report:
+def report(address: str, location: str, state: TaskState) -> Report:
     """The result of a check."""
     reason = Reason("connected", milliseconds=1) if state is TaskState.OK else Reason("no_answer", seconds=1)
-    return Report(Task(address, "web", 80), place, state, reason, 0, 1)
+    return Report(Task(address, "web", 80), location, state, reason, 0, 1)
 
 
 async def main() -> None:
     """Prints the medians of interleaved rounds, each a failure and a recovery."""
     for settings in (1, 100):
         setups = Setup(settings, by_line=True), Setup(settings, by_line=False)
-        for one in setups:
-            await one.publisher.publish_documents(one.config, one.health.verdicts, replace_all=True)
+        for setup in setups:
+            await setup.publisher.publish_documents(setup.config, setup.health.verdicts, replace_all=True)
         rounds = [
-            [await one.change(TaskState.ALERT) + await one.change(TaskState.OK) for one in setups]
+            [await setup.change(TaskState.ALERT) + await setup.change(TaskState.OK) for setup in setups]
             for _ in range(ROUNDS)
         ]
         by_line, for_all = (1000 * statistics.median(times) / 2 for times in zip(*rounds, strict=True))

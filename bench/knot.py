@@ -56,7 +56,7 @@ def knot(zones: Mapping[str, str]) -> Iterator[Address]:
 
 @contextmanager
 def knot_process(zones: Mapping[str, str], signed: Collection[str] = ()) -> Iterator[tuple[Address, int]]:
-    """The same with its process id. It signs the answers of the `signed` zones online, with ECDSA P-256."""
+    """Runs Knot, and yields its address and process id. It signs the `signed` zones online, with ECDSA P-256."""
     with socket.socket() as taker:
         taker.bind(("127.0.0.1", 0))
         port = taker.getsockname()[1]
@@ -64,7 +64,7 @@ def knot_process(zones: Mapping[str, str], signed: Collection[str] = ()) -> Iter
         for origin, text in zones.items():
             Path(folder, f"{origin}zone").write_text(text)
         modules = dict.fromkeys(signed, "    module: mod-onlinesign\n")
-        listed = "".join(f"  - domain: {one}\n    file: {one}zone\n{modules.get(one, '')}" for one in zones)
+        listed = "".join(f"  - domain: {origin}\n    file: {origin}zone\n{modules.get(origin, '')}" for origin in zones)
         config = Path(folder, "knot.conf")
         config.write_text(CONFIG.format(folder=folder, port=port) + listed)
         with subprocess.Popen(["knotd", "-c", str(config)]) as process:
@@ -88,9 +88,9 @@ def end(process: subprocess.Popen[bytes]) -> None:
 def wait_for(address: Address, origin: str) -> None:
     """Waits until the server answers for the zone."""
     host, port = address
-    end = time.monotonic() + TIMEOUT
+    deadline = time.monotonic() + TIMEOUT
     query = dns.message.make_query(origin, "SOA")
-    while time.monotonic() < end:
+    while time.monotonic() < deadline:
         with suppress(OSError, dns.exception.DNSException):
             if dns.query.tcp(query, host, TIMEOUT, port).rcode() == dns.rcode.NOERROR:
                 return

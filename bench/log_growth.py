@@ -1,14 +1,12 @@
 """How much the logs grow in a day if one server, used by 100 access domains, fails and recovers repeatedly.
 
-Publishes CHANGES changes with an engine and a store, and extrapolates the growth of the file to a day. For comparison
-it also writes the entries in the format of the first release: one row for each line of each access domain.
+Publishes CHANGES changes with an engine and a store, and extrapolates the growth of the file to a day.
 """
 
 from __future__ import annotations
 
 import asyncio
 import random
-import sqlite3
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
@@ -34,15 +32,12 @@ from trunkline.reasons.reason import text
 from trunkline.results.checks import TaskState
 from trunkline.results.logs import DeliveryResult
 from trunkline.store.contract import LogEntry
-from trunkline.store.json_object import encode
-from trunkline.store.log_search import search_text
 from trunkline.store.sqlite import SqliteStore
-from trunkline.store.sqlite_tables import TABLES
 
 DOMAINS = 100
 POOLS = 10
 CHANGES = 400
-EVERY = 20.0
+CHANGE_INTERVAL = 20.0
 """Seconds between two changes of the server's health."""
 
 DAY = 86_400.0
@@ -98,8 +93,8 @@ async def fail_and_recover(store: SqliteStore) -> None:
     channels = Channels()
     channels.event_log = event_log = EventLog(channels, lambda: config)
     publisher = Publisher(Engine(), embedded(), event_log.take)
-    written = list(documents())
-    config = Config(1, {(one.kind, one.key): one for one in written}, {(one.kind, one.key): 1 for one in written})
+    by_key = {(document.kind, document.key): document for document in documents()}
+    config = Config(1, by_key, dict.fromkeys(by_key, 1))
     await publisher.publish_documents(config, verdicts(True), replace_all=True)
     keeping = asyncio.create_task(event_log.keep(store))
     for change in range(CHANGES):
@@ -109,31 +104,17 @@ async def fail_and_recover(store: SqliteStore) -> None:
     keeping.cancel()
 
 
-def as_released(file: Path, entries: Sequence[LogEntry]) -> None:
-    """Writes one row for each entry, with a copy of its texts for searches."""
-    connection = sqlite3.connect(file)
-    for statement in TABLES:
-        connection.execute(statement)
-    connection.executemany(
-        "INSERT INTO entries (log, at, kind, key, body, words) VALUES (?, ?, ?, ?, ?, ?)",
-        ((one.log, one.at, one.kind, one.key, encode(one.body), search_text(one)) for one in entries),
-    )
-    connection.commit()
-    connection.close()
-
-
 async def main() -> None:
-    """Prints a line for each format."""
+    """Prints the growth of the store in a day."""
     with tempfile.TemporaryDirectory() as folder:
-        store = Recorded.open(Path(folder) / "store.sqlite")
-        released = Path(folder) / "released.sqlite"
+        file = Path(folder) / "store.sqlite"
+        store = Recorded.open(file)
         store.entries = []
         await fail_and_recover(store)
         await store.close()
-        as_released(released, store.entries)
-        for name, file in (("one row each, as first released", released), ("now", Path(folder) / "store.sqlite")):
-            size = file.stat().st_size * DAY / EVERY / CHANGES
-            print(f"{name}: {size / 1e6:.1f} MB a day, {len(store.entries) / CHANGES:.0f} rows a change")
+        changes_per_day = DAY / CHANGE_INTERVAL
+        bytes_per_day = file.stat().st_size / CHANGES * changes_per_day
+        print(f"{bytes_per_day / 1e6:.1f} MB a day, {len(store.entries) / CHANGES:.0f} rows a change")
 
 
 if __name__ == "__main__":

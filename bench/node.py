@@ -32,7 +32,7 @@ FLIPS = 8
 INTERVAL = 5.0
 """Seconds between two checks of one address; 300 addresses, so 60 checks a second."""
 
-WITHIN = 120.0
+WAIT_TIMEOUT = 120.0
 TRUNKLINE = (sys.executable, "-m", "trunkline")
 
 
@@ -78,7 +78,8 @@ class Node:
 
     def start(self) -> None:
         """Starts the node on free ports, which it reports in its log."""
-        self.dns = self.http = 0
+        self.dns = 0
+        self.http = 0
         self.launch()
         self.read_ports()
 
@@ -106,8 +107,10 @@ class Node:
     def run(self, *arguments: str) -> float:
         """Runs a command and returns its duration in seconds."""
         began = time.perf_counter()
-        where = ["--url", f"http://127.0.0.1:{self.http}", "--state", str(self.state)]
-        done = subprocess.run([*self.command, *arguments, *where], capture_output=True, text=True, env=self.environment)
+        options = ["--url", f"http://127.0.0.1:{self.http}", "--state", str(self.state)]
+        done = subprocess.run(
+            [*self.command, *arguments, *options], capture_output=True, text=True, env=self.environment
+        )
         if done.returncode:
             raise SystemExit(f"trunkline {arguments[0]} failed: {done.stderr}")
         return time.perf_counter() - began
@@ -162,7 +165,7 @@ def _flip(node: Node, web: subprocess.Popen[str]) -> None:
             changed_at = _await_answer(client, (name_of(group), CLIENTS[carrier]), expected(group, carrier, down))
             took.append((changed_at - _since(node, f"{carrier}-{group}")) * 1000)
             refuse_wrong(client.query_all(questions()), down)
-    times = ", ".join(f"{one:.1f}" for one in took)
+    times = ", ".join(f"{milliseconds:.1f}" for milliseconds in took)
     print_row(
         "from a health change to the new answer", f"{statistics.median(took):.1f} ms in the median of {FLIPS} ({times})"
     )
@@ -197,17 +200,17 @@ def _load(node: Node, documents: Path) -> None:
     ended.set()
     thread.join()
     for when, first, last in (("before", applying - 4, applying), ("during", applying, applied)):
-        within = [longest for at, longest in ticks if first <= at < last]
-        rate = len(within) * 500 / (last - first)
-        longest = max(within) * 1000
+        latencies = [longest for at, longest in ticks if first <= at < last]
+        rate = len(latencies) * 500 / (last - first)
+        longest = max(latencies) * 1000
         print_row(f"answers a second {when} an apply", f"{rate:,.0f}, latency at most {longest:.0f} ms")
     print_row("apply that changes every access domain", f"{took:.2f} s under that load")
 
 
 def _restart(node: Node) -> None:
-    for kept in (True, False):
+    for has_snapshot in (True, False):
         node.stop()
-        if not kept:
+        if not has_snapshot:
             (node.state / "snapshot.bin").unlink()
         began = time.perf_counter()
         node.start()
@@ -216,8 +219,8 @@ def _restart(node: Node) -> None:
             took = time.perf_counter() - began
         with DnsClient(node.dns) as client:
             refuse_wrong(client.query_all(questions()))
-        what = "the saved snapshot" if kept else "the store, after the first round of 300 addresses"
-        print_row("restart to answering", f"{took:.2f} s from {what}")
+        source = "the saved snapshot" if has_snapshot else "the store, after the first round of 300 addresses"
+        print_row("restart to answering", f"{took:.2f} s from {source}")
 
 
 def questions() -> Iterator[Question]:
@@ -225,24 +228,24 @@ def questions() -> Iterator[Question]:
     return ((name_of(number), client) for number in range(DOMAINS) for client in CLIENTS.values())
 
 
-def refuse_wrong(found: Mapping[Question, str], down: frozenset[str] = frozenset()) -> None:
+def refuse_wrong(answers: Mapping[Question, str], down: frozenset[str] = frozenset()) -> None:
     """Ends the benchmark if an answer does not match the documents and the servers that are down."""
     wanted = {
         (name_of(number), client): expected(number, line, down)
         for number in range(DOMAINS)
         for line, client in CLIENTS.items()
     }
-    wrong = {question: answer for question, answer in found.items() if answer != wanted[question]}
-    if wrong or len(found) != len(wanted):
-        raise SystemExit(f"{len(wrong)} of {len(found)} answers are wrong, such as {next(iter(wrong.items()), None)}")
+    wrong = {question: answer for question, answer in answers.items() if answer != wanted[question]}
+    if wrong or len(answers) != len(wanted):
+        raise SystemExit(f"{len(wrong)} of {len(answers)} answers are wrong, such as {next(iter(wrong.items()), None)}")
 
 
 def _await_answer(client: DnsClient, question: Question, wanted: str) -> float:
     """Waits for this answer; returns the time when it came, in seconds since the epoch."""
-    deadline = time.monotonic() + WITHIN
+    deadline = time.monotonic() + WAIT_TIMEOUT
     while client.query(question, timeout=0.05) != wanted:
         if time.monotonic() > deadline:
-            raise SystemExit(f"{question} is not answered with {wanted} within {WITHIN:g} s")
+            raise SystemExit(f"{question} is not answered with {wanted} within {WAIT_TIMEOUT:g} s")
         time.sleep(0.0005)
     return time.time()
 
@@ -272,18 +275,18 @@ def web_server() -> Iterator[tuple[subprocess.Popen[str], int]]:
             web.kill()
 
 
-def wait_for(holds: Callable[[], bool], what: str, pause: float = 0.2) -> None:
+def wait_for(condition: Callable[[], bool], awaited: str, pause: float = 0.2) -> None:
     """Polls until the condition is true."""
-    deadline = time.monotonic() + WITHIN
-    while not holds():
+    deadline = time.monotonic() + WAIT_TIMEOUT
+    while not condition():
         if time.monotonic() > deadline:
-            raise SystemExit(f"no {what} within {WITHIN:g} s")
+            raise SystemExit(f"no {awaited} within {WAIT_TIMEOUT:g} s")
         time.sleep(pause)
 
 
-def print_row(what: str, figure: str) -> None:
+def print_row(title: str, figure: str) -> None:
     """Prints a row of the results."""
-    print(f"{what:40} {figure}", flush=True)
+    print(f"{title:40} {figure}", flush=True)
 
 
 if __name__ == "__main__":

@@ -7,9 +7,7 @@ MalformedMessage.
 from __future__ import annotations
 
 from dataclasses import dataclass
-
-Records = tuple[bytes, int, int, int, frozenset[bytes]]
-"""Owner (wire format, lower case), type, class, TTL in seconds, and the data with all names uncompressed."""
+from typing import NamedTuple
 
 OPT = 41
 NAMES_IN_DATA = {
@@ -24,6 +22,18 @@ NAMES_IN_DATA = {
     39: (0, 1),
 }
 """For each type with names in its data: the number of bytes before the names, and the number of names."""
+
+
+class Records(NamedTuple):
+    """A record set."""
+
+    owner: bytes
+    """The name in wire format and lower case."""
+    type: int
+    class_: int
+    ttl: int
+    data: frozenset[bytes]
+    """The data of each record, with all names uncompressed."""
 
 
 class MalformedMessage(Exception):
@@ -72,20 +82,20 @@ def read(message: bytes) -> Response:
 
 
 def _read(message: bytes) -> Response:
-    known: dict[int, bytes] = {}
+    names_by_offset: dict[int, bytes] = {}
     flags, questions, *counts = (_number(message, at) for at in range(2, 12, 2))
     at = 12
     for _ in range(questions):
-        at = _name(message, at, known)[1] + 4
+        at = _name(message, at, names_by_offset)[1] + 4
     question = message[12:at]
     sections: list[list[Records]] = []
     opt: Opt | None = None
-    high = 0
+    extended_code = 0
     duplicates = False
     for count in counts:
         sets: dict[tuple[bytes, int, int, int], list[bytes]] = {}
         for _ in range(count):
-            owner, at = _name(message, at, known)
+            owner, at = _name(message, at, names_by_offset)
             type_ = _number(message, at)
             class_ = _number(message, at + 2)
             length = _number(message, at + 8)
@@ -94,18 +104,18 @@ def _read(message: bytes) -> Response:
             if type_ == OPT:
                 if opt or owner != b"\0" or len(sections) < 2:
                     raise MalformedMessage("unexpected OPT record")
-                high = message[at + 4]
+                extended_code = message[at + 4]
                 opt = Opt(class_, message[at + 5], _number(message, at + 6), _options(message[start:end]))
             else:
                 key = (owner, type_, class_, int.from_bytes(message[at + 4 : at + 8]))
-                sets.setdefault(key, []).append(_data(message, type_, start, end, known))
+                sets.setdefault(key, []).append(_data(message, type_, start, end, names_by_offset))
             at = end
-        sections.append([(*key, frozenset(data)) for key, data in sets.items()])
+        sections.append([Records(*key, frozenset(data)) for key, data in sets.items()])
         duplicates |= any(len(data) != len(set(data)) for data in sets.values())
     if at != len(message):
         raise MalformedMessage("data after the last record")
     answer, authority, additional = sections
-    code = high << 4 | flags & 0x0F
+    code = extended_code << 4 | flags & 0x0F
     return Response(
         code, flags & 0xFFF0, question, tuple(answer), frozenset(authority), frozenset(additional), opt, duplicates
     )
@@ -115,34 +125,34 @@ def _number(message: bytes, at: int) -> int:
     return message[at] << 8 | message[at + 1]
 
 
-def _name(message: bytes, at: int, known: dict[int, bytes]) -> tuple[bytes, int]:
+def _name(message: bytes, at: int, names_by_offset: dict[int, bytes]) -> tuple[bytes, int]:
     """The name at this offset, complete and in lower case, and the offset after it."""
     first = message[at]
     if first == 0:
         return b"\0", at + 1
     if first < 64:
-        rest, end = _name(message, at + 1 + first, known)
+        rest, end = _name(message, at + 1 + first, names_by_offset)
         whole = message[at : at + 1 + first].lower() + rest
         if len(whole) > 255:
             raise MalformedMessage("name too long")
-        known[at] = whole
+        names_by_offset[at] = whole
         return whole, end
-    to = _number(message, at) & 0x3FFF
-    if first < 192 or to >= at:
+    target = _number(message, at) & 0x3FFF
+    if first < 192 or target >= at:
         raise MalformedMessage("invalid compression pointer")
-    if to not in known:
-        _name(message, to, known)
-    return known.get(to, b"\0"), at + 2
+    if target not in names_by_offset:
+        _name(message, target, names_by_offset)
+    return names_by_offset.get(target, b"\0"), at + 2
 
 
-def _data(message: bytes, type_: int, start: int, end: int, known: dict[int, bytes]) -> bytes:
+def _data(message: bytes, type_: int, start: int, end: int, names_by_offset: dict[int, bytes]) -> bytes:
     if type_ not in NAMES_IN_DATA:
         return message[start:end]
     before, names = NAMES_IN_DATA[type_]
     data = message[start : start + before]
     at = start + before
     for _ in range(names):
-        name, at = _name(message, at, known)
+        name, at = _name(message, at, names_by_offset)
         data += name
     if at > end:
         raise MalformedMessage("record data ends inside a name")

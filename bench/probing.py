@@ -22,10 +22,10 @@ from trunkline.node.node import Node
 from trunkline.probes.local_cause import raise_descriptor_limit
 from trunkline.results.checks import TaskState
 
-MEASURED = float(sys.argv[1]) if len(sys.argv) > 1 else 30.0
+MEASURED_SECONDS = float(sys.argv[1]) if len(sys.argv) > 1 else 30.0
 """Duration of the measurement in seconds, after the first round of checks."""
 
-SETTLED = 5 * INTERVAL
+SETTLE_SECONDS = 5 * INTERVAL
 """Seconds until the checks, which all start at once, are spread over the interval."""
 
 
@@ -42,7 +42,7 @@ async def _measure(folder: Path, port: int) -> None:
     began = time.perf_counter()
     async with running_node(folder, checked_addresses(port)) as node:
         print_row("first round of all", f"{time.perf_counter() - began:.2f} s")
-        await asyncio.sleep(SETTLED)
+        await asyncio.sleep(SETTLE_SECONDS)
         lags, worked, took = await _listen(node)
         _print(lags, worked, took)
         _refuse_wrong(node, len(lags), took)
@@ -54,7 +54,7 @@ async def _listen(node: Node) -> tuple[list[float], float, float]:
     node.scheduler.late = lambda task, seconds: lags.append(seconds)
     began = time.perf_counter()
     worked = time.process_time()
-    await asyncio.sleep(MEASURED)
+    await asyncio.sleep(MEASURED_SECONDS)
     node.scheduler.late = lambda task, seconds: None
     return lags, time.process_time() - worked, time.perf_counter() - began
 
@@ -72,17 +72,19 @@ def _refuse_wrong(node: Node, checks: int, took: float) -> None:
 
 
 def _print(lags: list[float], worked: float, took: float) -> None:
-    parts = statistics.quantiles(lags, n=100)
-    late = f"p50 {parts[49] * 1000:.1f} ms, p99 {parts[98] * 1000:.1f} ms, at most {max(lags) * 1000:.0f} ms"
+    percentiles = statistics.quantiles(lags, n=100)
+    late = (
+        f"p50 {percentiles[49] * 1000:.1f} ms, p99 {percentiles[98] * 1000:.1f} ms, at most {max(lags) * 1000:.0f} ms"
+    )
     print_row("checks", f"{len(lags):,} in {took:.1f} s, {len(lags) / took:,.0f} a second")
     print_row("delay of a check", late)
     print_row("CPU of one core", f"{100 * worked / took:.0f} %, {worked / len(lags) * 1e6:.0f} µs a check")
     print_row("memory of the process at most", f"{resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024:.0f} MiB")
 
 
-def print_row(what: str, figure: str) -> None:
+def print_row(title: str, figure: str) -> None:
     """Prints a row of the results."""
-    print(f"{what:40} {figure}", flush=True)
+    print(f"{title:40} {figure}", flush=True)
 
 
 if __name__ == "__main__":

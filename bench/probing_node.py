@@ -44,7 +44,7 @@ async def running_node(folder: Path, documents: Iterable[Document]) -> AsyncIter
     async def open_store() -> Store:
         return store
 
-    await store.write([edit_of(one) for one in documents], by="the bench", why="", at=time.time())
+    await store.write([edit_of(document) for document in documents], by="the bench", why="", at=time.time())
     node = Node(open_store, Engine(), LineTables(folder / "lines"), NetworkProber(), folder / "snapshot.bin")
     running = asyncio.create_task(node.run())
     while not node.ready or node.stale:  # noqa: ASYNC110 - there is no event for it

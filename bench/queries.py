@@ -1,6 +1,6 @@
 """Sends many queries to a server over UDP or TCP, and detects which of them it does not answer.
 
-The last message of a batch is a simple query (`LAST`). A server handles the datagrams of a socket in order, so once it
+The last message of a batch is a simple query (`LAST_QUERY`). A server handles a socket's datagrams in order, so once it
 answers that one, the missing responses will not come, and there is no need to wait for a timeout.
 """
 
@@ -11,12 +11,12 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 Address = tuple[str, int]
-BATCH = 100
+BATCH_SIZE = 100
 """So many small datagrams fit into any socket's buffer."""
 TIMEOUT = 3.0
 """Seconds for one response; a server that needs longer hangs."""
 LAST_ID = 0xFFFF
-LAST = b"\0\0\0\1\0\0\0\0\0\0\4test\0\0\6\0\1"
+LAST_QUERY = b"\0\0\0\1\0\0\0\0\0\0\4test\0\0\6\0\1"
 
 
 class ServerHangs(Exception):
@@ -37,40 +37,43 @@ class QueryClient:
 
     def over_udp(self, messages: Sequence[bytes]) -> list[bytes | None]:
         """The responses to these messages, which are given without IDs, in their order; None if there is none."""
-        found: list[bytes | None] = []
+        responses: list[bytes | None] = []
         try:
-            for start in range(0, len(messages), BATCH):
-                found += self._round(messages[start : start + BATCH])
+            for start in range(0, len(messages), BATCH_SIZE):
+                responses += self._round(messages[start : start + BATCH_SIZE])
         except TimeoutError as error:
             raise ServerHangs(self._address) from error
-        return found
+        return responses
 
     def _round(self, messages: Sequence[bytes]) -> list[bytes | None]:
         for number, message in enumerate(messages):
             self._udp.send(number.to_bytes(2) + message)
-        self._udp.send(LAST_ID.to_bytes(2) + LAST)
-        found: list[bytes | None] = [None] * len(messages)
-        while (number := int.from_bytes((answer := self._udp.recv(65_535))[:2])) != LAST_ID:
-            assert found[number] is None, "a message was answered twice"
-            found[number] = answer
-        return found
+        self._udp.send(LAST_ID.to_bytes(2) + LAST_QUERY)
+        responses: list[bytes | None] = [None] * len(messages)
+        while True:
+            response = self._udp.recv(65_535)
+            number = int.from_bytes(response[:2])
+            if number == LAST_ID:
+                return responses
+            assert responses[number] is None, "a message was answered twice"
+            responses[number] = response
 
     def over_tcp(self, messages: Sequence[bytes]) -> list[bytes | None]:
-        """The same over TCP. If the server closes the connection, the next one continues.
+        """The responses over TCP, in the order of the messages. If the server closes the connection, a new one is used.
 
         Responses may be lost when a server closes a connection, so the first unanswered message is sent again alone.
         """
-        found: list[bytes | None] = []
-        while len(found) < len(messages):
-            rest = messages[len(found) :]
+        responses: list[bytes | None] = []
+        while len(responses) < len(messages):
+            rest = messages[len(responses) :]
             received, ended = self._exchange(rest)
             answers = [received.get(number) for number in range(len(rest))]
             if not ended or None not in answers:
-                return found + answers
+                return responses + answers
             first = answers.index(None)
             alone, _ = self._exchange(rest[first : first + 1])
-            found += [*answers[:first], alone.get(0)]
-        return found
+            responses += [*answers[:first], alone.get(0)]
+        return responses
 
     def _exchange(self, messages: Sequence[bytes]) -> tuple[dict[int, bytes], bool]:
         try:
@@ -80,15 +83,17 @@ class QueryClient:
 
     def _connection(self, messages: Sequence[bytes]) -> tuple[dict[int, bytes], bool]:
         """Sends all at once. Returns the responses by number, and whether the connection was closed before the last."""
-        asked = [number.to_bytes(2) + message for number, message in enumerate(messages)]
-        framed = b"".join(len(one).to_bytes(2) + one for one in (*asked, LAST_ID.to_bytes(2) + LAST))
-        found: dict[int, bytes] = {}
+        queries = [number.to_bytes(2) + message for number, message in enumerate(messages)]
+        queries.append(LAST_ID.to_bytes(2) + LAST_QUERY)
+        framed = b"".join(len(query).to_bytes(2) + query for query in queries)
+        responses: dict[int, bytes] = {}
         stream = socket.create_connection(self._address, TIMEOUT)
         with stream, stream.makefile("rb") as reader, suppress(ConnectionError):
             stream.sendall(framed)
             while answer := reader.read(int.from_bytes(reader.read(2))):
-                if (number := int.from_bytes(answer[:2])) == LAST_ID:
-                    return found, False
-                assert number not in found, "a message was answered twice"
-                found[number] = answer
-        return found, True
+                number = int.from_bytes(answer[:2])
+                if number == LAST_ID:
+                    return responses, False
+                assert number not in responses, "a message was answered twice"
+                responses[number] = answer
+        return responses, True

@@ -47,7 +47,8 @@ def random_query(rng: random.Random) -> Query:
 def recased(text: str, rng: random.Random) -> bytes:
     """The name in wire format, with random letters in upper case."""
     name = dns.name.from_text(text).to_wire() or b""
-    return bytes(letter ^ 32 if 97 <= letter <= 122 and rng.random() < 0.2 else letter for letter in name)
+    letters = range(ord("a"), ord("z") + 1)
+    return bytes(byte ^ 32 if byte in letters and rng.random() < 0.2 else byte for byte in name)
 
 
 def header(questions: int = 1, flags: int = 0x0100, answers: int = 0, additional: int = 0) -> bytes:
@@ -59,8 +60,12 @@ def edns(rng: random.Random) -> bytes:
     """An OPT record for two of three queries, with random size, DO bit, client subnet and unknown options."""
     if rng.random() < 0.33:
         return b""
-    options = b"".join(rng.choice((subnet, subnet, unknown))(rng) for _ in range(rng.choice((0, 0, 1))))
-    options += unknown(rng) if rng.random() < 0.1 else b""
+    options = b""
+    if rng.choice((False, False, True)):
+        make_option = rng.choice((subnet, subnet, unknown))
+        options += make_option(rng)
+    if rng.random() < 0.1:
+        options += unknown(rng)
     flags = rng.choice((0, 0x8000)).to_bytes(2)
     return OPT + rng.choice(PAYLOADS).to_bytes(2) + b"\0\0" + flags + len(options).to_bytes(2) + options
 
@@ -112,20 +117,20 @@ def other_type(query: Query, rng: random.Random) -> Query:
 
 def other_version(query: Query, rng: random.Random) -> Query:
     """A future version of EDNS."""
-    plain = query.message[10 : 14 + len(query.name)]
+    plain = question_of(query)
     opt = OPT + b"\x04\xd0\0" + bytes((rng.randrange(1, 256),)) + b"\0\0\0\0"
     return changed(query, header(additional=1) + plain + opt, "version")
 
 
 def two_opts(query: Query, rng: random.Random) -> Query:
-    plain = query.message[10 : 14 + len(query.name)]
+    plain = question_of(query)
     opt = OPT + b"\x04\xd0\0\0\0\0\0\0"
     return changed(query, header(additional=2) + plain + opt + opt, "two OPTs")
 
 
 def with_records(query: Query, rng: random.Random) -> Query:
     """A record in the answer section of a query: unusual, but well formed."""
-    plain = query.message[10 : 14 + len(query.name)]
+    plain = question_of(query)
     return replace(changed(query, header(answers=1) + plain + RECORD, "records"), limit=512)
 
 
@@ -142,17 +147,22 @@ def no_question(query: Query, rng: random.Random) -> Query:
 
 
 def two_questions(query: Query, rng: random.Random) -> Query:
-    plain = query.message[10 : 14 + len(query.name)]
+    plain = question_of(query)
     return changed(query, header(2) + plain + plain, "two questions")
 
 
 def bad_subnet(query: Query, rng: random.Random) -> Query:
     """A client subnet that RFC 7871 section 6 forbids."""
-    plain = query.message[10 : 14 + len(query.name)]
+    plain = question_of(query)
     data = rng.choice((b"\0\1\x18\0\1\2", b"\0\1\x08\0\1\2", b"\0\1\x21\0\1\2\3\4\5", b"\0\1\x07\0\1", b"\0\1\x08"))
     options = option(8, data)
     opt = OPT + b"\x04\xd0\0\0\0\0" + len(options).to_bytes(2) + options
     return changed(query, header(additional=1) + plain + opt, "bad subnet")
+
+
+def question_of(query: Query) -> bytes:
+    """The name, type and class, which follow the ten bytes of the header without the ID."""
+    return query.message[10 : 14 + len(query.name)]
 
 
 def changed(query: Query, message: bytes, odd: str) -> Query:

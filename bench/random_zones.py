@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 ORIGINS = ("one.test.", "two.test.", "b.one.test.", "c.a.two.test.", "a.c.a.two.test.")
 """Separate zones, and zones one and more levels below others."""
-LONG = "l" * 63
+LONG_LABEL = "l" * 63
 """Three such labels and a zone's name almost reach the maximum length of a name."""
 LABELS = ("a", "b", "c", "d", "e", "*")
 TYPES = (
@@ -52,7 +52,7 @@ def data_of(type_: str, rng: random.Random, target: str) -> str:
 def random_name(origin: str, rng: random.Random, labels: tuple[str, ...] = LABELS) -> str:
     """A name at or below the origin; one in twenty is long."""
     depth = rng.choice((0, 1, 1, 2, 2, 3, 4))
-    long = [LONG] * rng.randrange(1, 4) if rng.random() < 0.05 else []
+    long = [LONG_LABEL] * rng.randrange(1, 4) if rng.random() < 0.05 else []
     return ".".join([*(rng.choice(labels) for _ in range(depth)), *long, origin])
 
 
@@ -70,9 +70,14 @@ def zone_text(origin: str, rng: random.Random, names: int) -> str:
     for name in sorted({random_name(origin, rng) for _ in range(names)} - set(ORIGINS)):
         lines.update(at_name(name, origin, rng))
     aliases = {line.split()[0] for line in lines if " CNAME " in line}
-    moved = tuple(f".{line.split()[0]}" for line in lines if " DNAME " in line)
-    kept = (line for line in sorted(lines) if " CNAME " in line or line.split()[0] not in aliases)
-    return "\n".join(line for line in kept if not line.split()[0].endswith(moved)) + "\n"
+    below_dnames = tuple(f".{line.split()[0]}" for line in lines if " DNAME " in line)
+    valid = []
+    for line in sorted(lines):
+        owner = line.split()[0]
+        is_beside_cname = owner in aliases and " CNAME " not in line
+        if not is_beside_cname and not owner.endswith(below_dnames):
+            valid.append(line)
+    return "\n".join(valid) + "\n"
 
 
 def at_name(name: str, origin: str, rng: random.Random) -> Iterator[str]:

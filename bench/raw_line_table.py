@@ -24,15 +24,19 @@ def main(file: Path) -> None:
     counts = clients.classes, len(clients.v4.classes), len(clients.v6.classes)
     ranges = (clients.v4.starts, clients.v4.classes, clients.v6.starts, clients.v6.classes)
     file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_bytes(struct.pack("<3I", *counts) + b"".join(each.tobytes() for each in (carriers, *ranges)))
+    file.write_bytes(struct.pack("<3I", *counts) + b"".join(column.tobytes() for column in (carriers, *ranges)))
     print(f"{file}: {counts[0]} classes, {counts[1]:,} IPv4 and {counts[2]:,} IPv6 ranges")
 
 
 def carrier_of_class(table: LineTable) -> array[int]:
     """The carrier of each class, by its most general carrier line, so that all provinces of a carrier are equal."""
     numbers: dict[str, int] = {"": 0}
-    found = ([line for line in lines if _is_carrier(line)] for lines in table.classes)
-    return array("H", [numbers.setdefault(carriers[-1] if carriers else "", len(numbers)) for carriers in found])
+    carrier_numbers = array("H")
+    for lines in table.classes:
+        carriers = [line for line in lines if _is_carrier(line)]
+        most_general = carriers[-1] if carriers else ""
+        carrier_numbers.append(numbers.setdefault(most_general, len(numbers)))
+    return carrier_numbers
 
 
 def _is_carrier(code: str) -> bool:

@@ -1,4 +1,4 @@
-"""The same zones for both servers: zone files for Knot, records for the engine, some of them as access domains.
+"""Zones for both servers: zone files for Knot, and for the engine the same records, some of them as access domains.
 
 These access domains give all clients the same answer, the one in the zone file, so both servers should answer alike.
 Their names have other records in the engine's zone, which must not be returned.
@@ -43,26 +43,25 @@ def make_zones(rng: random.Random, names: int) -> SharedZones:
     """New random zones with that many names in each."""
     texts = {origin: zone_text(origin, rng, names) for origin in ORIGINS}
     zones = {origin: zone_of(origin, text) for origin, text in texts.items()}
-    known_records = frozenset(
-        (name, found.type, 1, found.ttl, frozenset(found.rdatas))
-        for zone in zones.values()
-        for name, sets in zone.names.items()
-        for found in sets
-    )
-    made = [steer(zone, rng) for zone in zones.values()]
-    steered = {entry.key: entry for _, entries in made for entry in entries}
-    return SharedZones(
-        texts, Change(CLIENT_CLASSES, {zone.origin: zone for zone, _ in made}, steered=steered), known_records
-    )
+    known_records: set[Records] = set()
+    for zone in zones.values():
+        for name, sets in zone.names.items():
+            known_records.update(Records(name, rrset.type, 1, rrset.ttl, frozenset(rrset.rdatas)) for rrset in sets)
+    engine_zones = {}
+    steered = {}
+    for zone in zones.values():
+        engine_zones[zone.origin], entries = steer(zone, rng)
+        steered.update({entry.key: entry for entry in entries})
+    return SharedZones(texts, Change(CLIENT_CLASSES, engine_zones, steered=steered), frozenset(known_records))
 
 
 def zone_of(origin: str, text: str) -> ZoneRecords:
     """A zone file in the form that the engine takes."""
     names: dict[bytes, list[RecordSet]] = {}
-    read = dns.zone.from_text(text, origin, relativize=False, check_origin=False)
-    for name, found in read.iterate_rdatasets():
-        ready = RecordSet(int(found.rdtype), found.ttl, tuple(rdata.to_wire() or b"" for rdata in found))
-        names.setdefault(name.to_wire() or b"", []).append(ready)
+    zone = dns.zone.from_text(text, origin, relativize=False, check_origin=False)
+    for name, rdataset in zone.iterate_rdatasets():
+        rrset = RecordSet(int(rdataset.rdtype), rdataset.ttl, tuple(rdata.to_wire() or b"" for rdata in rdataset))
+        names.setdefault(name.to_wire() or b"", []).append(rrset)
     return ZoneRecords(text_to_wire(origin), {name: tuple(sets) for name, sets in names.items()})
 
 
@@ -78,24 +77,24 @@ def steer(zone: ZoneRecords, rng: random.Random) -> tuple[ZoneRecords, list[Stee
     for name, sets in zone.names.items():
         if nearest(name) != zone.origin or any(is_within(name, cut) for cut in cuts):
             continue
-        for found in sets:
-            if found.type in STEERED_TYPES and len(found.rdatas) <= MAX_STEERED and rng.random() < 0.5:
-                rest = tuple(one for one in names[name] if one.type != found.type)
-                names[name] = rest + rng.choice(((), (hidden(found),)))
-                answer = Answer(Draw.ALL, (Group(rng.choice((Draw.ROTATE, Draw.ALL)), found.rdatas),))
-                steered.append(Steered(name, found.type, found.ttl, Plan((0, 0)), (answer,)))
+        for rrset in sets:
+            if rrset.type in STEERED_TYPES and len(rrset.rdatas) <= MAX_STEERED and rng.random() < 0.5:
+                rest = tuple(other for other in names[name] if other.type != rrset.type)
+                names[name] = rest + rng.choice(((), (hidden(rrset),)))
+                answer = Answer(Draw.ALL, (Group(rng.choice((Draw.ROTATE, Draw.ALL)), rrset.rdatas),))
+                steered.append(Steered(name, rrset.type, rrset.ttl, Plan((0, 0)), (answer,)))
     return replace(zone, names=names), steered
 
 
-def hidden(found: RecordSet) -> RecordSet:
+def hidden(rrset: RecordSet) -> RecordSet:
     """A record that the access domain must hide: for an alias any other type, otherwise another record of its type."""
-    if found.type == dns.rdatatype.CNAME:
+    if rrset.type == dns.rdatatype.CNAME:
         return RecordSet(dns.rdatatype.TXT, 60, (b"\x06hidden",))
-    return RecordSet(found.type, 60, (b"\0" * len(found.rdatas[0]),))
+    return RecordSet(rrset.type, 60, (b"\0" * len(rrset.rdatas[0]),))
 
 
 def has(sets: tuple[RecordSet, ...], type_: int) -> bool:
-    return any(found.type == type_ for found in sets)
+    return any(rrset.type == type_ for rrset in sets)
 
 
 def text_to_wire(name: str) -> bytes:

@@ -36,9 +36,9 @@ from trunkline.engine import Engine
 from trunkline.snapshot.snapshot import Answer, Change, Draw, Group, Plan, Steered, ZoneKey
 
 NAMES = 1000
-INVENTED = 200_000
+INVENTED_NAMES = 200_000
 SIGNATURES = 5000
-SLOW = 2000
+SIGNING_RATE = 2000
 """Queries a second at which the engine signs every response; above its limit it truncates them."""
 PLAIN = "plain.example"
 SIGNED = "signed.example"
@@ -57,7 +57,7 @@ def main() -> None:
     zones = [zone_of(PLAIN, RECORDS), replace(zone_of(SIGNED, RECORDS), keys=(_key(),))]
     steered = [_steered(f"n{number}.{zone}") for zone in (PLAIN, SIGNED) for number in range(NAMES)]
     engine.publish(
-        Change(CLIENT_CLASSES, {zone.origin: zone for zone in zones}, steered={one.key: one for one in steered}),
+        Change(CLIENT_CLASSES, {zone.origin: zone for zone in zones}, steered={entry.key: entry for entry in steered}),
         whole=True,
     )
     (address,) = engine.bind([("127.0.0.1", 0)])
@@ -77,23 +77,24 @@ def main() -> None:
 def _print_costs(load: Path, servers: Mapping[str, tuple[Address, int]], rounds: int, seconds: float) -> None:
     """`servers` has the address and process id of each. They take turns in each round."""
     known = [f"n{number}" for number in range(NAMES)]
-    invented = [f"x{number}" for number in range(INVENTED)]
+    invented = [f"x{number}" for number in range(INVENTED_NAMES)]
     for title, labels, flags, rate in [
         ("known names with DO", known, dns.flags.DO, None),
         ("known names without DO", known, 0, None),
-        (f"invented names with DO, {SLOW:,} a second", invented, dns.flags.DO, SLOW),
+        (f"invented names with DO, {SIGNING_RATE:,} a second", invented, dns.flags.DO, SIGNING_RATE),
         ("invented names with DO", invented, dns.flags.DO, None),
     ]:
-        found = defaultdict[tuple[str, str], list[tuple[float, float]]](list)
+        results: defaultdict[tuple[str, str], list[tuple[float, float]]] = defaultdict(list)
         queries = {zone: [_query(f"{label}.{zone}", flags) for label in labels] for zone in (PLAIN, SIGNED)}
         for number, (name, server), zone in product(range(rounds), servers.items(), queries):
             first = number * len(labels) // rounds  # names that no earlier round has had signed
-            found[name, zone].append(
-                _blast(load, *server, seconds, rate, queries[zone][first:] + queries[zone][:first])
-            )
+            rotated = queries[zone][first:] + queries[zone][:first]
+            results[name, zone].append(_blast(load, *server, seconds, rate, rotated))
         print(title)
         for name in servers:
-            (plain, _), (signed, truncated) = (map(median, zip(*found[name, zone], strict=True)) for zone in queries)
+            plain = median(micros for micros, _ in results[name, PLAIN])
+            signed = median(micros for micros, _ in results[name, SIGNED])
+            truncated = median(share for _, share in results[name, SIGNED])
             print_row(f"  {name}", f"{signed:.1f} µs signed, {plain:.1f} µs unsigned; {truncated:.0%} truncated")
 
 
@@ -105,30 +106,32 @@ def _blast(
         file.write(b"".join(len(query).to_bytes(2) + query for query in queries))
         file.flush()
         command = [load, "blast", "--to", f"{address[0]}:{address[1]}", "--queries", file.name, "--pids", f"{pid}"]
-        command += ["--seconds", f"{seconds}", *(["--rate", f"{rate}"] if rate else [])]
+        command += ["--seconds", f"{seconds}"]
+        if rate:
+            command += ["--rate", f"{rate}"]
         done = subprocess.run(command, capture_output=True, text=True, check=True)
-    found = json.loads(done.stdout.splitlines()[-1])
-    return found["cpu"][0]["seconds"] / found["answered"] * 1e6, found["truncated"] / found["answered"]
+    report = json.loads(done.stdout.splitlines()[-1])
+    return report["cpu"][0]["seconds"] / report["answered"] * 1e6, report["truncated"] / report["answered"]
 
 
 def _require_signatures(name: str, address: Address) -> None:
     for label in ("n0", "invented"):
         query = dns.message.from_wire(_query(f"{label}.{SIGNED}", dns.flags.DO))
         response = dns.query.udp(query, address[0], knot.TIMEOUT, address[1])
-        if not any(one.rdtype == dns.rdatatype.RRSIG for one in (*response.answer, *response.authority)):
+        if not any(rrset.rdtype == dns.rdatatype.RRSIG for rrset in (*response.answer, *response.authority)):
             sys.exit(f"{name} does not sign: {response}")
 
 
 def _signature_time(engine: Engine) -> float:
     """CPU time for one signature: a name that does not exist needs one, and an unsigned answer none."""
-    taken = []
+    seconds = {}
     for zone in (PLAIN, SIGNED):
         queries = [_query(f"y{number}.{zone}", dns.flags.DO) for number in range(SIGNATURES)]
-        begun = time.process_time()
+        began = time.process_time()
         for query in queries:
             engine.answer(query, "192.0.2.1", tcp=True)
-        taken.append(time.process_time() - begun)
-    return (taken[1] - taken[0]) / SIGNATURES
+        seconds[zone] = time.process_time() - began
+    return (seconds[SIGNED] - seconds[PLAIN]) / SIGNATURES
 
 
 def _query(name: str, flags: int) -> bytes:

@@ -2,7 +2,7 @@
 
 No healthy server may be reported as down. Each server that hangs must be, within three times the time that a node with
 enough CPU needs. The exit code is 1 if a limit is exceeded. Other load on the core distorts the results.
-`python bench/starved.py [SECONDS]`: how long the healthy servers are watched before the first one hangs.
+`make measure BENCH=starved OPTIONS=SECONDS` sets how long the healthy servers are watched before the first one hangs.
 """
 
 from __future__ import annotations
@@ -31,19 +31,22 @@ from trunkline.results.checks import TaskState
 from trunkline.runtime.logs import set_up_logs
 from trunkline.runtime.memory import tune_gc
 
-SHARE, CYCLE = 0.1, 0.1
-"""The node's share of a core, and the period in seconds over which it is limited."""
+SHARE = 0.1
+"""The node's share of a core."""
 
-HANGING = 5
+CYCLE = 0.1
+"""The period in seconds over which the share is limited."""
+
+HANGING_SERVERS = 5
 """Number of servers that hang, one after the other, at random times within the interval."""
 
-LIMIT = 3 * (2 * INTERVAL + INTERVAL)
+MAX_DETECTION_SECONDS = 3 * (2 * INTERVAL + INTERVAL)
 """Seconds within which a hanging server must be reported as down: three times two intervals and a timeout."""
 
-LONGEST = 60.0
-"""Seconds after which the benchmark stops waiting for that."""
+WAIT_TIMEOUT = 60.0
+"""Seconds after which the benchmark stops waiting for a hanging server to be reported."""
 
-PAUSE = 12.0
+MAX_PAUSE = 12.0
 """Maximum seconds until the next server hangs: about as long as it takes to check all addresses."""
 
 _CPU = Path("/sys/fs/cgroup/cpu"), Path("/sys/fs/cgroup")
@@ -55,18 +58,19 @@ def main() -> None:
     watched = float(sys.argv[1]) if len(sys.argv) > 1 else 30.0
     ours, theirs = two_cores()
     with ExitStack() as running:
-        port, *others = [running.enter_context(running_servers(theirs)) for _ in range(1 + HANGING)]
-        ports = [str(number) for number, _ in (port, *others)]
+        healthy, *others = [running.enter_context(running_servers(theirs)) for _ in range(1 + HANGING_SERVERS)]
+        ports = [str(port) for port, _ in (healthy, *others)]
         node = running.enter_context(
             subprocess.Popen([sys.executable, __file__, "node", str(ours), *ports], stdout=subprocess.PIPE, text=True)
         )
         running.callback(node.kill)
         reports = Reports(node)
         reports.wait_for_ready()
-        with starved(node.pid) as how:
-            print(f"the node gets {SHARE:.0%} of a core, by {how}", flush=True)
-            good = watch(reports, watched) & let_hang(reports, [server for _, server in others])
-    sys.exit(0 if good else 1)
+        with starved(node.pid) as method:
+            print(f"the node gets {SHARE:.0%} of a core, by {method}", flush=True)
+            stayed_up = watch(reports, watched)
+            hangs_detected = let_hang(reports, [server for _, server in others])
+    sys.exit(0 if stayed_up and hangs_detected else 1)
 
 
 class Reports:
@@ -78,7 +82,7 @@ class Reports:
         self._lines = node.stdout
         self.checks = 0
         self.latest = 0.0
-        self.down = frozenset[str]()
+        self.down: frozenset[str] = frozenset()
 
     def wait_for_ready(self) -> None:
         """Returns after the first round."""
@@ -114,24 +118,23 @@ def let_hang(reports: Reports, servers: Sequence[subprocess.Popen[str]]) -> bool
     hanging: set[str] = set()
     wrong: set[str] = set()
     for number, server in enumerate(servers):
-        time.sleep(random.uniform(0, PAUSE))
+        time.sleep(random.uniform(0, MAX_PAUSE))
         server.send_signal(signal.SIGSTOP)  # connections are still accepted, and nothing is answered
         began = time.monotonic()
         hanging.add(_hanging(number))
-        while not hanging <= reports.down and time.monotonic() < began + LONGEST:
+        while not hanging <= reports.down and time.monotonic() < began + WAIT_TIMEOUT:
             reports.read()
             wrong |= reports.down - hanging
         took.append(time.monotonic() - began)
-    times = ", ".join(f"{one:.1f}" for one in took)
-    print(f"hanging servers were reported as down after {times} s: median {median(took):.1f} s, limit {LIMIT:.0f} s")
-    return _report_wrong(wrong) and max(took) <= LIMIT
+    times = ", ".join(f"{seconds:.1f}" for seconds in took)
+    summary = f"median {median(took):.1f} s, limit {MAX_DETECTION_SECONDS:.0f} s"
+    print(f"hanging servers were reported as down after {times} s: {summary}")
+    return _report_wrong(wrong) and max(took) <= MAX_DETECTION_SECONDS
 
 
 def _report_wrong(wrong: set[str]) -> bool:
-    print(
-        f"healthy servers reported as down: {len(wrong)} of {ADDRESSES:,}"
-        + (f", such as {min(wrong)}" if wrong else "")
-    )
+    example = f", such as {min(wrong)}" if wrong else ""
+    print(f"healthy servers reported as down: {len(wrong)} of {ADDRESSES:,}{example}")
     return not wrong
 
 
@@ -170,12 +173,12 @@ def _limit(group: Path) -> None:
 
 @contextmanager
 def _stopped_periodically(process: int) -> Iterator[None]:
-    over = threading.Event()
+    stopped = threading.Event()
 
     def cycle() -> None:
-        while not over.wait(CYCLE * SHARE):
+        while not stopped.wait(CYCLE * SHARE):
             os.kill(process, signal.SIGSTOP)
-            over.wait(CYCLE * (1 - SHARE))
+            stopped.wait(CYCLE * (1 - SHARE))
             os.kill(process, signal.SIGCONT)
 
     thread = threading.Thread(target=cycle)
@@ -183,7 +186,7 @@ def _stopped_periodically(process: int) -> Iterator[None]:
     try:
         yield
     finally:
-        over.set()
+        stopped.set()
         thread.join()
 
 
@@ -191,28 +194,24 @@ async def run_node(folder: Path, port: int, hanging: Sequence[int]) -> None:
     """Runs the limited node, and prints the lines that Reports reads until it is killed."""
     async with running_node(folder, documents(port, hanging)) as node:
         tune_gc()  # as `trunkline serve` does
-        begun: list[float] = []
+        delays: list[float] = []
         checks = 0
-        node.scheduler.late = lambda task, seconds: begun.append(seconds)
+        node.scheduler.late = lambda task, seconds: delays.append(seconds)
         print("ready", flush=True)
         while True:
             await asyncio.sleep(0.5)
             verdicts = node.health.verdicts.items()
-            checks = checks + len(begun)
-            print(
-                checks,
-                max(begun, default=0.0),
-                *{task.address for task, one in verdicts if one.state is TaskState.ALERT},
-                flush=True,
-            )
-            begun.clear()
+            down = {task.address for task, verdict in verdicts if verdict.state is TaskState.ALERT}
+            checks += len(delays)
+            print(checks, max(delays, default=0.0), *down, flush=True)
+            delays.clear()
 
 
 def documents(port: int, hanging: Sequence[int]) -> Iterator[Document]:
     """All addresses, and those whose servers will hang, each with its own port."""
     yield from checked_addresses(port)
-    for number, own in enumerate(hanging):
-        monitors = [{"monitor": "web", "port": own}]
+    for number, hanging_port in enumerate(hanging):
+        monitors = [{"monitor": "web", "port": hanging_port}]
         yield Address.model_validate(
             {"name": _hanging(number), "endpoint": f"127.20.99.{1 + number}", "monitors": monitors}
         )

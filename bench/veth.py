@@ -53,7 +53,7 @@ class Namespace:
             yield
 
     def ip(self, *commands: str) -> str:
-        """Runs commands of ip(8) in it, and returns their output."""
+        """Runs commands of ip(8) in the namespace, and returns their output."""
         with self.entered():
             done = subprocess.run(["ip", "-batch", "-"], input="\n".join(commands), capture_output=True, text=True)
         if done.returncode:
@@ -73,11 +73,11 @@ class Pair:
 def veth_pair(queues: int = 1) -> Iterator[Pair]:
     """A pair whose interfaces are up, with so many queues each."""
     with _namespace() as server, _namespace() as client:
-        one, other = (
+        server_end, client_end = (
             f"name {end.interface} address {end.hardware} numrxqueues {queues} numtxqueues {queues}"
             for end in (SERVER, CLIENT)
         )
-        server.ip(f"link add {one} type veth peer {other} netns /proc/{os.getpid()}/fd/{client.descriptor}")
+        server.ip(f"link add {server_end} type veth peer {client_end} netns /proc/{os.getpid()}/fd/{client.descriptor}")
         for namespace, end in ((server, SERVER), (client, CLIENT)):
             namespace.ip(
                 f"address add {end.ipv4}/24 dev {end.interface}",

@@ -11,11 +11,14 @@ from dataclasses import dataclass, field
 from dns_client import decode, encode
 
 UDP_CLIENTS = 50
-UDP_PAUSE = 0.1
-TCP_CLIENTS, TCP_PAUSE = 20, 0.2
-"""The number of clients, each in its own /24, and the seconds between the queries of each."""
+TCP_CLIENTS = 20
+"""Each client is in its own /24."""
 
-LATE = 0.1
+UDP_PAUSE = 0.1
+TCP_PAUSE = 0.2
+"""Seconds between two queries of a client."""
+
+MAX_LATENCY = 0.1
 TIMEOUT = 1.0
 
 
@@ -28,8 +31,8 @@ class QueryStats:
 
     @property
     def late(self) -> int:
-        """Correct answers that took longer than LATE."""
-        return sum(wait > LATE for wait in self.waits)
+        """The number of correct answers that took longer than MAX_LATENCY."""
+        return sum(1 for wait in self.waits if wait > MAX_LATENCY)
 
     def __str__(self) -> str:
         return f"{len(self.waits):,} of {self.sent:,}, {self.late} late"
@@ -74,8 +77,8 @@ class Clients:
 
     async def _receive(self, loop: asyncio.AbstractEventLoop, client: socket.socket, number: int) -> bool:
         while True:
-            found, address = decode(await loop.sock_recv(client, 4096))
-            if found == number:
+            response_number, address = decode(await loop.sock_recv(client, 4096))
+            if response_number == number:
                 return address == self.answer
 
     async def _query_tcp(self, source: str, end: float) -> None:

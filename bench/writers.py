@@ -1,7 +1,7 @@
 """Writes at other nodes while a script writes 50 times a second at one: with a primary and replicas, and over etcd.
 
-`python bench/writers.py [SECONDS [MODE]]`. One of the nodes is far from the primary, or from etcd's leader. It fails if
-a write is refused, or if 99 % of the writes at a node take longer than the limit.
+`make measure BENCH=writers OPTIONS="[SECONDS [MODE]]"`. One node is far from the primary, or from etcd's leader.
+The benchmark fails if a write is refused, or if the 99th percentile of the writes at a node exceeds the limit.
 """
 
 from __future__ import annotations
@@ -30,16 +30,19 @@ from trunkline.client import Client
 from trunkline.documents.pool import Address
 from trunkline.errors import TrunklineError
 
-RATE, WRITERS = 50.0, 4
-"""Writes per second of the script, and its connections."""
+RATE = 50.0
+"""Writes per second of the script."""
 
-FAR = 0.05
+WRITERS = 4
+"""The number of connections that the script writes over."""
+
+ONE_WAY_DELAY = 0.05
 """Seconds that a packet needs to the far node: a round trip takes twice as long."""
 
 PAUSE = 0.2
 """Seconds between two writes at the other nodes."""
 
-LIMIT = 1.0
+MAX_WRITE_SECONDS = 1.0
 """Seconds within which 99 % of the writes must be made."""
 
 START_TIMEOUT = 60.0
@@ -73,15 +76,15 @@ class Nodes:
         return url
 
     def client(self, name: str) -> Client:
-        """With the token of the node."""
+        """A client of the node, with its token."""
         return Client(self.urls[name], self.token(name).read_text().strip())
 
     def token(self, name: str) -> Path:
-        """The file with it."""
+        """The file with the node's token."""
         return self._folder / name / "token"
 
     def stop(self) -> None:
-        """All of them."""
+        """Stops all nodes."""
         self._stack.close()
 
 
@@ -123,11 +126,11 @@ MODES = {"primary": _primary, "etcd": _etcd}
 
 @contextmanager
 def _far_from(target: str) -> Iterator[str]:
-    """A URL that leads there, slowly."""
+    """A URL that leads to the target with a delay."""
     loop = asyncio.new_event_loop()
     started = threading.Event()
     ended = asyncio.Event()
-    connection = SlowConnection(target, FAR)
+    connection = SlowConnection(target, ONE_WAY_DELAY)
 
     async def run() -> None:
         async with connection.running():
@@ -146,8 +149,9 @@ def _far_from(target: str) -> Iterator[str]:
 
 def _measure(mode: str, nodes: Nodes, seconds: float) -> bool:
     until = time.monotonic() + seconds
-    names = [*[f"script {number}" for number in range(WRITERS)], *(one for one in nodes.urls if one != "ns1")]
-    found: dict[str, list[float]] = {name: [] for name in names}
+    script_writers = [f"script {number}" for number in range(WRITERS)]
+    names = script_writers + [name for name in nodes.urls if name != "ns1"]
+    durations: dict[str, list[float]] = {name: [] for name in names}
 
     def write(name: str) -> None:
         is_script = name.startswith("script")
@@ -158,17 +162,17 @@ def _measure(mode: str, nodes: Nodes, seconds: float) -> bool:
         while time.monotonic() < until:
             number = number + 1
             due = due + pause
-            found[name].append(_seconds(client, _address(name, number)))
+            durations[name].append(_seconds(client, _address(name, number)))
             time.sleep(max(due - time.monotonic(), 0.0))
 
     threads = [threading.Thread(target=write, args=(name,)) for name in names]
-    for one in threads:
-        one.start()
-    for one in threads:
-        one.join()
-    script = [one for name in names if name.startswith("script") for one in found.pop(name)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+    script = [duration for name in script_writers for duration in durations.pop(name)]
     print(f"{mode}: {len(script) / seconds:.0f} writes a second at ns1", flush=True)
-    reports = [_report(name, measured) for name, measured in {"ns1": script, **found}.items()]
+    reports = [_report(name, measured) for name, measured in {"ns1": script, **durations}.items()]
     return all(reports)
 
 
@@ -177,7 +181,7 @@ def _address(name: str, number: int) -> Address:
 
 
 def _seconds(client: Client, address: Address) -> float:
-    """How long it takes; infinite if it is refused."""
+    """How long the write takes; infinite if it is refused."""
     began = time.monotonic()
     try:
         client.put(address, why="a benchmark")
@@ -189,11 +193,12 @@ def _seconds(client: Client, address: Address) -> float:
 
 def _report(name: str, seconds: Sequence[float]) -> bool:
     ordered = sorted(seconds)
-    last = ordered[min(len(ordered) - 1, int(len(ordered) * 0.99))]
-    verdict = "" if last <= LIMIT else f"; MORE than {LIMIT * 1000:.0f} ms"
+    percentile_99 = ordered[min(len(ordered) - 1, int(len(ordered) * 0.99))]
+    verdict = "" if percentile_99 <= MAX_WRITE_SECONDS else f"; MORE than {MAX_WRITE_SECONDS * 1000:.0f} ms"
     median = statistics.median(ordered) * 1000
-    print(f"  {name}: {len(ordered)} writes, median {median:.0f} ms, 99 % {last * 1000:.0f} ms{verdict}", flush=True)
-    return last <= LIMIT
+    figures = f"median {median:.0f} ms, 99 % {percentile_99 * 1000:.0f} ms"
+    print(f"  {name}: {len(ordered)} writes, {figures}{verdict}", flush=True)
+    return percentile_99 <= MAX_WRITE_SECONDS
 
 
 def _is_ready(url: str) -> bool:

@@ -10,10 +10,10 @@ sys.path.insert(0, str(ROOT / "bench"))
 
 from compare.page import page  # noqa: E402
 from compare.plot import plot  # noqa: E402
-from compare.results import KEPT, load_results  # noqa: E402
+from compare.results import RESULTS_FILE, load_results  # noqa: E402
 
 
-def main(source: Path = KEPT, docs: Path = ROOT / "docs") -> None:
+def main(source: Path = RESULTS_FILE, docs: Path = ROOT / "docs") -> None:
     """Writes the page and its plot."""
     results = load_results(source)
     if not results:

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from compare.load import LOAD
 from compare.report import report
-from compare.results import KEPT, keep
+from compare.results import RESULTS_FILE, save_results
 from compare.run import Comparison, Scale
 from compare.servers.echo import Echo
 from compare.servers.gdnsd import Gdnsd, GdnsdStatic
@@ -39,7 +39,7 @@ def main() -> None:
         except NotServing as error:
             sys.exit(str(error))
     print(f"\n{report(results)}")
-    keep(results, arguments.keep)
+    save_results(results, arguments.keep)
 
 
 def _arguments() -> argparse.Namespace:
@@ -47,14 +47,14 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--names", type=int, default=1_000, help="how many names each server serves")
     parser.add_argument("--rounds", type=int, default=5, help="how often every server is measured")
     parser.add_argument("--seconds", type=float, default=2.0, help="duration of a measurement")
-    parser.add_argument("--keep", type=Path, default=KEPT, help="the file for the results")
+    parser.add_argument("--keep", type=Path, default=RESULTS_FILE, help="the file for the results")
     parser.add_argument("--alone", action="store_true", help="only trunkline and the echo")
     parser.add_argument("--no-count", action="store_true", help="do not count instructions, which takes minutes")
     return parser.parse_args()
 
 
 def _logger(began: float) -> Callable[[str], None]:
-    return lambda what: print(f"{time.monotonic() - began:7.1f} s  {what}", flush=True)
+    return lambda message: print(f"{time.monotonic() - began:7.1f} s  {message}", flush=True)
 
 
 if __name__ == "__main__":

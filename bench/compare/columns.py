@@ -15,8 +15,8 @@ def columns(head: Sequence[str], rows: Sequence[Sequence[str]], text_columns: in
 
 def spread(figures: Sequence[float], pattern: str) -> str:
     """The median, with minimum and maximum."""
-    middle, least, most = map(pattern.format, (statistics.median(figures), min(figures), max(figures)))
-    return middle if len(figures) == 1 else f"{middle} ({least}..{most})"
+    median, minimum, maximum = map(pattern.format, (statistics.median(figures), min(figures), max(figures)))
+    return median if len(figures) == 1 else f"{median} ({minimum}..{maximum})"
 
 
 def _line(cells: Sequence[str], widths: Sequence[int], text_columns: int) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from compare.queries import HERE, Reply, ask_all
+from compare.queries import LOCALHOST, Reply, ask_all
 from compare.workload import Question, Workload
 
 SAMPLE = 20_000
@@ -27,10 +27,12 @@ class Correctness:
     longer: int
 
 
-def check_answers(workload: Workload, sort: str, port: int, sample: int = SAMPLE, host: str = HERE) -> Correctness:
+def check_answers(
+    workload: Workload, query_type: str, port: int, sample: int = SAMPLE, host: str = LOCALHOST
+) -> Correctness:
     """Queries the server at that port."""
-    questions = workload.questions(sort, sample)
-    return correctness_of(workload, questions, ask_all(port, questions, host), scoped=sort == "ecs")
+    questions = workload.questions(query_type, sample)
+    return correctness_of(workload, questions, ask_all(port, questions, host), scoped=query_type == "ecs")
 
 
 def correctness_of(

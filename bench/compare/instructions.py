@@ -13,14 +13,14 @@ LOAD = Load(seconds=5.0, warm_up=0.001, rate=4_000)
 """A low rate, so that most queries are answered singly and not in batches that share the cost of a system call."""
 
 
-def instructions(server: Server, files: Mapping[str, Files], sorts: Iterable[str]) -> dict[str, float]:
+def instructions(server: Server, files: Mapping[str, Files], query_types: Iterable[str]) -> dict[str, float]:
     """For each type of query: the instructions of a run with load less those of a run without, divided by the queries.
 
     Python's hash seed is fixed, so that start and stop need the same number in both runs. The server must be prepared.
     """
     idle, _ = _run(server, None)
-    counted = {sort: _run(server, files[sort]) for sort in sorts}
-    return {sort: (total - idle) / answered for sort, (total, answered) in counted.items()}
+    counted = {query_type: _run(server, files[query_type]) for query_type in query_types}
+    return {query_type: (total - idle) / answered for query_type, (total, answered) in counted.items()}
 
 
 def _run(server: Server, files: Files | None) -> tuple[int, int]:
@@ -31,10 +31,12 @@ def _run(server: Server, files: Files | None) -> tuple[int, int]:
     valgrind = ["valgrind", "-q", "--tool=cachegrind", "--cache-sim=no", "--trace-children=yes"]
     try:
         server.start(None, under=[*fixed, *valgrind, f"--cachegrind-out-file={server.folder}/cachegrind.%p"])
-        found = blast(server.port, files, LOAD) if files else None
+        window = blast(server.port, files, LOAD) if files else None
     finally:
         server.stop()
-    return sum(map(_summary, _outputs(server))), found.sent - found.lost if found else 0
+    total = sum(map(_summary, _outputs(server)))
+    answered = window.sent - window.lost if window else 0
+    return total, answered
 
 
 def _outputs(server: Server) -> list[Path]:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from compare.queries import HERE
+from compare.queries import LOCALHOST
 from compare.workload import Files
 
 LOAD = Path(__file__).parent.parent / "load" / "target" / "release" / "load"
@@ -39,29 +39,39 @@ class Blast:
 
 @dataclass(frozen=True, slots=True)
 class Load:
-    """Parameters of a window: duration, queries a second (None: as many as are answered), the generator's core, whether
-    answers are checked, unanswered queries at once, sockets, the server's address, and further options."""
+    """The parameters of a window of load."""
 
     seconds: float
     warm_up: float = 0.4
     rate: int | None = None
+    """Queries a second; None: as many as are answered."""
     core: int | None = None
+    """The core that the load generator runs on."""
     check_answers: bool = True
     outstanding: int = OUTSTANDING
+    """The number of queries that may be unanswered at once."""
     flows: int = 1
-    host: str = HERE
+    """The number of sockets."""
+    host: str = LOCALHOST
+    """The server's address."""
     options: tuple[str, ...] = ()
+    """Further options of the load generator."""
 
 
 def blast(port: int, files: Files, load: Load, pids: Iterable[int] = ()) -> Blast:
     """Sends the queries repeatedly, checks every 16th answer, and measures the CPU time of the processes."""
     command = [LOAD, "blast", "--to", f"{load.host}:{port}", "--seconds", load.seconds, "--warm-up", load.warm_up]
     command += ["--queries", files.queries, "--outstanding", load.outstanding, "--flows", load.flows, *load.options]
-    command += ["--expected", files.expected, "--check-every", CHECK_EVERY] if load.check_answers else []
-    command += ["--sources", files.sources] if files.sources else []
-    command += ["--pids", ",".join(map(str, pids))] if pids else []
-    command += [] if load.core is None else ["--cpu", load.core]
-    command += [] if load.rate is None else ["--rate", load.rate]
+    if load.check_answers:
+        command += ["--expected", files.expected, "--check-every", CHECK_EVERY]
+    if files.sources:
+        command += ["--sources", files.sources]
+    if pids:
+        command += ["--pids", ",".join(map(str, pids))]
+    if load.core is not None:
+        command += ["--cpu", load.core]
+    if load.rate is not None:
+        command += ["--rate", load.rate]
     done = subprocess.run([*map(str, command)], capture_output=True, text=True)
     if done.returncode:
         raise RuntimeError(f"load blast failed: {done.stderr.strip()}")
@@ -69,6 +79,8 @@ def blast(port: int, files: Files, load: Load, pids: Iterable[int] = ()) -> Blas
 
 
 def _read(output: Any) -> Blast:
-    seconds, user, kernel = (sum(one[part] for one in output["cpu"]) for part in ("seconds", "user", "system"))
+    seconds = sum(process["seconds"] for process in output["cpu"])
+    user = sum(process["user"] for process in output["cpu"])
+    kernel = sum(process["system"] for process in output["cpu"])
     counts = {count: output[count] for count in ("seconds", "sent", "answered", "lost", "wrong", "checked")}
     return Blast(**counts, cpu=seconds, user=user, kernel=kernel, p99=output["p99_us"])

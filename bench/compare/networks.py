@@ -8,7 +8,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from ipaddress import IPv4Address, IPv4Network
-from itertools import pairwise
 
 LINES = ("default", "ct", "cu", "cm")
 """Lines by number; clients outside the carriers' networks are on the first one."""
@@ -26,10 +25,13 @@ LENGTHS = dict(zip(range(12, 25), (1, 2, 5, 8, 14, 10, 10, 12, 12, 8, 12, 6, 30)
 """The weight of each prefix length among public networks; most are /24 and /16, as in routing tables."""
 
 LOOPBACK_LENGTHS = {18: 1, 20: 1, 22: 1, 24: 2}
-LONGEST = 24
-NESTED, HALVES, ON_LOOPBACK = 10, 50, 20
-"""One network in 10 is inside another carrier's network, one in 50 is half of a network that two such cover completely,
-and one in 20 is on LOOPBACK."""
+MAX_PREFIX_LENGTH = 24
+NESTED_ONE_IN = 10
+"""One network in so many is inside another carrier's network."""
+HALVES_ONE_IN = 50
+"""One network in so many is one of two halves that cover another carrier's network completely."""
+LOOPBACK_ONE_IN = 20
+"""One network in so many is in LOOPBACK."""
 
 BITS = 32
 Block = tuple[int, int]
@@ -47,10 +49,10 @@ PRIVATE: tuple[Block, ...] = tuple(
         ("192.168.0.0", 16),
     )
 )
-"""Client subnets in these are ignored, so no answer for others may be cached for them."""
+"""Client subnets in these networks are ignored, so no answer for other clients may be cached for them."""
 
 IGNORED = -1
-"""In place of the line of a private network that is no carrier's."""
+"""Stands for the line of a private network that belongs to no carrier."""
 
 
 @dataclass(frozen=True)
@@ -61,7 +63,8 @@ class Networks:
 
     def line_of(self, client: int) -> int:
         """The number of the client's line."""
-        return max(self._lines[bisect_right(self._starts, client) - 1], 0)
+        line = self._lines[bisect_right(self._starts, client) - 1]
+        return 0 if line == IGNORED else line
 
     def safe(self, client: int, scope: int) -> bool:
         """Whether all addresses in the client's prefix of `scope` bits are on one line (RFC 7871 section 7.2.1)."""
@@ -75,19 +78,28 @@ class Networks:
     def within(self, between: tuple[str, str]) -> list[Block]:
         """The blocks that start between two addresses, in order."""
         first, last = bounds(between)
-        return sorted(block for block in self.carriers if first <= block[0] <= last)
+        return sorted((start, length) for start, length in self.carriers if first <= start <= last)
 
     def of(self, carrier: int) -> Iterator[str]:
         """A carrier's networks in CIDR notation, in order."""
-        return (cidr(block) for block, whose in sorted(self.carriers.items()) if whose == carrier)
+        return (cidr(block) for block, owner in sorted(self.carriers.items()) if owner == carrier)
 
     @cached_property
     def _segments(self) -> Sequence[tuple[int, int]]:
         """The first address and line of each range; neighbouring ranges have different lines."""
-        blocks = (*self.carriers, *PRIVATE)
-        borders = sorted({0, *(edge for block in blocks for edge in (block[0], ends(block)[1] + 1))})
-        lines = [(border, self._line_at(border)) for border in borders if border < 1 << BITS]
-        return [lines[0], *(after for before, after in pairwise(lines) if before[1] != after[1])]
+        borders = {0}
+        for block in (*self.carriers, *PRIVATE):
+            first, last = ends(block)
+            borders |= {first, last + 1}
+        borders.discard(1 << BITS)
+        segments = []
+        previous_line = None
+        for border in sorted(borders):
+            line = self._line_at(border)
+            if line != previous_line:
+                segments.append((border, line))
+            previous_line = line
+        return segments
 
     @cached_property
     def _starts(self) -> Sequence[int]:
@@ -98,10 +110,13 @@ class Networks:
         return [line for _, line in self._segments]
 
     def _line_at(self, client: int) -> int:
-        blocks = ((start_of(client, length), length) for length in range(BITS, -1, -1))
-        return next(
-            (self.carriers.get(block, IGNORED) for block in blocks if block in self.carriers or block in PRIVATE), 0
-        )
+        for length in range(BITS, -1, -1):
+            block = (start_of(client, length), length)
+            if block in self.carriers:
+                return self.carriers[block]
+            if block in PRIVATE:
+                return IGNORED
+        return 0
 
 
 def make_networks(count: int, rng: random.Random) -> Networks:
@@ -109,8 +124,8 @@ def make_networks(count: int, rng: random.Random) -> Networks:
     that cover it completely; a twentieth are loopback networks."""
     carriers: dict[Block, int] = {}
     taken: list[Block] = []
-    nested = count // NESTED
-    on_loopback = count // ON_LOOPBACK
+    nested = count // NESTED_ONE_IN
+    on_loopback = count // LOOPBACK_ONE_IN
     outer = count - nested - on_loopback
     for between, lengths, share in (
         (PUBLIC[0], LENGTHS, outer // 2),
@@ -119,7 +134,7 @@ def make_networks(count: int, rng: random.Random) -> Networks:
     ):
         for block in _apart(between, lengths, share, taken, rng):
             carriers[block] = rng.choices(CARRIERS, SHARES)[0]
-    _nest(carriers, nested, count // HALVES, rng)
+    _nest(carriers, nested, count // HALVES_ONE_IN, rng)
     return Networks(carriers)
 
 
@@ -131,7 +146,8 @@ def _apart(
     while count:
         length = rng.choices([*lengths], [*lengths.values()])[0]
         block = (start_of(rng.randint(first, last), length), length)
-        if first <= block[0] and ends(block)[1] <= last and not _overlaps(block, taken):
+        block_first, block_last = ends(block)
+        if first <= block_first and block_last <= last and not _overlaps(block, taken):
             insort(taken, block)
             yield block
             count -= 1
@@ -139,23 +155,25 @@ def _apart(
 
 def _overlaps(block: Block, taken: Sequence[Block]) -> bool:
     index = bisect_left(taken, block)
-    before = taken[max(index - 1, 0) : index]
-    after = taken[index : index + 1]
-    return any(ends(one)[1] >= block[0] for one in before) or any(one[0] <= ends(block)[1] for one in after)
+    first, last = ends(block)
+    neighbours = [ends(neighbour) for neighbour in taken[max(index - 1, 0) : index + 1]]
+    return any(other_first <= last and first <= other_last for other_first, other_last in neighbours)
 
 
 def _nest(carriers: dict[Block, int], count: int, halves: int, rng: random.Random) -> None:
     """Adds `count` blocks, each inside a block of another carrier; `halves` of them are pairs that cover one."""
     outer = sorted(carriers)
-    halved = rng.sample([block for block in outer if block[1] < LONGEST], halves // 2)
+    halved = rng.sample([block for block in outer if block[1] < MAX_PREFIX_LENGTH], halves // 2)
     for start, length in halved:
         other = _another(carriers[start, length], rng)
-        carriers[start, length + 1] = carriers[start + (1 << (BITS - length - 1)), length + 1] = other
-    roomy = [block for block in outer if block[1] <= LONGEST - 3 and block not in halved]
+        second_half = start + (1 << (BITS - length - 1))
+        carriers[second_half, length + 1] = other
+        carriers[start, length + 1] = other
+    roomy = [block for block in outer if block[1] <= MAX_PREFIX_LENGTH - 3 and block not in halved]
     left = count - 2 * len(halved)
     while left:
         outside = rng.choice(roomy)
-        length = rng.randint(outside[1] + 1, LONGEST)
+        length = rng.randint(outside[1] + 1, MAX_PREFIX_LENGTH)
         block = (start_of(rng.randint(*ends(outside)), length), length)
         if block not in carriers:
             carriers[block] = _another(carriers[outside], rng)
@@ -163,7 +181,7 @@ def _nest(carriers: dict[Block, int], count: int, halves: int, rng: random.Rando
 
 
 def _another(carrier: int, rng: random.Random) -> int:
-    return rng.choice([one for one in CARRIERS if one != carrier])
+    return rng.choice([other for other in CARRIERS if other != carrier])
 
 
 def start_of(address: int, length: int) -> int:
@@ -173,7 +191,8 @@ def start_of(address: int, length: int) -> int:
 
 def ends(block: Block) -> tuple[int, int]:
     """The first and the last address of a block."""
-    return block[0], block[0] + (1 << (BITS - block[1])) - 1
+    first, length = block
+    return first, first + (1 << (BITS - length)) - 1
 
 
 def bounds(between: tuple[str, str]) -> tuple[int, int]:

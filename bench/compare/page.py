@@ -19,13 +19,15 @@ FRAME = Path(__file__).with_name("performance.md")
 COUNTS = ("lost", "queries of each type", "unanswered")
 
 
-def page(kept: Mapping[int, Results]) -> str:
+def page(results_by_size: Mapping[int, Results]) -> str:
     """The whole page."""
-    runs = [*kept.values()]
+    parts: list[str] = []
+    previous = None
+    for results in results_by_size.values():
+        parts += _run(results, previous)
+        previous = results
     return FRAME.read_text().format(
-        runs="\n".join(
-            part for results, before in zip(runs, [None, *runs], strict=False) for part in _run(results, before)
-        ),
+        runs="\n".join(parts),
         questions=QUESTIONS,
         outstanding=OUTSTANDING,
         check_every=CHECK_EVERY,
@@ -49,12 +51,17 @@ def _conditions(results: Results) -> str:
 
 def _markdown(table: Table) -> str:
     """A column of counts that is the same in all rows becomes a sentence below the table."""
-    whole = list(zip(table.head, *table.rows, strict=True))
-    alike = [one for one in whole if one[0] in COUNTS and len({*one[1:]}) == 1]
-    head, *rows = zip(*(one for one in whole if one not in alike), strict=True)
+    varying = []
+    constant = []
+    for title, *cells in zip(table.head, *table.rows, strict=True):
+        if title in COUNTS and len(set(cells)) == 1:
+            constant.append(f"{cells[0]} {title}")
+        else:
+            varying.append((title, *cells))
+    head, *rows = zip(*varying, strict=True)
     rule = "|" + "---|" * table.text_columns + "---:|" * (len(head) - table.text_columns)
     text = "\n".join([_row(head), rule, *map(_row, rows)])
-    same = ", ".join(f"{figure} {title}" for title, figure, *_ in alike)
+    same = ", ".join(constant)
     return f"{text}\n\nIn all rows: {same}." if same else text
 
 

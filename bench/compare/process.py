@@ -60,7 +60,7 @@ class Process:
             self.popen.wait()
 
     def log_end(self) -> str:
-        """The end of its log."""
+        """The end of the process's log."""
         return self.log.read_text(errors="replace")[-600:].strip()
 
 

@@ -7,8 +7,8 @@ from pathlib import Path
 
 from compare.change import changes
 from compare.networks import LINES
-from compare.queries import HERE, free_port
-from compare.servers.server import FIRST, SPARE, ChangeMethod
+from compare.queries import LOCALHOST, free_port
+from compare.servers.server import CHANGED_ADDRESS, ORIGINAL_ADDRESS, ChangeMethod
 from compare.servers.trunkline import documents_of, shared_documents
 from compare.workload import Workload
 from trunkline.documents.config import Config
@@ -24,11 +24,11 @@ from trunkline.snapshot.snapshot import Change, Snapshot
 
 def publish_alone(workload: Workload, snapshot: Path, flips: int) -> dict[str, list[float]]:
     """Seconds from `Engine.publish` to the first changed answer, with the saved snapshot of a node in the engine."""
-    before, after = (change_of_first(workload, address) for address in (FIRST, SPARE))
+    before, after = (change_of_first(workload, address) for address in (ORIGINAL_ADDRESS, CHANGED_ADDRESS))
     engine = Engine()
     port = free_port()
     engine.publish_bytes(snapshot.read_bytes())
-    engine.bind([(HERE, port)], threads=1)
+    engine.bind([(LOCALHOST, port)], threads=1)
     engine.start()
     method = ChangeMethod(
         "the engine alone: one name published", lambda changed: engine.publish(after if changed else before)

@@ -17,9 +17,9 @@ import dns.rdatatype
 
 from compare.workload import Question
 
-HERE = "127.0.0.1"
-WINDOW = 32
-TRIES = 3
+LOCALHOST = "127.0.0.1"
+WINDOW_SIZE = 32
+MAX_ATTEMPTS = 3
 TIMEOUT = 0.5
 IP_PKTINFO = getattr(socket, "IP_PKTINFO", 8)
 """Sets the source address of a datagram, see ip(7); Python has the constant since 3.14."""
@@ -39,36 +39,37 @@ class Reply:
         return self.addresses[0] if self.code == "NOERROR" and len(self.addresses) == 1 else None
 
 
-def ask(port: int, question: Question, timeout: float = TIMEOUT, host: str = HERE) -> Reply | None:
+def ask(port: int, question: Question, timeout: float = TIMEOUT, host: str = LOCALHOST) -> Reply | None:
     """Sends one query from a new socket; None if there is no response within `timeout` seconds."""
     with _socket(timeout) as client:
         _send(client, (host, port), question, 0)
-        found = next(_replies(client, time.monotonic() + timeout), None)
-        return found[1] if found else None
+        for _, reply in _replies(client, time.monotonic() + timeout):
+            return reply
+    return None
 
 
-def ask_all(port: int, questions: Sequence[Question], host: str = HERE) -> list[Reply | None]:
+def ask_all(port: int, questions: Sequence[Question], host: str = LOCALHOST) -> list[Reply | None]:
     """Sends all queries, a window at a time; None for those without a response after three tries."""
-    found: list[Reply | None] = [None] * len(questions)
+    replies: list[Reply | None] = [None] * len(questions)
     with _socket(TIMEOUT) as client:
-        for first in range(0, len(questions), WINDOW):
-            window = range(first, min(first + WINDOW, len(questions)))
-            for _ in range(TRIES):
-                missing = [number for number in window if found[number] is None]
+        for first in range(0, len(questions), WINDOW_SIZE):
+            window = range(first, min(first + WINDOW_SIZE, len(questions)))
+            for _ in range(MAX_ATTEMPTS):
+                missing = [number for number in window if replies[number] is None]
                 if not missing:
                     break
                 for number in missing:
                     _send(client, (host, port), questions[number], number)
-                _collect(client, found, window)
-    return found
+                _collect(client, replies, window)
+    return replies
 
 
-def _collect(client: socket.socket, found: list[Reply | None], window: range) -> None:
+def _collect(client: socket.socket, replies: list[Reply | None], window: range) -> None:
     numbers = {number & 0xFFFF: number for number in window}
-    for id, reply in _replies(client, time.monotonic() + TIMEOUT):
-        if id in numbers:
-            found[numbers[id]] = reply
-        if all(found[number] is not None for number in window):
+    for message_id, reply in _replies(client, time.monotonic() + TIMEOUT):
+        if message_id in numbers:
+            replies[numbers[message_id]] = reply
+        if all(replies[number] is not None for number in window):
             return
 
 
@@ -100,10 +101,10 @@ def free_port() -> int:
             socket.socket(socket.AF_INET, socket.SOCK_STREAM) as stream,
             socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as datagrams,
         ):
-            stream.bind((HERE, 0))
+            stream.bind((LOCALHOST, 0))
             port: int = stream.getsockname()[1]
             try:
-                datagrams.bind((HERE, port))
+                datagrams.bind((LOCALHOST, port))
             except OSError:
                 continue
             return port
@@ -117,10 +118,10 @@ def _socket(timeout: float) -> socket.socket:
     return client
 
 
-def _send(client: socket.socket, server: tuple[str, int], question: Question, id: int) -> None:
-    message = struct.pack(">H", id & 0xFFFF) + question.message[2:]
+def _send(client: socket.socket, server: tuple[str, int], question: Question, message_id: int) -> None:
+    message = struct.pack(">H", message_id & 0xFFFF) + question.message[2:]
     if question.source is None:
         client.sendto(message, server)
         return
-    where = struct.pack("=I4s4s", 0, question.source.packed, bytes(4))
-    client.sendmsg([message], [(socket.IPPROTO_IP, IP_PKTINFO, where)], 0, server)
+    packet_info = struct.pack("=I4s4s", 0, question.source.packed, bytes(4))
+    client.sendmsg([message], [(socket.IPPROTO_IP, IP_PKTINFO, packet_info)], 0, server)

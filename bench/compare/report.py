@@ -9,22 +9,22 @@ from dataclasses import dataclass
 from compare.columns import columns, spread
 from compare.load import Blast
 from compare.results import Figures, Results
-from compare.workload import SORTS
+from compare.workload import QUERY_TYPES
 
 ECHO = "echo"
-SPEED = ("server", "queries", "answers/s", "CPU µs/query", "user+kernel", "× echo", "lost", "wrong/checked")
-CORRECTNESS = (
+SPEED_COLUMNS = ("server", "queries", "answers/s", "CPU µs/query", "user+kernel", "× echo", "lost", "wrong/checked")
+CORRECTNESS_COLUMNS = (
     "server",
     "queries of each type",
     "unanswered",
-    *(f"wrong, {sort}" for sort in SORTS),
+    *(f"wrong, {query_type}" for query_type in QUERY_TYPES),
     "unsafe scope",
     "scope longer than needed",
 )
-COST = ("server", "apply s", "start s", "peak MiB", f"instructions/query, {'/'.join(SORTS)}")
+COST_COLUMNS = ("server", "apply s", "start s", "peak MiB", f"instructions/query, {'/'.join(QUERY_TYPES)}")
 """Apply is the time until trunkline has accepted all documents over its API. Later it starts from its state folder."""
 
-CHANGE = ("server", "change", "ms until the new answer")
+CHANGE_COLUMNS = ("server", "change", "ms until the new answer")
 
 
 @dataclass(frozen=True)
@@ -32,7 +32,7 @@ class Speed:
     """The results of one server and one type of queries, by round; CPU time in µs for each query."""
 
     server: str
-    sort: str
+    query_type: str
     windows: Sequence[Blast]
     ratios: Sequence[float]
 
@@ -70,7 +70,14 @@ class Speed:
         lost = sum(window.lost for window in self.windows)
         wrong = sum(window.wrong for window in self.windows)
         checked = sum(window.checked for window in self.windows)
-        return [self.server, self.sort, *figures, spread(self.ratios, "{:.2f}"), f"{lost:,}", f"{wrong:,}/{checked:,}"]
+        return [
+            self.server,
+            self.query_type,
+            *figures,
+            spread(self.ratios, "{:.2f}"),
+            f"{lost:,}",
+            f"{wrong:,}/{checked:,}",
+        ]
 
 
 @dataclass(frozen=True)
@@ -89,13 +96,13 @@ class Table:
 def tables(results: Results) -> list[Table]:
     """The tables of a run, without empty ones."""
     cost = [_cost(figures, results) for figures in results.servers]
-    found = [
-        Table("Speed", SPEED, [speed.row for speed in speeds(results)], 2),
-        Table("Correct answers", CORRECTNESS, [*_correctness(results)], 1),
-        Table("Start, memory, instructions", COST, cost, 1),
-        Table("Time until a change is answered", CHANGE, [*_changes(results)], 2),
+    all_tables = [
+        Table("Speed", SPEED_COLUMNS, [speed.row for speed in speeds(results)], 2),
+        Table("Correct answers", CORRECTNESS_COLUMNS, [*_correctness(results)], 1),
+        Table("Start, memory, instructions", COST_COLUMNS, cost, 1),
+        Table("Time until a change is answered", CHANGE_COLUMNS, [*_changes(results)], 2),
     ]
-    return [table for table in found if table.rows]
+    return [table for table in all_tables if table.rows]
 
 
 def report(results: Results) -> str:
@@ -112,19 +119,19 @@ def scale_of(results: Results) -> str:
 
 def left_out(results: Results) -> list[str]:
     """A sentence for each missing measurement."""
-    return [f"{what} is left out: {why}." for what, why in results.left_out.items()]
+    return [f"{measurement} is left out: {reason}." for measurement, reason in results.left_out.items()]
 
 
 def speeds(results: Results) -> Iterator[Speed]:
     """By query type, then in the order of the run. Ratios are to the echo in the same round."""
     echo = next(figures for figures in results.servers if figures.server == ECHO)
-    for sort in SORTS:
+    for query_type in QUERY_TYPES:
         for figures in results.servers:
-            windows = figures.rounds.get(sort, [])
-            pairs = zip(windows, echo.rounds[sort], strict=True) if windows else ()
-            ratios = [cpu_per_query(own) / cpu_per_query(baseline) for own, baseline in pairs]
+            windows = figures.rounds.get(query_type, [])
             if windows:
-                yield Speed(labelled(figures, results), sort, windows, ratios)
+                pairs = zip(windows, echo.rounds[query_type], strict=True)
+                ratios = [cpu_per_query(window) / cpu_per_query(baseline) for window, baseline in pairs]
+                yield Speed(labelled(figures, results), query_type, windows, ratios)
 
 
 def cpu_per_query(window: Blast) -> float:
@@ -141,14 +148,18 @@ def _correctness(results: Results) -> Iterator[list[str]]:
     """A row for each server. Only queries with a client subnet have a scope."""
     for figures in results.servers:
         if truth := figures.truth:
-            counts = [min(one.asked for one in truth.values()), sum(one.silent for one in truth.values())]
-            wrong = [f"{truth[sort].wrong:,}" if sort in truth else "" for sort in SORTS]
+            asked = min(correctness.asked for correctness in truth.values())
+            unanswered = sum(correctness.silent for correctness in truth.values())
+            wrong = [f"{truth[query_type].wrong:,}" if query_type in truth else "" for query_type in QUERY_TYPES]
             scopes = [f"{truth['ecs'].unsafe:,}", f"{truth['ecs'].longer:,}"] if "ecs" in truth else ["", ""]
-            yield [labelled(figures, results), *(f"{count:,}" for count in counts), *wrong, *scopes]
+            yield [labelled(figures, results), f"{asked:,}", f"{unanswered:,}", *wrong, *scopes]
 
 
 def _cost(figures: Figures, results: Results) -> list[str]:
-    counted = "/".join(f"{figures.instructions[sort]:,.0f}" if sort in figures.instructions else "-" for sort in SORTS)
+    counted = "/".join(
+        f"{figures.instructions[query_type]:,.0f}" if query_type in figures.instructions else "-"
+        for query_type in QUERY_TYPES
+    )
     apply_time = f"{figures.prepared_in:.1f}" if figures.prepared_in else ""
     cost = [apply_time, f"{figures.start_up:.2f}", f"{figures.peak:.0f}", counted if figures.instructions else ""]
     return [labelled(figures, results), *cost]
@@ -156,5 +167,6 @@ def _cost(figures: Figures, results: Results) -> list[str]:
 
 def _changes(results: Results) -> Iterator[list[str]]:
     for figures in results.servers:
-        for text_columns, seconds in figures.changes.items():
-            yield [labelled(figures, results), text_columns, spread([one * 1000 for one in seconds], "{:,.1f}")]
+        for method, durations in figures.changes.items():
+            milliseconds = [seconds * 1000 for seconds in durations]
+            yield [labelled(figures, results), method, spread(milliseconds, "{:,.1f}")]

@@ -15,7 +15,7 @@ from compare.correctness import Correctness
 from compare.load import Blast
 from compare.servers.debian import version_of
 
-KEPT = Path(__file__).parent.parent / "results.json"
+RESULTS_FILE = Path(__file__).parent.parent / "results.json"
 
 
 @dataclass(frozen=True)
@@ -51,18 +51,18 @@ class Results:
     left_out: dict[str, str] = field(default_factory=dict)
 
 
-_KEPT = TypeAdapter(dict[int, Results])
+_RESULTS_BY_SIZE = TypeAdapter(dict[int, Results])
 
 
-def load_results(path: Path = KEPT) -> dict[int, Results]:
+def load_results(path: Path = RESULTS_FILE) -> dict[int, Results]:
     """The saved results by number of names; empty if there are none."""
-    return _KEPT.validate_json(path.read_bytes()) if path.exists() else {}
+    return _RESULTS_BY_SIZE.validate_json(path.read_bytes()) if path.exists() else {}
 
 
-def keep(results: Results, path: Path = KEPT) -> None:
+def save_results(results: Results, path: Path = RESULTS_FILE) -> None:
     """Saves results; they replace older ones with the same number of names."""
-    kept = {**load_results(path), results.names: results}
-    path.write_bytes(_KEPT.dump_json(dict(sorted(kept.items())), indent=1) + b"\n")
+    results_by_size = {**load_results(path), results.names: results}
+    path.write_bytes(_RESULTS_BY_SIZE.dump_json(dict(sorted(results_by_size.items())), indent=1) + b"\n")
 
 
 def today() -> str:
@@ -80,8 +80,8 @@ def machine() -> str:
 def versions() -> dict[str, str]:
     """Versions of the servers and tools; other servers are Debian's packages."""
     peers = {name: version_of(name) for name in ("gdnsd", "knot", "valgrind")}
-    own = {"trunkline": version("trunkline"), "Python": platform.python_version()}
-    return own | {name: found for name, found in peers.items() if found}
+    installed_peers = {name: peer_version for name, peer_version in peers.items() if peer_version}
+    return {"trunkline": version("trunkline"), "Python": platform.python_version(), **installed_peers}
 
 
 def _processor() -> str:

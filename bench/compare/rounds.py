@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 
 from compare.load import Blast, Load, blast
 from compare.servers.server import Server
-from compare.workload import SORTS, Files
+from compare.workload import QUERY_TYPES, Files
 
 Rounds = dict[str, dict[str, list[Blast]]]
 """By server and query type, one window for each round."""
@@ -22,13 +22,13 @@ def run_rounds(
     log: Callable[[str], None],
 ) -> Rounds:
     """Measures running servers, of which the first is the echo; `files` are by number of names."""
-    found: Rounds = {server.name: {sort: [] for sort in server.sorts} for server in servers}
+    windows: Rounds = {server.name: {query_type: [] for query_type in server.query_types} for server in servers}
     for number in range(1, rounds + 1):
         log(f"round {number} of {rounds}")
-        for sort in SORTS:
+        for query_type in QUERY_TYPES:
             for server in servers:
-                if sort in server.sorts:
+                if query_type in server.query_types:
                     load = Load(seconds, core=core, check_answers=server.has_answers)
-                    questions = files[server.workload.names][sort]
-                    found[server.name][sort].append(blast(server.port, questions, load, server.pids))
-    return found
+                    questions = files[server.workload.names][query_type]
+                    windows[server.name][query_type].append(blast(server.port, questions, load, server.pids))
+    return windows

@@ -19,7 +19,7 @@ from compare.servers.debian import NotInstalled, install
 from compare.servers.gdnsd import Gdnsd
 from compare.servers.server import START_TIMEOUT, NotServing, Server
 from compare.servers.trunkline import Trunkline
-from compare.workload import NETWORKS, QUESTIONS, SORTS, Files, Workload, write_questions
+from compare.workload import NETWORKS, QUERY_TYPES, QUESTIONS, Files, Workload, write_questions
 
 VALGRIND_FACTOR = 50
 """How much longer a start takes under valgrind."""
@@ -45,7 +45,7 @@ class Comparison:
 
     scale: Scale
     folder: Path
-    log: Callable[[str], None] = lambda what: None
+    log: Callable[[str], None] = lambda message: None
     left_out: dict[str, str] = field(default_factory=dict)
 
     def run(self, kinds: Iterable[type[Server]], *, count: bool = True) -> Results:
@@ -53,7 +53,7 @@ class Comparison:
         server_core, load_core = cores()
         with ExitStack() as stack:
             servers = [*map(self._create, self._installed(kinds))]
-            start_up = dict[str, float]()
+            start_up: dict[str, float] = {}
             for server in servers:
                 stack.callback(server.stop)
                 self.log(f"{server.name}: preparing {server.workload.names:,} names")
@@ -95,15 +95,15 @@ class Comparison:
     def _installed(self, kinds: Iterable[type[Server]]) -> list[type[Server]]:
         return [kind for kind in kinds if self._has(kind.name, kind.packages)]
 
-    def _has(self, what: str, packages: Sequence[str]) -> bool:
+    def _has(self, measurement: str, packages: Sequence[str]) -> bool:
         try:
             install(packages)
         except NotInstalled as error:
-            self.left_out[what] = str(error)
-        return what not in self.left_out
+            self.left_out[measurement] = str(error)
+        return measurement not in self.left_out
 
     def _create(self, kind: type[Server]) -> Server:
-        names = min(self.scale.names, kind.most_names or self.scale.names)
+        names = min(self.scale.names, kind.max_names or self.scale.names)
         return kind(Workload.of(names, self.scale.networks), self.folder / kind.__name__)
 
     def _questions(self, servers: Iterable[Server]) -> Mapping[int, Mapping[str, Files]]:
@@ -113,24 +113,30 @@ class Comparison:
     def _written(self, workload: Workload) -> Mapping[str, Files]:
         folder = self.folder / f"{workload.names} names"
         folder.mkdir()
-        return {sort: write_questions(workload, sort, folder, self.scale.questions) for sort in SORTS}
+        return {
+            query_type: write_questions(workload, query_type, folder, self.scale.questions)
+            for query_type in QUERY_TYPES
+        }
 
     def _checked(self, server: Server) -> dict[str, Correctness]:
         if not server.has_answers:
             return {}
         self.log(f"{server.name}: checking answers")
-        return {sort: check_answers(server.workload, sort, server.port, self.scale.sample) for sort in server.sorts}
+        return {
+            query_type: check_answers(server.workload, query_type, server.port, self.scale.sample)
+            for query_type in server.query_types
+        }
 
     def _changed(self, server: Server) -> dict[str, list[float]]:
         self.log(f"{server.name}: changing an address")
         try:
-            found = changes(server.workload, server.port, server.change_methods(), self.scale.flips)
+            durations = changes(server.workload, server.port, server.change_methods(), self.scale.flips)
         except TimeoutError as error:  # keep the other results, which may have taken half an hour
             self.left_out[f"the time until {server.name} answers by a change"] = str(error)
             return {}
         if isinstance(server, Trunkline):
-            found |= publish_alone(server.workload, server.snapshot, self.scale.flips)
-        return found
+            durations |= publish_alone(server.workload, server.snapshot, self.scale.flips)
+        return durations
 
     def _counted(
         self, servers: Iterable[Server], files: Mapping[int, Mapping[str, Files]], start_up: Mapping[str, float]
@@ -138,7 +144,7 @@ class Comparison:
         """Instructions of trunkline's engine alone, and of gdnsd. Their normal processes have been stopped."""
         if not self._has("the count of instructions", ("valgrind",)):
             return {}
-        found = dict[str, dict[str, float]]()
+        counts: dict[str, dict[str, float]] = {}
         for server in servers:
             if isinstance(server, Trunkline):
                 counted: Server = EngineAlone(server.workload, self.folder / "alone", server.snapshot)
@@ -146,13 +152,14 @@ class Comparison:
                 counted = server
             else:
                 continue
-            if (start := start_up[server.name]) * VALGRIND_FACTOR > START_TIMEOUT:
-                why = f"its start takes {start:.0f} s, and some {VALGRIND_FACTOR} times as long while they are counted"
-                self.left_out[f"the count of {server.name}'s instructions"] = why
+            start = start_up[server.name]
+            if start * VALGRIND_FACTOR > START_TIMEOUT:
+                reason = f"its start takes {start:.0f} s, and about {VALGRIND_FACTOR} times as long under valgrind"
+                self.left_out[f"the count of {server.name}'s instructions"] = reason
                 continue
             self.log(f"{server.name}: counting instructions")
             try:
-                found[server.name] = instructions(counted, files[server.workload.names], server.sorts)
+                counts[server.name] = instructions(counted, files[server.workload.names], server.query_types)
             except NotServing as error:  # keep the other results
                 self.left_out[f"the count of {server.name}'s instructions"] = str(error)
-        return found
+        return counts

@@ -10,17 +10,17 @@ from functools import cached_property
 from ipaddress import IPv4Address
 from pathlib import Path
 
-from compare.networks import LINES, LONGEST, LOOPBACK, Networks, bounds, ends, make_networks, start_of
+from compare.networks import LINES, LOOPBACK, MAX_PREFIX_LENGTH, Networks, bounds, ends, make_networks, start_of
 
 SEED = 20_240_607
 NETWORKS = 10_000
 QUESTIONS = 65_536
 ZONE = "example.com"
 TTL = 60
-SORTS = ("ecs", "src", "plain")
+QUERY_TYPES = ("ecs", "src", "plain")
 """By client subnet (EDNS, /24), by source address (EDNS without a subnet), and without EDNS from 127.0.0.1."""
 
-IN_A_NETWORK = 0.8
+SHARE_IN_CARRIER_NETWORKS = 0.8
 """The share of clients in a carrier's network; the others are anywhere."""
 
 ANYWHERE = (("1.0.0.0", "9.255.255.255"), ("11.0.0.0", "126.255.255.255"), ("128.0.0.0", "222.255.255.255"))
@@ -63,29 +63,32 @@ class Workload:
         """The correct address."""
         return address_of(question.name, self.networks.line_of(int(question.client)))
 
-    def questions(self, sort: str, count: int = QUESTIONS) -> list[Question]:
+    def questions(self, query_type: str, count: int = QUESTIONS) -> list[Question]:
         """The first `count` queries of that type."""
-        rng = random.Random(f"{self.seed} {sort}")
+        rng = random.Random(f"{self.seed} {query_type}")
         names = (rng.randrange(self.names) for _ in range(count))
-        if sort == "plain":
+        if query_type == "plain":
             return [plain_question(name) for name in names]
-        make = {"ecs": self._by_subnet, "src": self._by_source}[sort]
+        make = {"ecs": self._by_subnet, "src": self._by_source}[query_type]
         return [make(name, rng) for name in names]
 
     def from_line(self, line: int, name: int) -> Question:
         """A query for a name with the subnet of a client on that line."""
         return next(
-            subnet_question(name, one.client)
-            for one in self.questions("ecs", 1000)
-            if self.networks.line_of(int(one.client)) == line
+            subnet_question(name, question.client)
+            for question in self.questions("ecs", 1000)
+            if self.networks.line_of(int(question.client)) == line
         )
 
     def _by_subnet(self, name: int, rng: random.Random) -> Question:
-        return subnet_question(name, IPv4Address(start_of(_random_client(self._public, ANYWHERE, rng), LONGEST)))
+        client = _random_client(self._public, ANYWHERE, rng)
+        return subnet_question(name, IPv4Address(start_of(client, MAX_PREFIX_LENGTH)))
 
     def _by_source(self, name: int, rng: random.Random) -> Question:
         source = _random_client(self._loopback, (ANYWHERE_ON_LOOPBACK,), rng)
-        client = IPv4Address(source ^ 1 if source & 0xFF in (0, 0xFF) else source)  # neither net nor broadcast
+        if source & 0xFF in (0, 0xFF):  # avoids the network address and the broadcast address
+            source ^= 1
+        client = IPv4Address(source)
         return Question(_query(name, edns=True), client, client, name)
 
     @cached_property
@@ -106,21 +109,23 @@ class Files:
     sources: Path | None
 
 
-def write_questions(workload: Workload, sort: str, folder: Path, count: int = QUESTIONS) -> Files:
+def write_questions(workload: Workload, query_type: str, folder: Path, count: int = QUESTIONS) -> Files:
     """Writes the load generator's files: queries, expected addresses and scopes, and sources."""
-    questions = workload.questions(sort, count)
-    sources = b"".join(one.source.packed for one in questions if one.source)
-    queries, expected, from_where = (folder / f"{sort}.{what}" for what in ("queries", "expected", "sources"))
-    queries.write_bytes(b"".join(struct.pack(">H", len(one.message)) + one.message for one in questions))
-    expected.write_bytes(b"".join(_EXPECTED.pack(workload.answer(one).packed, NO_SCOPE) for one in questions))
-    from_where.write_bytes(sources)
-    return Files(queries, expected, from_where if sources else None)
+    questions = workload.questions(query_type, count)
+    sources = b"".join(question.source.packed for question in questions if question.source)
+    queries, expected, sources_file = (
+        folder / f"{query_type}.{suffix}" for suffix in ("queries", "expected", "sources")
+    )
+    queries.write_bytes(b"".join(struct.pack(">H", len(question.message)) + question.message for question in questions))
+    expected.write_bytes(b"".join(_EXPECTED.pack(workload.answer(question).packed, NO_SCOPE) for question in questions))
+    sources_file.write_bytes(sources)
+    return Files(queries, expected, sources_file if sources else None)
 
 
 def subnet_question(name: int, client: IPv4Address) -> Question:
     """A query for a name with the client's /24 (RFC 7871 section 6)."""
-    subnet = client.packed[: LONGEST // 8]
-    option = _SUBNET.pack(8, 4 + len(subnet), 1, LONGEST, 0) + subnet
+    subnet = client.packed[: MAX_PREFIX_LENGTH // 8]
+    option = _SUBNET.pack(8, 4 + len(subnet), 1, MAX_PREFIX_LENGTH, 0) + subnet
     return Question(_query(name, edns=True, options=option), None, client, name)
 
 
@@ -150,10 +155,12 @@ def addresses_of(name: int) -> Iterator[tuple[str, IPv4Address]]:
 
 
 def _random_client(blocks: Sequence[tuple[int, int]], anywhere: Sequence[tuple[str, str]], rng: random.Random) -> int:
-    if blocks and rng.random() < IN_A_NETWORK:
+    if blocks and rng.random() < SHARE_IN_CARRIER_NETWORKS:
         return rng.randint(*ends(rng.choice(blocks)))
-    ranges = [bounds(one) for one in anywhere]
-    return rng.randint(*rng.choices(ranges, [last - first for first, last in ranges])[0])
+    ranges = [bounds(between) for between in anywhere]
+    sizes = [last - first for first, last in ranges]
+    (chosen,) = rng.choices(ranges, sizes)
+    return rng.randint(*chosen)
 
 
 def _query(name: int, *, edns: bool = False, options: bytes = b"") -> bytes:

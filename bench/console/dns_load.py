@@ -10,7 +10,7 @@ import subprocess
 import sys
 import threading
 from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager
 from pathlib import Path
 
 from dns_client import encode
@@ -24,8 +24,10 @@ RATE = 40_000
 
 LOAD = Path(__file__).parent.parent / "load" / "target" / "release" / "load"
 CLIENTS = ("202.96.128.86", "123.123.123.123", "221.130.33.52", "8.8.8.8")
-FLOWS, OUTSTANDING = 64, 1024
-"""Client sockets, and how many queries may be unanswered: enough to keep all cores busy."""
+FLOWS = 64
+"""The number of client sockets."""
+OUTSTANDING = 1024
+"""How many queries may be unanswered: enough to keep all cores busy."""
 
 CONSOLES = 20
 CHANGE_INTERVAL = 1.0
@@ -40,19 +42,24 @@ def measure_dns(setup: Setup, folder: Path, *, rounds: int, seconds: float) -> N
     """
     queries = folder / "queries"
     questions = [encode(0, f"n{n}.bench.example", client) for n in range(1, NAMES) for client in CLIENTS]
-    queries.write_bytes(b"".join(struct.pack(">H", len(one)) + one for one in questions))
+    queries.write_bytes(b"".join(struct.pack(">H", len(question)) + question for question in questions))
     with _open_pages(setup), _failing_server(setup):
         for title, rate in (("full load", None), (f"{RATE:,} queries a second", RATE)):
             alone: list[tuple[float, float]] = []
             with_pages: list[tuple[float, float]] = []
-            order = [busy for number in range(rounds) for busy in ((False, True) if number % 2 else (True, False))]
+            order: list[bool] = []  # for each window: whether the console runs
+            for number in range(rounds):
+                order += (False, True) if number % 2 else (True, False)
             with _load_results(setup.node.dns, queries, seconds, len(order), rate) as stretches:
-                for busy in order:
-                    with nullcontext() if busy else _paused_console(setup):
-                        (with_pages if busy else alone).append(next(stretches))
+                for console_runs in order:
+                    if console_runs:
+                        with_pages.append(next(stretches))
+                    else:
+                        with _paused_console(setup):
+                            alone.append(next(stretches))
             print_row(f"answers per second, {title}", _summary(alone))
             print_row(f"  with {CONSOLES} pages open", _summary(with_pages))
-            ratios = [after[0] / before[0] for after, before in zip(with_pages, alone, strict=True)]
+            ratios = [rate_with / rate_alone for (rate_with, _), (rate_alone, _) in zip(with_pages, alone, strict=True)]
             spread = "{0:.1%} to {2:.1%}".format(*statistics.quantiles(ratios, n=4))
             result = f"{statistics.median(ratios):.1%} in the median of {rounds} pairs (half of them {spread})"
             print_row("  relative to no open pages", result)
@@ -99,11 +106,11 @@ def _open_pages(setup: Setup) -> Iterator[None]:
 @contextmanager
 def _failing_server(setup: Setup) -> Iterator[None]:
     """Lets a server fail and recover repeatedly."""
-    over = threading.Event()
+    stopped = threading.Event()
 
     def set_down() -> None:
         down = True
-        while not over.wait(CHANGE_INTERVAL):
+        while not stopped.wait(CHANGE_INTERVAL):
             setup.set_down(down=down)
             down = not down
         setup.set_down(down=False)
@@ -113,7 +120,7 @@ def _failing_server(setup: Setup) -> Iterator[None]:
     try:
         yield
     finally:
-        over.set()
+        stopped.set()
         thread.join()
 
 
@@ -124,7 +131,8 @@ def _load_results(
     """For each window, as it ends: answers per second, and the 99th percentile of latencies in microseconds."""
     command = [LOAD, "blast", "--to", f"127.0.0.1:{port}", "--seconds", seconds, "--queries", queries]
     command += ["--flows", FLOWS, "--outstanding", OUTSTANDING, "--stretches", stretches]
-    command += ["--rate", rate] if rate else []
+    if rate:
+        command += ["--rate", rate]
     with subprocess.Popen([*map(str, command)], stdout=subprocess.PIPE, text=True) as load:
         assert load.stdout
         try:

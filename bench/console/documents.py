@@ -6,7 +6,7 @@ import json
 from pathlib import Path
 
 NAMES = 1_000
-FIFTY = 50
+POOL_SIZE = 50
 CARRIERS = ("telecom", "unicom", "mobile")
 CANVAS = "/domains/fifty.bench.example/A"
 FAILING = "127.9.9.9"
@@ -16,11 +16,11 @@ FAILING = "127.9.9.9"
 def write_documents(path: Path, port: int) -> None:
     """Writes the documents; the health checks use `port`."""
     carriers = [
-        {"name": f"{line}-{one}", "endpoint": f"192.0.2.{10 * n + one}"}
+        {"name": f"{line}-{server}", "endpoint": f"192.0.2.{10 * n + server}"}
         for n, line in enumerate(CARRIERS, 1)
-        for one in (1, 2)
+        for server in (1, 2)
     ]
-    fifty = [{"name": f"fifty-{n:02}", "endpoint": f"198.51.100.{n}"} for n in range(1, FIFTY)]
+    fifty = [{"name": f"fifty-{n:02}", "endpoint": f"198.51.100.{n}"} for n in range(1, POOL_SIZE)]
     failing = {"name": "failing", "endpoint": FAILING, "monitors": ["web"]}
     pools = [{"name": line, "addresses": [f"{line}-1", f"{line}-2"]} for line in CARRIERS]
     shares = [*({"pool": line, "lines": [line]} for line in CARRIERS), {"pool": "mobile-and-all", "lines": ["default"]}]
@@ -42,7 +42,7 @@ def write_documents(path: Path, port: int) -> None:
         "pools": [
             *pools,
             {"name": "mobile-and-all", "policy": "sequence", "addresses": ["mobile-1", "telecom-1"]},
-            {"name": "fifty", "addresses": [*(one["name"] for one in fifty), "failing"]},
+            {"name": "fifty", "addresses": [*(address["name"] for address in fifty), "failing"]},
         ],
         "access_domains": [
             {"name": "fifty.bench.example", "enabled": True, "pools": ["fifty"]},

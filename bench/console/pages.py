@@ -8,18 +8,18 @@ from collections.abc import Callable
 from node import print_row, wait_for
 from playwright.sync_api import Page
 
-from console.documents import CANVAS, FIFTY, NAMES
+from console.documents import CANVAS, NAMES, POOL_SIZE
 from console.setup import Setup, opened
 from trunkline.results.status import AddressStatus
 
-TIMES = 9
+REPETITIONS = 9
 FLIPS = 10
 
-UNTIL = """
+TIME_UNTIL_SHOWN = """
 ([pressed, value, awaited]) => new Promise((done) => {
   const began = performance.now();
-  const there = () => document.evaluate(awaited, document, null, XPathResult.BOOLEAN_TYPE).booleanValue;
-  const look = new MutationObserver(() => { if (there()) { look.disconnect(); done(performance.now() - began); } });
+  const isShown = () => document.evaluate(awaited, document, null, XPathResult.BOOLEAN_TYPE).booleanValue;
+  const look = new MutationObserver(() => { if (isShown()) { look.disconnect(); done(performance.now() - began); } });
   look.observe(document.body, {childList: true, subtree: true, characterData: true, attributes: true});
   const element = document.evaluate(pressed, document, null, XPathResult.FIRST_ORDERED_NODE_TYPE).singleNodeValue;
   if (value === null) element.click();
@@ -28,41 +28,41 @@ UNTIL = """
 """
 """Milliseconds from a click or typed text until the expected content appears, including the browser's own time."""
 
-WHEN = """
+TIME_WHEN_SHOWN = """
 (awaited) => new Promise((done) => {
-  const there = () => document.evaluate(awaited, document, null, XPathResult.BOOLEAN_TYPE).booleanValue;
-  const look = new MutationObserver(() => { if (there()) { look.disconnect(); done(Date.now() / 1000); } });
+  const isShown = () => document.evaluate(awaited, document, null, XPathResult.BOOLEAN_TYPE).booleanValue;
+  const look = new MutationObserver(() => { if (isShown()) { look.disconnect(); done(Date.now() / 1000); } });
   look.observe(document.body, {childList: true, subtree: true, characterData: true, attributes: true});
 })
 """
 
-FIRST = "() => performance.getEntriesByName('first-contentful-paint')[0].startTime"
-SERVED = (
-    "() => { const [one] = performance.getEntriesByType('navigation'); return one.responseEnd - one.requestStart; }"
+FIRST_PAINT_TIME = "() => performance.getEntriesByName('first-contentful-paint')[0].startTime"
+SERVER_TIME = (
+    "() => { const [load] = performance.getEntriesByType('navigation'); return load.responseEnd - load.requestStart; }"
 )
 
 
 def measure_pages(setup: Setup) -> None:
     """The home page with a thousand names, and the canvas with a pool of fifty addresses."""
     context = setup.logged_in()
-    for title, path in ((f"home, {NAMES:,} access domains", "/"), (f"the canvas, a pool of {FIFTY}", CANVAS)):
+    for title, path in ((f"home, {NAMES:,} access domains", "/"), (f"the canvas, a pool of {POOL_SIZE}", CANVAS)):
         paints = []
-        uses = []
+        interactive = []
         served = []
         spent = []
-        for _ in range(TIMES):
+        for _ in range(REPETITIONS):
             before = setup.spent()
             page = opened(context, path)
-            uses.append(page.evaluate("performance.now()"))
+            interactive.append(page.evaluate("performance.now()"))
             page.wait_for_function("performance.getEntriesByName('first-contentful-paint').length > 0")
             spent.append((setup.spent() - before) * 1000)
-            paints.append(page.evaluate(FIRST))
-            served.append(page.evaluate(SERVED))
+            paints.append(page.evaluate(FIRST_PAINT_TIME))
+            served.append(page.evaluate(SERVER_TIME))
             page.close()
         print_row(f"{title}: the server's answer", _summary(served))
         print_row("  processor time of console and node", _summary(spent))
         print_row("  first paint", _summary(paints))
-        print_row("  until it reacts to clicks", _summary(uses))
+        print_row("  until it reacts to clicks", _summary(interactive))
     home = opened(context, "/")
     _act(
         home,
@@ -95,7 +95,7 @@ def measure_pages(setup: Setup) -> None:
     canvas.get_by_role("button", name="Edit …").wait_for()
     _act(
         canvas,
-        f"  canvas: the form of the pool of {FIFTY}",
+        f"  canvas: the form of the pool of {POOL_SIZE}",
         "//aside//button[contains(., 'Edit')]",
         None,
         "count(//fieldset//li) = 10",
@@ -108,36 +108,30 @@ def measure_updates(setup: Setup) -> None:
     """From a health change on the node to the new status on an open page."""
     context = setup.logged_in()
     page = opened(context, CANVAS)
-    took = []
+    durations = []
     for flip in range(FLIPS):
         down = flip % 2 == 0
         text = "Down" if down else "Not monitored' or .='Up"
         awaited = f"boolean(//section[@aria-label='Addresses']//button[contains(., 'failing')]//span[.='{text}'])"
-        waiting = page.evaluate_handle("(awaited) => { window.shown = (" + WHEN + ")(awaited); }", awaited)
+        waiting = page.evaluate_handle("(awaited) => { window.shown = (" + TIME_WHEN_SHOWN + ")(awaited); }", awaited)
         setup.set_down(down=down)
         shown = page.evaluate("() => window.shown")
         waiting.dispose()
         (location,) = next(row.tasks[0].places for row in setup.node.statuses(AddressStatus) if row.name == "failing")
-        took.append((shown - location.since) * 1000)
-    print_row("from a health change to the open page", _summary(took))
+        durations.append((shown - location.since) * 1000)
+    print_row("from a health change to the open page", _summary(durations))
     context.close()
 
 
 def _act(page: Page, title: str, pressed: str, value: str | None, awaited: str, back: Callable[[], object]) -> None:
-    took = []
-    for _ in range(TIMES):
+    is_shown = f"document.evaluate(`{awaited}`, document, null, XPathResult.BOOLEAN_TYPE).booleanValue"
+    durations = []
+    for _ in range(REPETITIONS):
         page.wait_for_timeout(300)
-        took.append(page.evaluate(UNTIL, [pressed, value, awaited]))
+        durations.append(page.evaluate(TIME_UNTIL_SHOWN, [pressed, value, awaited]))
         back()
-        wait_for(
-            lambda: (
-                not page.evaluate(
-                    f"document.evaluate(`{awaited}`, document, null, XPathResult.BOOLEAN_TYPE).booleanValue"
-                )
-            ),
-            "reset of the page",
-        )
-    print_row(title, _summary(took))
+        wait_for(lambda: not page.evaluate(is_shown), "reset of the page")
+    print_row(title, _summary(durations))
 
 
 def _type(page: Page, text: str) -> None:
@@ -148,5 +142,5 @@ def _leave(page: Page) -> None:
     page.get_by_role("dialog").get_by_role("button", name="Cancel").click()
 
 
-def _summary(took: list[float]) -> str:
-    return f"{statistics.median(took):.0f} ms in the median of {len(took)}, {max(took):.0f} at most"
+def _summary(durations: list[float]) -> str:
+    return f"{statistics.median(durations):.0f} ms in the median of {len(durations)}, {max(durations):.0f} at most"

@@ -113,8 +113,8 @@ def _server(stack: ExitStack) -> tuple[subprocess.Popen[str], int]:
 
 def start_console(stack: ExitStack, node: Node) -> tuple[subprocess.Popen[str], str]:
     """Starts the console of a node; returns its process and URL."""
-    where = ["--listen", "127.0.0.1:0", "--url", f"http://127.0.0.1:{node.http}", "--state", str(node.state)]
-    command = [*node.command, "console", *where, "--log-format", "json"]
+    options = ["--listen", "127.0.0.1:0", "--url", f"http://127.0.0.1:{node.http}", "--state", str(node.state)]
+    command = [*node.command, "console", *options, "--log-format", "json"]
     console = stack.enter_context(subprocess.Popen(command, stderr=subprocess.PIPE, text=True, env=node.environment))
     stack.callback(console.terminate)
     assert console.stderr

@@ -45,14 +45,14 @@ async def main(url: str, token: str, paths: list[str]) -> None:
 
 async def _open(page: socketio.AsyncClient, browser: httpx.AsyncClient, path: str, cookie: str, url: str) -> None:
     answer = (await browser.get(path)).raise_for_status()
-    found = QUERY.search(answer.text)
-    if found is None:
+    match = QUERY.search(answer.text)
+    if match is None:
         raise SystemExit(f"{path} has no connection parameters: was the token refused?")
     ids = {"document_id": str(uuid.uuid4()), "tab_id": str(uuid.uuid4())}
-    query = {**ast.literal_eval(found[1]), **ids, "implicit_handshake": False}
+    query = {**ast.literal_eval(match[1]), **ids, "implicit_handshake": False}
     parameters = "&".join(f"{name}={value}" for name, value in query.items())
-    where = {"headers": {"Cookie": cookie, "Origin": url}, "transports": ["websocket"]}
-    await page.connect(f"{url}?{parameters}", socketio_path="/_nicegui_ws/socket.io", **where)
+    options = {"headers": {"Cookie": cookie, "Origin": url}, "transports": ["websocket"]}
+    await page.connect(f"{url}?{parameters}", socketio_path="/_nicegui_ws/socket.io", **options)
     if not await page.call("handshake", query):
         raise SystemExit(f"the console refused the connection of {path}")
 

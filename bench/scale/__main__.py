@@ -33,8 +33,10 @@ from compare.load import LOAD
 from scale.names import Cost, cost_of
 from scale.threads import THREADS, Threads, compare_threads, cpu
 
-READY, MEMORY, CHANGE, TWICE = 5.0, 1024, 0.005, 1.8
-"""The targets: seconds, bytes and seconds with the largest number of names, and the speedup of two threads."""
+MAX_START_SECONDS = 5.0
+MAX_BYTES_PER_NAME = 1024
+MAX_CHANGE_SECONDS = 0.005
+MIN_SPEEDUP_OF_TWO_THREADS = 1.8
 
 
 def main() -> None:
@@ -75,7 +77,8 @@ def cost_lines(cost: Cost, *, wanted: bool) -> Iterator[Line]:
     start = cost.start
     changes = cost.changes
     windows = [*cost.calm, *cost.changing]
-    calm, changing = (median(window.p99 for window in some) for some in (cost.calm, cost.changing))
+    calm = median(window.p99 for window in cost.calm)
+    changing = median(window.p99 for window in cost.changing)
     after_queries = (cost.after_queries - start.before) / cost.names
     lost = sum(window.lost for window in windows)
     wrong = sum(window.wrong for window in cost.calm)
@@ -83,16 +86,16 @@ def cost_lines(cost: Cost, *, wanted: bool) -> Iterator[Line]:
     yield (
         f"  ready     {start.from_reading:.2f} s after it began to read, {start.spent:.2f} s of CPU time "
         f"({start.from_process:.2f} s after its start)",
-        not wanted or start.from_reading < READY,
+        not wanted or start.from_reading < MAX_START_SECONDS,
     )
     yield (
         f"  memory    {cost.memory:,.0f} bytes a name, {after_queries:,.0f} after queries",
-        not wanted or max(cost.memory, after_queries) < MEMORY,
+        not wanted or max(cost.memory, after_queries) < MAX_BYTES_PER_NAME,
     )
     yield (
         f"  a change  {_ms(median(changes))} ms, at most {_ms(max(changes))} ms of {len(changes)}; publishing takes "
         f"{_ms(median(cost.spent))} ms of CPU time",
-        not wanted or max(changes) < CHANGE,
+        not wanted or max(changes) < MAX_CHANGE_SECONDS,
     )
     yield (
         f"  late      99 % within {calm:,.0f} µs, with changes {changing:,.0f} µs; {lost} lost, {wrong} wrong",
@@ -100,20 +103,21 @@ def cost_lines(cost: Cost, *, wanted: bool) -> Iterator[Line]:
     )
 
 
-def thread_lines(found: Threads, names: int) -> Iterator[Line]:
+def thread_lines(threads: Threads, names: int) -> Iterator[Line]:
     """The results of one thread and two."""
-    windows = [*found.by_one, *found.by_two]
-    lost, wrong = (sum(getattr(window, count) for window in windows) for count in ("lost", "wrong"))
+    windows = [*threads.by_one, *threads.by_two]
+    lost = sum(window.lost for window in windows)
+    wrong = sum(window.wrong for window in windows)
     yield f"\ntwo threads, {names:,} names", True
     yield (
-        f"  no sockets  {found.shared:.2f} times one ({_thousands(found.one)} k per CPU second, two "
-        f"{_thousands(found.two)} k); apart {found.nothing_shared:.2f}",
-        found.shared >= TWICE,
+        f"  no sockets  {threads.shared:.2f} times one ({_thousands(threads.one_thread)} k per CPU second, two "
+        f"{_thousands(threads.two_threads)} k); apart {threads.nothing_shared:.2f}",
+        threads.shared >= MIN_SPEEDUP_OF_TWO_THREADS,
     )
     yield (
-        f"  sockets     {found.over_sockets:.2f} times one ({cpu(found.by_one):.2f} µs a query, two "
-        f"{cpu(found.by_two):.2f} µs); {lost} lost, {wrong} wrong",
-        found.over_sockets >= TWICE and not wrong,
+        f"  sockets     {threads.over_sockets:.2f} times one ({cpu(threads.by_one):.2f} µs a query, two "
+        f"{cpu(threads.by_two):.2f} µs); {lost} lost, {wrong} wrong",
+        threads.over_sockets >= MIN_SPEEDUP_OF_TWO_THREADS and not wrong,
     )
 
 

@@ -17,25 +17,30 @@ ROUNDS = 5
 RATE = 20_000
 """Queries a second for latencies: a fraction of what one thread can answer."""
 
-REST = 0.04
+CHANGE_INTERVAL = 0.04
 """Seconds between two changes under load."""
 
-SECONDS = 1.0
+WINDOW_SECONDS = 1.0
 
 
 @dataclass(frozen=True, slots=True)
 class Cost:
-    """The results: size of the file, the start, resident bytes after queries for thousands of names, seconds until each
-    change was answered, CPU seconds for publishing it, and windows of load without (`calm`) and with changes."""
+    """The results for one number of names."""
 
     names: int
     file: int
+    """The size of the snapshot file in bytes."""
     start: Start
     after_queries: int
+    """Resident bytes after queries for thousands of names."""
     changes: list[float]
+    """Seconds until each change was answered."""
     spent: list[float]
+    """CPU seconds for publishing each change."""
     calm: list[Blast]
+    """Windows of load without changes."""
     changing: list[Blast]
+    """Windows of load with changes."""
 
     @property
     def memory(self) -> float:
@@ -53,15 +58,15 @@ def cost_of(names: int, folder: Path) -> Cost:
     calm: list[Blast] = []
     changing: list[Blast] = []
     with Serving(workload, file, core=server_core) as serving:
-        blast(serving.port, files, Load(SECONDS, core=load_core))
+        blast(serving.port, files, Load(WINDOW_SECONDS, core=load_core))
         serving.send("memory")
         after_queries = serving.receive()["resident"]
         serving.send("changes", names, CHANGES, 0)
         changes = serving.receive()
-        load = Load(SECONDS, warm_up=0.05, rate=RATE, core=load_core)
+        load = Load(WINDOW_SECONDS, warm_up=0.05, rate=RATE, core=load_core)
         for _ in range(ROUNDS):
             calm.append(blast(serving.port, files, load))
-            serving.send("changes", names, CHANGES, REST)
+            serving.send("changes", names, CHANGES, CHANGE_INTERVAL)
             changing.append(blast(serving.port, files, replace(load, check_answers=False)))  # two answers are correct
             serving.receive()
     return Cost(

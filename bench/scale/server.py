@@ -15,7 +15,7 @@ from pathlib import Path
 
 from compare.change import changes
 from compare.publish import change_of_first
-from compare.servers.server import FIRST, SPARE, ChangeMethod
+from compare.servers.server import CHANGED_ADDRESS, ORIGINAL_ADDRESS, ChangeMethod
 from compare.workload import Workload
 
 from trunkline.engine import Engine
@@ -51,7 +51,7 @@ def resident() -> int:
 def _prepared(names: int) -> tuple[Workload, Change, Change]:
     """The workload, and the changes to publish; cached, because they take seconds to create."""
     workload = Workload.of(names)
-    return workload, change_of_first(workload, FIRST), change_of_first(workload, SPARE)
+    return workload, change_of_first(workload, ORIGINAL_ADDRESS), change_of_first(workload, CHANGED_ADDRESS)
 
 
 def _changed(engine: Engine, names: int, port: int, count: int, rest: float) -> dict[str, Sequence[float]]:
@@ -68,8 +68,8 @@ def _changed(engine: Engine, names: int, port: int, count: int, rest: float) -> 
     return {"seconds": changes(workload, port, [method], count)[method.name], "spent": spent}
 
 
-def _print_json(what: object) -> None:
-    print(json.dumps(what), flush=True)
+def _print_json(report: object) -> None:
+    print(json.dumps(report), flush=True)
 
 
 if __name__ == "__main__":

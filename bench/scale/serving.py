@@ -16,7 +16,7 @@ from compare.workload import Workload, plain_question
 
 BENCH = Path(__file__).parent.parent
 TIMEOUT = 300.0
-SHORT_TIMEOUT = 0.01
+QUERY_TIMEOUT = 0.01
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,7 +76,7 @@ class Serving:
         question = plain_question(workload.names - 1)
         wanted = workload.answer(question)
         while True:
-            reply = ask(self.port, question, SHORT_TIMEOUT)
+            reply = ask(self.port, question, QUERY_TIMEOUT)
             answered = time.monotonic()
             if reply and reply.only == wanted:
                 break

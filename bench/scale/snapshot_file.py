@@ -8,17 +8,17 @@ from dataclasses import replace
 from pathlib import Path
 
 from compare.publish import compile_first
-from compare.servers.server import FIRST
+from compare.servers.server import ORIGINAL_ADDRESS
 from compare.workload import Workload, label_of
 
 from trunkline.snapshot.format import encode, whole
 from trunkline.snapshot.snapshot import Answer, Change, Group, Steered
 
-PART = 10_000
+NAMES_PER_PART = 10_000
 """Names that are processed together, to limit memory."""
 
 _LENGTH = struct.Struct("<Q")
-_NOTHING = encode(Change())
+_EMPTY_CHANGE = encode(Change())
 """A message without steps: only the header, which ends with the length of the steps."""
 
 
@@ -27,17 +27,17 @@ def write_snapshot(workload: Workload, path: Path) -> None:
 
     The file equals the result of `encode` for everything at once, except that each part repeats the common plan.
     """
-    first = compile_first(workload, FIRST)
+    first = compile_first(workload, ORIGINAL_ADDRESS)
     [pattern] = first.steered.values()
     with path.open("wb") as file:
-        file.write(_NOTHING)
+        file.write(_EMPTY_CHANGE)
         file.write(_steps(whole(replace(first, steered={}))))
         for part in _parts(workload.names):
-            made = (made_after(pattern, name) for name in part)
+            entries = (made_after(pattern, name) for name in part)
             # Each part numbers its one plan 0, and number 0 of the whole is equal to it.
-            file.write(_steps(Change(steered={entry.key: entry for entry in made})))
-        length = file.tell() - len(_NOTHING)
-        file.seek(len(_NOTHING) - _LENGTH.size)
+            file.write(_steps(Change(steered={entry.key: entry for entry in entries})))
+        length = file.tell() - len(_EMPTY_CHANGE)
+        file.seek(len(_EMPTY_CHANGE) - _LENGTH.size)
         file.write(_LENGTH.pack(length))
 
 
@@ -49,19 +49,19 @@ def made_after(pattern: Steered, name: int) -> Steered:
     return Steered(bytes([len(label)]) + label + above, pattern.type, pattern.ttl, pattern.plan, answers)
 
 
-def _higher(answer: Answer, by: int) -> Answer:
+def _higher(answer: Answer, increment: int) -> Answer:
     """Creates the objects directly, because `replace` would take most of the time for a million names."""
-    groups = (Group(one.draw, tuple(_add(rdata, by) for rdata in one.rdatas)) for one in answer.groups)
+    groups = (Group(group.draw, tuple(_add(rdata, increment) for rdata in group.rdatas)) for group in answer.groups)
     return Answer(answer.draw, tuple(groups))
 
 
-def _add(rdata: bytes, by: int) -> bytes:
-    return (int.from_bytes(rdata, "big") + by).to_bytes(4, "big")
+def _add(rdata: bytes, increment: int) -> bytes:
+    return (int.from_bytes(rdata, "big") + increment).to_bytes(4, "big")
 
 
 def _parts(names: int) -> Iterator[range]:
-    return (range(first, min(first + PART, names)) for first in range(0, names, PART))
+    return (range(first, min(first + NAMES_PER_PART, names)) for first in range(0, names, NAMES_PER_PART))
 
 
 def _steps(change: Change) -> bytes:
-    return encode(change)[len(_NOTHING) :]
+    return encode(change)[len(_EMPTY_CHANGE) :]

@@ -29,24 +29,28 @@ OUTSTANDING = 1024
 
 @dataclass(frozen=True, slots=True)
 class Threads:
-    """For each round: queries per CPU second of one thread, of two with the same snapshot, and of two with separate
-    ones; and windows of load over sockets for a process with one thread and one with two."""
+    """The results of each round."""
 
-    one: list[float]
-    two: list[float]
+    one_thread: list[float]
+    """Queries per CPU second of one thread."""
+    two_threads: list[float]
+    """Queries per CPU second of two threads with the same snapshot."""
     apart: list[float]
+    """Queries per CPU second of two threads with separate snapshots."""
     by_one: list[Blast]
+    """Windows of load over sockets for a process with one thread."""
     by_two: list[Blast]
+    """Windows of load over sockets for a process with two threads."""
 
     @property
     def shared(self) -> float:
         """The speedup of two threads without sockets."""
-        return _times(self.two, self.one)
+        return _times(self.two_threads, self.one_thread)
 
     @property
     def nothing_shared(self) -> float:
-        """The same with separate snapshots: the most that the machine allows."""
-        return _times(self.apart, self.one)
+        """The speedup of two threads with separate snapshots: the most that the machine allows."""
+        return _times(self.apart, self.one_thread)
 
     @property
     def over_sockets(self) -> float:
@@ -64,9 +68,9 @@ def _cpu_of(windows: list[Blast]) -> list[float]:
     return [window.cpu / window.answered for window in windows]
 
 
-def _times(some: list[float], others: list[float]) -> float:
+def _times(values: list[float], baselines: list[float]) -> float:
     """The median of the rounds' ratios: other load on the machine varies less within a round than between rounds."""
-    return median(one / other for one, other in zip(some, others, strict=True))
+    return median(value / baseline for value, baseline in zip(values, baselines, strict=True))
 
 
 def compare_threads(names: int, folder: Path) -> Threads:
@@ -75,12 +79,16 @@ def compare_threads(names: int, folder: Path) -> Threads:
     file = folder / f"{names}.snapshot"
     write_snapshot(workload, file)
     files = write_questions(workload, "ecs", folder)
-    found = json.loads(subprocess.check_output([THREADS, file, files.queries, str(ROUNDS)]))
-    return Threads(found["one"], found["two"], found["apart"], *_over_sockets(workload, file, files))
+    rates = json.loads(subprocess.check_output([THREADS, file, files.queries, str(ROUNDS)]))
+    return Threads(rates["one"], rates["two"], rates["apart"], *_over_sockets(workload, file, files))
 
 
 def _over_sockets(workload: Workload, file: Path, files: Files) -> tuple[list[Blast], list[Blast]]:
     load = Load(SECONDS, outstanding=OUTSTANDING, flows=FLOWS)
-    with Serving(workload, file) as one, Serving(workload, file, threads=2) as two:
-        windows = [[blast(by.port, files, load, [by.pid]) for by in (one, two)] for _ in range(ROUNDS)]
-    return [by_one for by_one, _ in windows], [by_two for _, by_two in windows]
+    by_one = []
+    by_two = []
+    with Serving(workload, file) as one_thread, Serving(workload, file, threads=2) as two_threads:
+        for _ in range(ROUNDS):
+            by_one.append(blast(one_thread.port, files, load, [one_thread.pid]))
+            by_two.append(blast(two_threads.port, files, load, [two_threads.pid]))
+    return by_one, by_two

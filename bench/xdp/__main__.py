@@ -36,7 +36,7 @@ KINDS = (XdpEcho, XdpTrunkline, XdpKnot, SocketEcho, SocketTrunkline, SocketKnot
 ADDRESSES = ("--hardware", CLIENT.hardware, "--server-hardware", SERVER.hardware)
 THROUGH_XDP = ("--any-address", "--xdp", CLIENT.interface, *ADDRESSES)
 MAX_RATIO_TO_ECHO = 1.15
-LEAST_ANSWERED = 0.95
+MIN_ANSWERED_SHARE = 0.95
 OLDER_KNOT = "This kernel lacks a function that Knot DNS needs since 3.2.2: put the knotd of 3.2.1 first in PATH.\n"
 
 Rounds = Mapping[str, Sequence[Blast]]
@@ -58,7 +58,7 @@ def main() -> None:
             if isinstance(server, Trunkline):
                 missed += _flood(server, pair, options.flood_seconds)
     if missed:
-        sys.exit("\n".join(f"MISSED: {one}" for one in missed))
+        sys.exit("\n".join(f"MISSED: {target}" for target in missed))
 
 
 def _options() -> argparse.Namespace:
@@ -92,37 +92,40 @@ def _check_answers(running: Mapping[Server, Pair]) -> Iterator[str]:
     for server, pair in running.items():
         if server.has_answers:
             with pair.client.entered():
-                found = check_answers(server.workload, "ecs", server.port, host=server.host)
-            print(f"{server.name}: {found.wrong} wrong and {found.silent} missing answers of {found.asked:,}")
-            if isinstance(server, Trunkline) and found.wrong + found.silent + found.unsafe:
+                result = check_answers(server.workload, "ecs", server.port, host=server.host)
+            print(f"{server.name}: {result.wrong} wrong and {result.silent} missing answers of {result.asked:,}")
+            if isinstance(server, Trunkline) and result.wrong + result.silent + result.unsafe:
                 yield f"{server.name} has wrong answers or scopes"
 
 
 def _rounds(running: Mapping[Server, Pair], workload: Workload, folder: Path, options: argparse.Namespace) -> Rounds:
     files = write_questions(workload, "ecs", folder)
     settings = Load(options.seconds, core=cores()[1], host=SERVER.ipv4, options=THROUGH_XDP)
-    found: dict[str, list[Blast]] = {server.name: [] for server in running}
+    windows: dict[str, list[Blast]] = {server.name: [] for server in running}
     for _ in range(options.rounds):
         for server, pair in running.items():
             load = replace(settings, check_answers=server.has_answers)
             with pair.client.entered():
-                found[server.name].append(blast(server.port, files, load, server.pids))
-    return found
+                windows[server.name].append(blast(server.port, files, load, server.pids))
+    return windows
 
 
 def _compare(rounds: Rounds) -> Iterator[str]:
     """Ratios are those within a round."""
-    costs = {name: [one.cpu / one.answered * 1e6 for one in found] for name, found in rounds.items()}
+    costs = {name: [window.cpu / window.answered * 1e6 for window in windows] for name, windows in rounds.items()}
 
     def ratios(name: str, other: str) -> list[float]:
-        return [one / base for one, base in zip(costs[name], costs[other], strict=True)]
+        return [cost / baseline for cost, baseline in zip(costs[name], costs[other], strict=True)]
 
     print("\n| server | answers/s | CPU µs/query | user µs | × AF_XDP echo | × socket echo | lost | wrong/checked |")
-    for name, found in rounds.items():
-        user = [cost * one.user / (one.user + one.kernel) for cost, one in zip(costs[name], found, strict=True)]
+    for name, windows in rounds.items():
+        user_shares = [window.user / (window.user + window.kernel) for window in windows]
+        user = [cost * share for cost, share in zip(costs[name], user_shares, strict=True)]
         spreads = map(_spread, (costs[name], user, ratios(name, XdpEcho.name), ratios(name, SocketEcho.name)))
-        lost, wrong, checked = (sum(getattr(one, part) for one in found) for part in ("lost", "wrong", "checked"))
-        rate = median(one.answered / one.seconds for one in found)
+        lost = sum(window.lost for window in windows)
+        wrong = sum(window.wrong for window in windows)
+        checked = sum(window.checked for window in windows)
+        rate = median(window.answered / window.seconds for window in windows)
         print(f"| {name} | {rate:,.0f} | {' | '.join(spreads)} | {lost:,} | {wrong:,}/{checked:,} |")
     print()
     if median(ratios(XdpTrunkline.name, XdpEcho.name)) > MAX_RATIO_TO_ECHO:
@@ -131,7 +134,7 @@ def _compare(rounds: Rounds) -> Iterator[str]:
         yield "less CPU time than Knot DNS with AF_XDP is not shown, because that did not start"
     elif median(ratios(XdpTrunkline.name, XdpKnot.name)) >= 1:
         yield "less CPU time than Knot DNS with AF_XDP"
-    if any(one.wrong for one in rounds[XdpTrunkline.name]):
+    if any(window.wrong for window in rounds[XdpTrunkline.name]):
         yield "no wrong answer under load"
 
 
@@ -158,8 +161,8 @@ def _flood(server: Server, pair: Pair, seconds: float) -> Iterator[str]:
         counts = json.loads(flood.communicate()[0])
     print(f"{server.name}: flood of {counts['sent'] / seconds:,.0f}/s, {counts['answered'] / seconds:,.0f}/s answered")
     print(f"  well-behaved clients: UDP {clients.udp}; TCP {clients.tcp}")
-    if isinstance(server, XdpTrunkline) and len(clients.udp.waits) < LEAST_ANSWERED * clients.udp.sent:
-        yield f"{LEAST_ANSWERED:.0%} of the answers to well-behaved clients during a flood"
+    if isinstance(server, XdpTrunkline) and len(clients.udp.waits) < MIN_ANSWERED_SHARE * clients.udp.sent:
+        yield f"{MIN_ANSWERED_SHARE:.0%} of the answers to well-behaved clients during a flood"
 
 
 if __name__ == "__main__":

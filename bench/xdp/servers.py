@@ -16,7 +16,7 @@ class SocketEcho(Echo):
     host = SERVER.ipv4
 
     def command(self) -> list[str]:
-        """Its address is not on loopback."""
+        """The echo's command, with permission for an address that is not on loopback."""
         return [*super().command(), "--any-address"]
 
 
@@ -26,11 +26,11 @@ class XdpEcho(SocketEcho):
     name = "echo, AF_XDP"
 
     def command(self) -> list[str]:
-        """With the interface."""
+        """The echo's command, with the interface."""
         return [*super().command(), "--xdp", SERVER.interface, "--hardware", SERVER.hardware]
 
     def ready(self) -> bool:
-        """It does not respond to queries from its own namespace."""
+        """Reads the log, because this echo does not respond to queries from its own namespace."""
         return "listening" in self.log_end()
 
 
@@ -47,11 +47,11 @@ class XdpTrunkline(SocketTrunkline):
     name = "trunkline, AF_XDP"
 
     def command(self) -> list[str]:
-        """With the interface."""
+        """The node's command, with the interface."""
         return [*super().command(), "--dns-xdp", SERVER.interface]
 
     def settle(self) -> None:
-        """Raises NotServing if it answers through sockets."""
+        """Raises NotServing if the node answers through sockets."""
         super().settle()
         with self.client() as client:
             if not client.status().dns_xdp:
@@ -59,14 +59,14 @@ class XdpTrunkline(SocketTrunkline):
 
 
 class SocketKnot(Knot):
-    """With the module geoip."""
+    """Knot DNS with the module geoip."""
 
     name = "knot, sockets"
     host = SERVER.ipv4
 
 
 class XdpKnot(SocketKnot):
-    """It does not start if it cannot use AF_XDP."""
+    """Knot DNS with AF_XDP. It does not start if it cannot use AF_XDP."""
 
     name = "knot, AF_XDP"
 

@@ -8,11 +8,11 @@ import pytest
 from compare.page import page
 from compare.plot import plot
 from compare.report import report
-from compare.results import Results, keep, load_results
+from compare.results import Results, load_results, save_results
 from compare.run import Comparison, Scale
 from compare.servers.echo import Echo
 from compare.servers.trunkline import Trunkline
-from compare.workload import SORTS
+from compare.workload import QUERY_TYPES
 
 SCALE = Scale(names=20, rounds=1, seconds=0.2, networks=200, questions=500, sample=300, flips=2)
 
@@ -24,14 +24,14 @@ def results(tmp_path_factory: pytest.TempPathFactory, load: Path) -> Results:
 
 def test_trunkline_answers_all_clients_correctly(results: Results) -> None:
     echo, trunkline = results.servers
-    assert (echo.truth, [*trunkline.truth]) == ({}, [*SORTS])
+    assert (echo.truth, [*trunkline.truth]) == ({}, [*QUERY_TYPES])
     for truth in trunkline.truth.values():
         assert (truth.asked, truth.silent, truth.wrong, truth.unsafe, truth.longer) == (300, 0, 0, 0, 0)
 
 
 def test_every_round_has_answers_and_cpu_time(results: Results) -> None:
     for figures in results.servers:
-        assert [*figures.rounds] == [*SORTS]
+        assert [*figures.rounds] == [*QUERY_TYPES]
         for window in (window for windows in figures.rounds.values() for window in windows):
             assert (window.answered > 0, window.cpu > 0, window.wrong) == (True, True, 0)
     assert all(window.checked for windows in results.servers[1].rounds.values() for window in windows)
@@ -49,8 +49,8 @@ def test_memory_and_start_are_measured(results: Results) -> None:
 
 def test_results_are_saved_by_number_of_names_and_shown_as_tables_and_plot(results: Results, tmp_path: Path) -> None:
     file = tmp_path / "results.json"
-    keep(results, file)
-    keep(results, file)
+    save_results(results, file)
+    save_results(results, file)
     kept = load_results(file)
     assert kept == {20: results}
     for text in (report(results), page(kept)):

@@ -15,7 +15,7 @@ AA = 0x8500
 
 
 def records(name: str, type_: int, *data: bytes) -> Records:
-    return text_to_wire(name), type_, 1, 60, frozenset(data)
+    return Records(text_to_wire(name), type_, 1, 60, frozenset(data))
 
 
 HERE = records("a.one.test.", 1, b"abcd")

@@ -62,8 +62,8 @@ def test_the_expected_shares_of_networks_are_nested_covered_and_on_loopback() ->
 
 def test_the_same_seed_gives_the_same_queries() -> None:
     one, other, another = (Workload.of(50, 200, seed) for seed in (7, 7, 8))
-    for sort in ("ecs", "src", "plain"):
-        assert one.questions(sort, 40) == other.questions(sort, 40)
+    for query_type in ("ecs", "src", "plain"):
+        assert one.questions(query_type, 40) == other.questions(query_type, 40)
     assert one.questions("ecs", 40) != another.questions("ecs", 40)
 
 

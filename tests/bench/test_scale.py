@@ -9,7 +9,7 @@ import scale.snapshot_file
 from compare.load import Blast
 from compare.publish import change_of_first
 from compare.queries import read
-from compare.servers.server import SPARE
+from compare.servers.server import CHANGED_ADDRESS
 from compare.workload import Workload
 from scale.__main__ import cost_lines, thread_lines
 from scale.names import CHANGES, cost_of
@@ -30,10 +30,10 @@ def test_a_snapshot_written_in_parts_answers_every_name_by_line(
         reply = engine.answer(question.message, "127.0.0.1")
         assert reply
         assert read(reply).only == workload.answer(question)
-    engine.publish(change_of_first(workload, SPARE))
+    engine.publish(change_of_first(workload, CHANGED_ADDRESS))
     changed = engine.answer(workload.from_line(1, 0).message, "127.0.0.1")
     assert changed
-    assert read(changed).only == SPARE
+    assert read(changed).only == CHANGED_ADDRESS
 
 
 def test_the_measured_process_answers_correctly(load: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -19,7 +19,7 @@ class NotInstalled(Exception):
 
 def install(packages: Sequence[str]) -> None:
     """Installs missing packages, without starting their services. Raises NotInstalled."""
-    missing = [package for package in packages if not _is_there(package)]
+    missing = [package for package in packages if not version_of(package)]
     if not missing:
         return
     wanted = " ".join(missing)
@@ -29,9 +29,8 @@ def install(packages: Sequence[str]) -> None:
         raise NotInstalled(f"{wanted} is not installed: apt-get install {wanted}, or run this as root")
     print(f"Installing {wanted} from Debian; services are not started", flush=True)
     with _services_stay_down():
-        subprocess.run(
-            ["apt-get", "update", "--quiet"], capture_output=True
-        )  # if this fails, the installation fails too
+        # If the update fails, the installation fails too and is reported.
+        subprocess.run(["apt-get", "update", "--quiet"], capture_output=True)
         command = ["apt-get", "install", "--yes", "--quiet", "--no-install-recommends", *missing]
         done = subprocess.run(command, env={**os.environ, "DEBIAN_FRONTEND": "noninteractive"}, capture_output=True)
     if done.returncode:
@@ -46,10 +45,6 @@ def version_of(package: str) -> str:
     done = subprocess.run(command, capture_output=True, text=True)
     status, _, version = done.stdout.partition(" ")
     return version if status == "installed" else ""
-
-
-def _is_there(package: str) -> bool:
-    return bool(version_of(package))
 
 
 @contextmanager

@@ -5,16 +5,16 @@ from __future__ import annotations
 from compare.load import LOAD
 from compare.servers.server import Server
 
-LONGEST = 3600
-"""Seconds after which it stops by itself."""
+MAX_RUN_SECONDS = 3600
+"""The echo stops by itself after this time."""
 
 
 class Echo(Server):
-    """Its CPU time for each query is the cost of the kernel, which every other server has too."""
+    """The echo's CPU time for each query is the cost of the kernel, which every other server has too."""
 
     name = "echo"
     has_answers = False
 
     def command(self) -> list[str]:
         """Runs the load generator's echo command."""
-        return [str(LOAD), "echo", "--listen", f"{self.host}:{self.port}", "--seconds", str(LONGEST)]
+        return [str(LOAD), "echo", "--listen", f"{self.host}:{self.port}", "--seconds", str(MAX_RUN_SECONDS)]

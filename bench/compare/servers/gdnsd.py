@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import ClassVar
 
 from compare.networks import LINES, Networks, cidr
-from compare.queries import HERE
-from compare.servers.server import FIRST, SPARE, ChangeMethod, Server, replace_once
+from compare.queries import LOCALHOST
+from compare.servers.server import CHANGED_ADDRESS, ORIGINAL_ADDRESS, ChangeMethod, Server, replace_once
 from compare.servers.zone_file import zone_file
 from compare.workload import TTL, ZONE, address_of, addresses_of, label_of
 
@@ -30,7 +30,7 @@ plugins => {{ geoip => {{
 }} }}
 """
 
-REST = 1.1
+SECONDS_BETWEEN_EDITS = 1.1
 
 
 class Gdnsd(Server):
@@ -38,8 +38,8 @@ class Gdnsd(Server):
 
     name = "gdnsd"
     packages = ("gdnsd",)
-    most_names: ClassVar[int | None] = 20_000
-    """Its start takes four times as long for twice the names."""
+    max_names: ClassVar[int | None] = 20_000
+    """With twice the names, gdnsd takes four times as long to start."""
 
     def prepare(self) -> None:
         """Writes a configuration folder."""
@@ -65,27 +65,31 @@ class Gdnsd(Server):
             states.write_text(f"geoip/{label_of(0)}/{LINES[1]} => {'DOWN' if changed else 'UP'}\n")
 
         def edit(changed: bool) -> None:
-            before, after = (FIRST, SPARE) if changed else (SPARE, FIRST)
+            before, after = (ORIGINAL_ADDRESS, CHANGED_ADDRESS) if changed else (CHANGED_ADDRESS, ORIGINAL_ADDRESS)
             replace_once(config, f"{LINES[1]} = {before}, ", f"{LINES[1]} = {after}, ")
 
         return [
-            ChangeMethod("the address forced down in admin_state", force, changed=address_of(0, 0), rest=REST),
-            ChangeMethod("gdnsdctl replace", lambda changed: self._control("replace"), edit, rest=REST),
+            ChangeMethod(
+                "the address forced down in admin_state", force, changed=address_of(0, 0), rest=SECONDS_BETWEEN_EDITS
+            ),
+            ChangeMethod(
+                "gdnsdctl replace", lambda changed: self._control("replace"), edit, rest=SECONDS_BETWEEN_EDITS
+            ),
         ]
 
     def stop(self) -> None:
-        """Stops it through its control socket, because a replaced process is not our child."""
+        """Stops gdnsd through its control socket, because a replaced process is not our child."""
         if self.process:
             self._control("-i", "stop")
         super().stop()
 
     @property
     def etc(self) -> Path:
-        """Its configuration folder."""
+        """The configuration folder."""
         return self.folder / "etc"
 
     def _write(self, plugins: str) -> None:
-        config = CONFIG.format(here=HERE, port=self.port, folder=self.folder, plugins=plugins)
+        config = CONFIG.format(here=LOCALHOST, port=self.port, folder=self.folder, plugins=plugins)
         (self.etc / "config").write_text(config)
 
     def _control(self, *arguments: str) -> None:
@@ -96,8 +100,8 @@ class GdnsdStatic(Gdnsd):
     """The default line's addresses as ordinary records."""
 
     name = "gdnsd, static"
-    sorts = ("plain",)
-    most_names = None
+    query_types = ("plain",)
+    max_names = None
 
     def prepare(self) -> None:
         """Writes a configuration without plugins."""

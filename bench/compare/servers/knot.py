@@ -11,9 +11,9 @@ from mmdb_writer import MMDBWriter
 from netaddr import IPNetwork, IPSet  # type: ignore[import-untyped]
 
 from compare.networks import LINES, Networks, cidr
-from compare.servers.server import FIRST, SPARE, ChangeMethod, Server, replace_once
+from compare.servers.server import CHANGED_ADDRESS, ORIGINAL_ADDRESS, ChangeMethod, Server, replace_once
 from compare.servers.zone_file import zone_file
-from compare.workload import SORTS, TTL, ZONE, address_of, addresses_of, domain_of, label_of
+from compare.workload import QUERY_TYPES, TTL, ZONE, address_of, addresses_of, domain_of, label_of
 
 CONFIG = """\
 server:
@@ -55,7 +55,7 @@ mod-geoip:
     geodb-key: [ carrier ]
 """
 
-REST = 1.1
+SECONDS_BETWEEN_EDITS = 1.1
 USE_GEOIP = "    module: mod-geoip/carriers\n"
 
 
@@ -64,7 +64,7 @@ class KnotStatic(Server):
 
     name = "knot, static"
     packages: ClassVar[tuple[str, ...]] = ("knot",)
-    sorts: ClassVar[tuple[str, ...]] = ("plain",)
+    query_types: ClassVar[tuple[str, ...]] = ("plain",)
 
     def prepare(self) -> None:
         """Writes configuration and zone."""
@@ -76,7 +76,7 @@ class KnotStatic(Server):
 
     @property
     def config(self) -> Path:
-        """Its configuration file."""
+        """The configuration file."""
         return self.folder / "knot.conf"
 
     def _write(self, module: str, use: str) -> None:
@@ -91,7 +91,7 @@ class Knot(KnotStatic):
 
     name = "knot"
     packages = ("knot", "knot-module-geoip")
-    sorts = SORTS
+    query_types = QUERY_TYPES
 
     def prepare(self) -> None:
         """Writes the database and each name's addresses too."""
@@ -103,10 +103,10 @@ class Knot(KnotStatic):
         """An edit of the module's file."""
 
         def edit(changed: bool) -> None:
-            before, after = (FIRST, SPARE) if changed else (SPARE, FIRST)
+            before, after = (ORIGINAL_ADDRESS, CHANGED_ADDRESS) if changed else (CHANGED_ADDRESS, ORIGINAL_ADDRESS)
             replace_once(self.geo, f"A: {before}\n", f"A: {after}\n")
 
-        return [ChangeMethod("knotc reload", lambda changed: self._reload(), edit, rest=REST)]
+        return [ChangeMethod("knotc reload", lambda changed: self._reload(), edit, rest=SECONDS_BETWEEN_EDITS)]
 
     def _reload(self) -> None:
         command = ["knotc", "-c", str(self.config), "-t", "600", "reload"]
@@ -121,7 +121,9 @@ class Knot(KnotStatic):
 def write_database(networks: Networks, path: Path) -> None:
     """Writes each network with its carrier, the largest first, so that it does not overwrite smaller ones."""
     writer = MMDBWriter(ip_version=6, ipv4_compatible=True, database_type="Carriers", languages=["en"])
-    for block, carrier in sorted(networks.carriers.items(), key=lambda row: (row[0][1], row[0][0])):
+    by_prefix_length = sorted((length, start, carrier) for (start, length), carrier in networks.carriers.items())
+    for length, start, carrier in by_prefix_length:
+        block = (start, length)
         writer.insert_network(IPSet([IPNetwork(cidr(block))]), {"carrier": LINES[carrier]})
     writer.to_db_file(str(path))
 

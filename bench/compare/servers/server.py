@@ -11,14 +11,14 @@ from pathlib import Path
 from typing import ClassVar
 
 from compare.process import Process
-from compare.queries import HERE, ask, free_port
-from compare.workload import SORTS, Workload, address_of, plain_question
+from compare.queries import LOCALHOST, ask, free_port
+from compare.workload import QUERY_TYPES, Workload, address_of, plain_question
 
-SPARE = IPv4Address("10.250.0.1")
+CHANGED_ADDRESS = IPv4Address("10.250.0.1")
 """An address that is in no answer before a change."""
 
 START_TIMEOUT = 300.0
-SHORT_TIMEOUT = 0.05
+QUERY_TIMEOUT = 0.05
 
 
 class NotServing(Exception):
@@ -40,7 +40,7 @@ class ChangeMethod:
     name: str
     apply: Callable[[bool], None]
     edit: Callable[[bool], None] = _nothing
-    changed: IPv4Address = SPARE
+    changed: IPv4Address = CHANGED_ADDRESS
     rest: float = 0.0
     """Seconds between two edits, for servers that detect changed files by their modification time."""
 
@@ -50,19 +50,19 @@ class Server(ABC):
 
     name: ClassVar[str]
     packages: ClassVar[tuple[str, ...]] = ()
-    """Debian packages that it needs."""
+    """The Debian packages that the server needs."""
 
-    sorts: ClassVar[tuple[str, ...]] = SORTS
-    """Types of queries that it is measured with."""
+    query_types: ClassVar[tuple[str, ...]] = QUERY_TYPES
+    """The types of queries that the server is measured with."""
 
-    most_names: ClassVar[int | None] = None
-    """The maximum number of names; with more it would need too long to start."""
+    max_names: ClassVar[int | None] = None
+    """The maximum number of names; with more, the server would need too long to start."""
 
     has_answers: ClassVar[bool] = True
-    """Whether it sends real answers, unlike the echo."""
+    """Whether the server sends real answers, unlike the echo."""
 
-    host: ClassVar[str] = HERE
-    """The address that it listens on."""
+    host: ClassVar[str] = LOCALHOST
+    """The address that the server listens on."""
 
     def __init__(self, workload: Workload, folder: Path) -> None:
         self.workload = workload
@@ -74,18 +74,18 @@ class Server(ABC):
         folder.mkdir(parents=True)
 
     def prepare(self) -> None:  # noqa: B027 (an echo has nothing to prepare)
-        """Writes its configuration and data."""
+        """Writes the server's configuration and data."""
 
     @abstractmethod
     def command(self) -> list[str]:
-        """The command that runs it in the foreground."""
+        """The command that runs the server in the foreground."""
 
     def change_methods(self) -> Sequence[ChangeMethod]:
         """The methods by which its users change an address."""
         return ()
 
     def start(self, core: int | None, *, under: Sequence[str] = ()) -> float:
-        """Starts it, and returns the seconds until its first correct answer; `under` is put before its command."""
+        """Starts the server, and returns the seconds until its first correct answer. `under` precedes the command."""
         self.process = Process.start([*under, *self.command()], self.folder / "log", core)
         while not self.ready():
             if not self.process.running or time.monotonic() - self.process.began > START_TIMEOUT:
@@ -94,26 +94,26 @@ class Server(ABC):
         return time.monotonic() - self.process.began
 
     def settle(self) -> None:  # noqa: B027 (most servers are ready with their first answer)
-        """Waits until it has completed its start."""
+        """Waits until the server has completed its start."""
 
     def ready(self) -> bool:
-        """Whether it answers the last name correctly."""
+        """Whether the server answers the last name correctly."""
         question = plain_question(self.workload.names - 1)
-        reply = ask(self.port, question, SHORT_TIMEOUT, self.host)
+        reply = ask(self.port, question, QUERY_TIMEOUT, self.host)
         return reply is not None and (not self.has_answers or reply.only == self.workload.answer(question))
 
     def stop(self) -> None:
-        """Stops it; may be called twice."""
+        """Stops the server; may be called twice."""
         if self.process and self.process.running:
             self.process.end()
 
     @property
     def running(self) -> bool:
-        """Whether its process is running."""
+        """Whether the server's process is running."""
         return self.process is not None and self.process.running
 
     def log_end(self) -> str:
-        """The end of its log."""
+        """The end of the server's log."""
         return self.process.log_end() if self.process else ""
 
     @property
@@ -127,7 +127,7 @@ class Server(ABC):
         return self.process.pids if self.process else []
 
 
-FIRST = address_of(0, 1)
+ORIGINAL_ADDRESS = address_of(0, 1)
 """The address of name 0 on line ct, which a change replaces."""
 
 

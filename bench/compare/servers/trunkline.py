@@ -10,14 +10,14 @@ from typing import Any
 
 from compare.networks import CARRIERS, LINES, Networks
 from compare.process import Process
-from compare.queries import HERE, free_port
-from compare.servers.server import FIRST, SPARE, START_TIMEOUT, ChangeMethod, NotServing, Server
+from compare.queries import LOCALHOST, free_port
+from compare.servers.server import CHANGED_ADDRESS, ORIGINAL_ADDRESS, START_TIMEOUT, ChangeMethod, NotServing, Server
 from compare.workload import TTL, ZONE, Workload, addresses_of, domain_of, label_of
 from trunkline.client import Client
 from trunkline.errors import TrunklineError
 from trunkline.results.documents import ApplyResult
 
-PART = 5_000
+NAMES_PER_REQUEST = 5_000
 """Names in one request, which may have at most 64 MiB."""
 
 TIMEOUT = 600.0
@@ -45,8 +45,8 @@ class Trunkline(Server):
             client.write(
                 ApplyResult, "POST", "/v1/apply", {"why": "the bench"}, json=shared_documents(self.workload.networks)
             )
-            for first in range(0, self.workload.names, PART):
-                names = range(first, min(first + PART, self.workload.names))
+            for first in range(0, self.workload.names, NAMES_PER_REQUEST):
+                names = range(first, min(first + NAMES_PER_REQUEST, self.workload.names))
                 client.write(ApplyResult, "POST", "/v1/apply", {"why": "the bench"}, json=documents_of(names))
         self._wait(self.ready, TIMEOUT)
         self.prepared_in = time.monotonic() - began
@@ -55,11 +55,11 @@ class Trunkline(Server):
 
     def command(self) -> list[str]:
         """`trunkline serve`."""
-        listen = ["--dns", f"{self.host}:{self.port}", "--http", f"{HERE}:{self.http}"]
+        listen = ["--dns", f"{self.host}:{self.port}", "--http", f"{LOCALHOST}:{self.http}"]
         return [sys.executable, "-m", "trunkline", "serve", *listen, "--state", str(self.state), "--threads", "1"]
 
     def settle(self) -> None:
-        """Waits until it has read its documents: before, it answers from its saved snapshot."""
+        """Waits until the node has read its documents. Until then it answers from its saved snapshot."""
         self._wait(self._follows, TIMEOUT)
 
     def change_methods(self) -> list[ChangeMethod]:
@@ -69,7 +69,7 @@ class Trunkline(Server):
         document = f"{LINES[1]}-0"
 
         def patch(changed: bool) -> None:
-            client.patch("address", document, {"endpoint": str(SPARE if changed else FIRST)})
+            client.patch("address", document, {"endpoint": str(CHANGED_ADDRESS if changed else ORIGINAL_ADDRESS)})
 
         return [ChangeMethod("PATCH of the address document over the API", patch)]
 
@@ -86,11 +86,11 @@ class Trunkline(Server):
 
     def client(self) -> Client:
         """A client of its API."""
-        return Client(f"http://{HERE}:{self.http}", (self.state / "token").read_text().strip(), timeout=TIMEOUT)
+        return Client(f"http://{LOCALHOST}:{self.http}", (self.state / "token").read_text().strip(), timeout=TIMEOUT)
 
-    def _wait(self, holds: Callable[[], bool], within: float) -> None:
-        deadline = time.monotonic() + within
-        while not holds():
+    def _wait(self, condition: Callable[[], bool], timeout: float) -> None:
+        deadline = time.monotonic() + timeout
+        while not condition():
             if not self.running or time.monotonic() > deadline:
                 raise NotServing(f"{self.name} does not answer: {self.log_end()}")
             time.sleep(0.05)
@@ -99,7 +99,7 @@ class Trunkline(Server):
         return label_of(self.workload.names - 1).encode() in self.snapshot.read_bytes()
 
     def _follows(self) -> bool:
-        """Whether it answers by the documents in its store, not by a saved snapshot."""
+        """Whether the node answers from the documents in its store, not from a saved snapshot."""
         try:
             with self.client() as client:
                 return not client.status().stale
@@ -109,20 +109,20 @@ class Trunkline(Server):
 
 def shared_documents(networks: Networks) -> Sections:
     """The zone, and a custom line for each carrier."""
-    records = [{"name": "@", "type": "NS", "data": [f"ns1.{ZONE}."]}, {"name": "ns1", "type": "A", "data": [HERE]}]
+    records = [{"name": "@", "type": "NS", "data": [f"ns1.{ZONE}."]}, {"name": "ns1", "type": "A", "data": [LOCALHOST]}]
     lines = [{"name": LINES[carrier], "networks": [*networks.of(carrier)]} for carrier in CARRIERS]
     return {"zones": [{"name": ZONE, "records": records}], "lines": lines}
 
 
 def documents_of(names: Iterable[int]) -> Sections:
     """Four addresses, a pool that gives each line its own, and an access domain for each name."""
-    made: Sections = {"addresses": [], "pools": [], "access_domains": []}
+    sections: Sections = {"addresses": [], "pools": [], "access_domains": []}
     for name in names:
         label = label_of(name)
-        made["addresses"] += [
+        sections["addresses"] += [
             {"name": f"{line}-{name}", "endpoint": str(address)} for line, address in addresses_of(name)
         ]
         references = [{"address": f"{line}-{name}", "lines": [line]} for line in LINES]
-        made["pools"].append({"name": label, "policy": "source_nearest", "addresses": references})
-        made["access_domains"].append({"name": domain_of(name), "ttl": TTL, "enabled": True, "pools": [label]})
-    return made
+        sections["pools"].append({"name": label, "policy": "source_nearest", "addresses": references})
+        sections["access_domains"].append({"name": domain_of(name), "ttl": TTL, "enabled": True, "pools": [label]})
+    return sections

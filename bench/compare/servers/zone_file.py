@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from compare.queries import HERE
+from compare.queries import LOCALHOST
 from compare.workload import TTL
 
 APEX = f"""\
 $TTL {TTL}
 @ {TTL} SOA ns1 host 1 3600 600 86400 {TTL}
 @ {TTL} NS ns1
-ns1 {TTL} A {HERE}
+ns1 {TTL} A {LOCALHOST}
 """
 
 
