@@ -18,11 +18,11 @@ from pathlib import Path
 from node import TRUNKLINE, Node, web_server
 
 from control_plane.measure import PARTS, Subject
-from control_plane.workload import SHARING, write_workload
+from control_plane.workload import NAMES_PER_GROUP, write_workload
 
-SMALLEST = 1000
+MIN_NAMES = 1000
 
-Found = Mapping[tuple[str, int], Sequence[float]]
+Measurements = Mapping[tuple[str, int], Sequence[float]]
 """The measured values by name of the figure and number of access domains."""
 
 
@@ -37,16 +37,18 @@ def main() -> None:
     parts = options.only.split(",")
     if unknown := [part for part in parts if part not in PARTS]:
         parser.error(f"there is no part {unknown[0]}")
-    sizes = [size for size in (SMALLEST * 10**power for power in range(4)) if size < options.names]
-    sizes.append(max(options.names // SHARING, 5) * SHARING)
-    commands = [TRUNKLINE, *([(options.compare,)] if options.compare else [])]
-    found = [defaultdict[tuple[str, int], list[float]](list) for _ in commands]
+    sizes = [size for size in (MIN_NAMES * 10**power for power in range(4)) if size < options.names]
+    sizes.append(max(options.names // NAMES_PER_GROUP, 5) * NAMES_PER_GROUP)
+    commands: list[Sequence[str]] = [TRUNKLINE]
+    if options.compare:
+        commands.append([options.compare])
+    measurements: list[defaultdict[tuple[str, int], list[float]]] = [defaultdict(list) for _ in commands]
     for run in range(options.runs):
         for names in sizes:
-            for command, values in zip(commands, found, strict=True):
+            for command, values in zip(commands, measurements, strict=True):
                 print(f"run {run + 1} of {options.runs}: {names:,} with {' '.join(command)}", file=sys.stderr)
                 _measure(command, names, parts, values)
-    print(table(found, sizes))
+    print(table(measurements, sizes))
 
 
 def _measure(
@@ -64,8 +66,9 @@ def _measure(
                 node.start()
                 node.run("show")  # returns when the API responds: that time belongs to the start
             for part in PARTS:
-                for name, value in PARTS[part](subject) if part in needed else ():
-                    values[name, names].append(value)
+                if part in needed:
+                    for name, value in PARTS[part](subject):
+                        values[name, names].append(value)
         finally:
             node.stop()
 
@@ -75,21 +78,24 @@ def _environment(command: Sequence[str]) -> Mapping[str, str]:
     return {name: value for name, value in os.environ.items() if command == TRUNKLINE or name != "PYTHONPATH"}
 
 
-def table(found: Sequence[Found], sizes: Sequence[int]) -> str:
+def table(measurements: Sequence[Measurements], sizes: Sequence[int]) -> str:
     """Medians as a Markdown table. With two installations, `x 0.5` means: half of what the other one needs."""
     rows = [["", *(f"{size:,} names" for size in sizes)], ["---", *("---:" for _ in sizes)]]
-    for figure in dict.fromkeys(name for name, _ in found[0]):
-        rows.append([figure, *(_cell(found, figure, size) for size in sizes)])
+    for figure in dict.fromkeys(name for name, _ in measurements[0]):
+        rows.append([figure, *(_cell(measurements, figure, size) for size in sizes)])
     widths = [max(len(row[column]) for row in rows) for column in range(len(sizes) + 1)]
-    return "\n".join(
-        f"| {' | '.join(cell.ljust(width) for cell, width in zip(row, widths, strict=True))} |" for row in rows
-    )
+    lines = []
+    for row in rows:
+        cells = [cell.ljust(width) for cell, width in zip(row, widths, strict=True)]
+        lines.append(f"| {' | '.join(cells)} |")
+    return "\n".join(lines)
 
 
-def _cell(found: Sequence[Found], figure: str, size: int) -> str:
-    medians = [statistics.median(one[figure, size]) for one in found]
+def _cell(measurements: Sequence[Measurements], figure: str, size: int) -> str:
+    medians = [statistics.median(values[figure, size]) for values in measurements]
     ratio = f" (x {medians[0] / medians[1]:.2f})" if len(medians) > 1 else ""
-    return f"{medians[0]:,.{1 if medians[0] >= 10 else 2}f}{ratio}"
+    decimals = 1 if medians[0] >= 10 else 2
+    return f"{medians[0]:,.{decimals}f}{ratio}"
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ from documents import CLIENTS
 from node import Node, wait_for
 
 from control_plane.pages import measure_pages
-from control_plane.workload import OFTEN, SHARING, answers, endpoint, expected, names_of
+from control_plane.workload import NAMES_PER_GROUP, OFTEN_CHECKED_GROUPS, answers, endpoint, expected, names_of
 from trunkline.client import Client
 from trunkline.errors import TrunklineError
 from trunkline.results.status import AddressStatus, TaskStatus
@@ -39,7 +39,7 @@ class Subject(NamedTuple):
     web: subprocess.Popen[str]
 
     def client(self) -> Client:
-        """A client of its API."""
+        """A client of the node's API."""
         return Client(f"http://127.0.0.1:{self.node.http}", (self.node.state / "token").read_text().strip())
 
     def set_down(self, endpoint: str) -> None:
@@ -54,10 +54,10 @@ class Subject(NamedTuple):
 def apply(subject: Subject) -> Figures:
     """Applies all documents, and checks the answer of every name on every line."""
     yield "apply, s", subject.node.run("apply", str(subject.documents))
-    wanted = answers(subject.names // SHARING)
+    wanted = answers(subject.names // NAMES_PER_GROUP)
     with DnsClient(subject.node.dns) as client:
-        found = client.query_all(wanted)
-    if wrong := [question for question, answer in wanted.items() if found[question] != answer]:
+        received = client.query_all(wanted)
+    if wrong := [question for question, answer in wanted.items() if received[question] != answer]:
         raise SystemExit(f"{len(wrong)} of {len(wanted)} answers are wrong, such as that for {wrong[0]}")
 
 
@@ -97,19 +97,19 @@ def change(subject: Subject) -> Figures:
 
 def failover(subject: Subject) -> Figures:
     """Lets servers fail: from the new status to the new answers of a hundred names."""
-    wait_for(lambda: _is_up(subject, f"telecom-{OFTEN - 1}"), "first round of health checks")
+    wait_for(lambda: _is_up(subject, f"telecom-{OFTEN_CHECKED_GROUPS - 1}"), "first round of health checks")
     took = []
     with DnsClient(subject.node.dns) as client:
         for number in range(ROUNDS):
-            group = 1 + number // 2 % (OFTEN - 1)
+            group = 1 + number // 2 % (OFTEN_CHECKED_GROUPS - 1)
             failed = "" if number % 2 else endpoint("telecom", group)
             subject.set_down(failed)
             wanted = expected(group, "telecom", failed)
             _await_answer(client, group, "telecom", wanted)
             answered = time.time()
             with DnsClient(subject.node.dns) as other:  # without responses that came late
-                found = other.query_all((name, CLIENTS["telecom"]) for name in names_of(group))
-            if {*found.values()} != {wanted}:
+                received = other.query_all((name, CLIENTS["telecom"]) for name in names_of(group))
+            if {*received.values()} != {wanted}:
                 raise SystemExit(f"not all names of group {group} are answered with {wanted}")
             took.append(answered - _task(subject, f"telecom-{group}").since)
     yield "verdict to 100 new answers, ms", 1000 * statistics.median(took)
@@ -120,7 +120,7 @@ def read(subject: Subject) -> Figures:
     yield "show, s", subject.node.run("show")
     yield "export, s", subject.node.run("export")
     with subject.client() as api:
-        for what, path in (
+        for title, path in (
             ("GET of 50 access domains, ms", "/v1/access_domains?limit=50"),
             ("GET of metrics, ms", "/metrics"),
         ):
@@ -129,7 +129,7 @@ def read(subject: Subject) -> Figures:
                 began = time.perf_counter()
                 api.request("GET", path)
                 took.append(time.perf_counter() - began)
-            yield what, 1000 * statistics.median(took)
+            yield title, 1000 * statistics.median(took)
 
 
 def pages(subject: Subject) -> Figures:
@@ -165,11 +165,11 @@ PARTS: Mapping[str, Callable[[Subject], Figures]] = {
     "pages": pages,
     "restart": restart,
 }
-"""In this order. All except `check` need `apply`."""
+"""The parts, in the order in which they run. All except `check` need `apply`."""
 
 
 def _await_answer(client: DnsClient, group: int, line: str, wanted: str) -> None:
-    """Waits until the last name of a group is answered so."""
+    """Waits until the last name of a group is answered with `wanted`."""
     deadline = time.monotonic() + TIMEOUT
     answer = ""
     while answer != wanted:

@@ -6,14 +6,14 @@ import statistics
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack
 
-from console.pages import FIRST
+from console.pages import FIRST_PAINT_TIME
 from console.setup import log_in, opened, start_browser, start_console
 from node import Node, worked
 from playwright.sync_api import BrowserContext, TimeoutError
 
 from control_plane.workload import names_of
 
-TIMES = 3
+REPETITIONS = 3
 """How often each page is opened; the median counts."""
 
 PAGES: Mapping[str, str] = {
@@ -41,13 +41,16 @@ def measure_pages(node: Node) -> Iterator[tuple[str, float]]:
         console, url = start_console(stack, node)
         context = log_in(start_browser(stack, node.state.parent), url, node)
         for title, path in PAGES.items():
-            before = node.worked(), worked(console.pid)
-            took = [_open(context, path) for _ in range(TIMES)]
+            node_cpu_before = node.worked()
+            console_cpu_before = worked(console.pid)
+            took = [_open(context, path) for _ in range(REPETITIONS)]
             yield f"console, {title}, ms", statistics.median(took)
             if path.partition("?")[0] == "/domains":  # the node keeps the result of a filter until something changes
                 yield f"console, {title}, the first time, ms", took[0]
-                yield f"console, {title}, CPU of the node, ms", 1000 * (node.worked() - before[0]) / TIMES
-                yield f"console, {title}, CPU of the console, ms", 1000 * (worked(console.pid) - before[1]) / TIMES
+                node_cpu = node.worked() - node_cpu_before
+                console_cpu = worked(console.pid) - console_cpu_before
+                yield f"console, {title}, CPU of the node, ms", 1000 * node_cpu / REPETITIONS
+                yield f"console, {title}, CPU of the console, ms", 1000 * console_cpu / REPETITIONS
 
 
 def _open(context: BrowserContext, path: str) -> float:
@@ -57,6 +60,6 @@ def _open(context: BrowserContext, path: str) -> float:
     except TimeoutError:
         return float("inf")
     page.wait_for_function("performance.getEntriesByName('first-contentful-paint').length > 0")
-    took = float(page.evaluate(FIRST))
+    took = float(page.evaluate(FIRST_PAINT_TIME))
     page.close()
     return took

@@ -7,12 +7,12 @@ from pathlib import Path
 
 from documents import CARRIERS, CLIENTS, ZONE, name_of
 
-SHARING = 100
+NAMES_PER_GROUP = 100
 """Access domains with the same servers: so many are answered differently when one fails."""
 
-IN_FILE = 1000
+NAMES_PER_FILE = 1000
 
-OFTEN = 4
+OFTEN_CHECKED_GROUPS = 4
 """The servers of so many groups are checked often. More checks would only load the machine."""
 
 
@@ -23,37 +23,39 @@ def endpoint(carrier: str, group: int) -> str:
 
 def names_of(group: int) -> list[str]:
     """The access domains of a group."""
-    return [name_of(number) for number in range(group * SHARING, (group + 1) * SHARING)]
+    return [name_of(number) for number in range(group * NAMES_PER_GROUP, (group + 1) * NAMES_PER_GROUP)]
 
 
 def expected(group: int, line: str, down: str = "") -> str:
     """The correct answer for clients on a line while the server `down` fails."""
-    wanted = [line] if line in CARRIERS else []
-    return next(one for carrier in [*wanted, *CARRIERS] if (one := endpoint(carrier, group)) != down)
+    carriers = [line, *CARRIERS] if line in CARRIERS else CARRIERS
+    servers = [endpoint(carrier, group) for carrier in carriers]
+    return next(server for server in servers if server != down)
 
 
 def answers(groups: int) -> dict[tuple[str, str], str]:
     """What is answered for each name to a client on each line, while all servers work."""
-    return {
-        (name, client): expected(group, line)
-        for group in range(groups)
-        for name in names_of(group)
-        for line, client in CLIENTS.items()
-    }
+    by_question = {}
+    for group in range(groups):
+        for name in names_of(group):
+            for line, client in CLIENTS.items():
+                by_question[name, client] = expected(group, line)
+    return by_question
 
 
 def write_workload(folder: Path, names: int, port: int) -> None:
     """Writes the documents for so many access domains, a multiple of 100, in files with 1,000 each."""
     folder.mkdir()
     (folder / "shared.yaml").write_text(ZONE + SHARED.format(port=port))
-    groups = names // SHARING
-    for first in range(0, groups, IN_FILE // SHARING):
-        within = range(first, min(first + IN_FILE // SHARING, groups))
-        lines = [
-            *("addresses:", *(line for group in within for line in _addresses(group))),
-            *("pools:", *(line for group in within for line in _pools(group))),
-            *("access_domains:", *(line for group in within for line in _access_domains(group))),
-        ]
+    groups = names // NAMES_PER_GROUP
+    groups_per_file = NAMES_PER_FILE // NAMES_PER_GROUP
+    sections = {"addresses": _addresses, "pools": _pools, "access_domains": _access_domains}
+    for first in range(0, groups, groups_per_file):
+        lines = []
+        for section, lines_of in sections.items():
+            lines.append(f"{section}:")
+            for group in range(first, min(first + groups_per_file, groups)):
+                lines += lines_of(group)
         (folder / f"groups-{first:05}.yaml").write_text("\n".join(lines) + "\n")
 
 
@@ -67,7 +69,7 @@ monitors:
 
 
 def _addresses(group: int) -> Iterator[str]:
-    monitor = "often" if group < OFTEN else "seldom"
+    monitor = "often" if group < OFTEN_CHECKED_GROUPS else "seldom"
     for carrier in CARRIERS:
         yield f"  - {{name: {carrier}-{group}, endpoint: {endpoint(carrier, group)}, monitors: [{monitor}]}}"
 
