@@ -9,7 +9,7 @@ from knot import HOW_TO_INSTALL, is_installed
 
 @pytest.mark.skipif(not is_installed(), reason=HOW_TO_INSTALL)
 def test_no_difference_from_knot_is_unexplained() -> None:
-    tally = compare(questions=2000, seed=1, names=60, each=1000)
+    tally = compare(questions=2000, seed=1, names=60, queries_per_zone_set=1000)
     assert tally.faults == {}
     assert tally.seen["TCP"] > 0
     assert tally.seen["steered"] > 0

@@ -21,7 +21,7 @@ from trunkline.engine import Engine
 def test_a_snapshot_written_in_parts_answers_every_name_by_line(
     engine: Engine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(scale.snapshot_file, "PART", 7)
+    monkeypatch.setattr(scale.snapshot_file, "NAMES_PER_PART", 7)
     workload = Workload.of(names=30, networks=200)
     file = tmp_path / "snapshot"
     scale.snapshot_file.write_snapshot(workload, file)
@@ -37,8 +37,8 @@ def test_a_snapshot_written_in_parts_answers_every_name_by_line(
 
 
 def test_the_measured_process_answers_correctly(load: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("scale.names.SECONDS", 0.2)
-    monkeypatch.setattr("scale.names.REST", 0.001)
+    monkeypatch.setattr("scale.names.WINDOW_SECONDS", 0.2)
+    monkeypatch.setattr("scale.names.CHANGE_INTERVAL", 0.001)
     monkeypatch.setattr("scale.names.ROUNDS", 1)
     cost = cost_of(20, tmp_path)
     assert (len(cost.changes), len(cost.calm), len(cost.changing)) == (CHANGES, 1, 1)
