@@ -103,17 +103,22 @@ impl Limiter {
     /// Begins a batch of responses. Returns whether responses are limited.
     ///
     /// The clock is read only if they are. It must be monotonic.
+    #[inline(always)]
     pub fn begin_batch(&mut self, limits: &Limits, clock: impl FnOnce() -> Instant) -> bool {
-        let limited = limits.limit_responses();
-        self.buckets.enable(limited);
-        if limited {
-            let now = clock();
-            let epoch = *self.epoch.get_or_insert(now);
-            self.now = now.duration_since(epoch).as_nanos() as u64;
-            self.identical_cost = cost_at_rate(limits.identical);
-            self.any_cost = cost_at_rate(limits.all);
+        if !limits.limit_responses() {
+            self.buckets.free();
+            return false;
         }
-        limited
+        self.begin_limited_batch(limits, clock());
+        true
+    }
+
+    fn begin_limited_batch(&mut self, limits: &Limits, now: Instant) {
+        self.buckets.allocate();
+        let epoch = *self.epoch.get_or_insert(now);
+        self.now = now.duration_since(epoch).as_nanos() as u64;
+        self.identical_cost = cost_at_rate(limits.identical);
+        self.any_cost = cost_at_rate(limits.all);
     }
 
     /// Decides what to do with a response to `address`.

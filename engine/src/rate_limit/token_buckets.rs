@@ -36,12 +36,18 @@ pub fn cost_at_rate(rate: u32) -> u64 {
 pub struct TokenBuckets(Box<[Set]>);
 
 impl TokenBuckets {
-    /// Allocates or frees the table.
-    pub fn enable(&mut self, wanted: bool) {
-        if !wanted {
-            self.0 = Box::default();
-        } else if self.0.is_empty() {
+    /// Allocates the table, unless it exists.
+    pub fn allocate(&mut self) {
+        if self.0.is_empty() {
             self.0 = vec![Set::default(); SET_COUNT].into();
+        }
+    }
+
+    /// Frees the table, if it exists.
+    #[inline(always)]
+    pub fn free(&mut self) {
+        if !self.0.is_empty() {
+            self.0 = Box::default();
         }
     }
 
@@ -86,7 +92,7 @@ mod tests {
 
     fn enabled() -> TokenBuckets {
         let mut enabled = TokenBuckets::default();
-        enabled.enable(true);
+        enabled.allocate();
         enabled
     }
 
@@ -157,7 +163,7 @@ mod tests {
     #[test]
     fn without_limits_no_memory_is_used() {
         let mut buckets = enabled();
-        buckets.enable(false);
+        buckets.free();
         assert_eq!(buckets.0.len(), 0);
         assert_eq!(taken(&mut buckets, 7, 1, 0, 100), 100);
     }
