@@ -30,9 +30,9 @@ settings.load_profile("trunkline")
 
 
 def pytest_itemcollected(item: pytest.Function) -> None:
-    """Marks the tests of slow folders, and tests that open the browser or need root."""
-    opens_browser = "launched_browser" in item.fixturenames
-    if item.path.parent.name in SLOW_FOLDERS or opens_browser or item.get_closest_marker("needs_root"):
+    """Marks the tests of slow folders, and tests that start the browser or a console, or need root."""
+    uses_console = "launched_browser" in item.fixturenames or "shared_console" in item.fixturenames
+    if item.path.parent.name in SLOW_FOLDERS or uses_console or item.get_closest_marker("needs_root"):
         item.add_marker("slow")
 
 

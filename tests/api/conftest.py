@@ -9,6 +9,7 @@ import pytest
 
 from tests.support.given import TUTORIAL
 from tests.support.node_process import NodeProcess, running_node
+from tests.support.waiting import TIMEOUT
 from trunkline.client import Client
 from trunkline.documents.document import Document
 from trunkline.documents.reading.read import read_texts
@@ -44,5 +45,7 @@ def tutorial(gtm: Client) -> None:
 @pytest.fixture
 def http(node: NodeProcess, gtm: Client) -> Iterator[httpx.Client]:
     """The API as any HTTP client sees it."""
-    with httpx.Client(base_url=node.url, headers={"Authorization": f"Bearer {node.token}"}) as client:
+    headers = {"Authorization": f"Bearer {node.token}"}
+    # The node speaks plain HTTP, and loading the certificate authorities would take longer than most tests.
+    with httpx.Client(base_url=node.url, headers=headers, timeout=TIMEOUT, verify=False) as client:
         yield client

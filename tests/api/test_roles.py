@@ -46,7 +46,8 @@ def clients(node: NodeProcess, secrets: Mapping[Role, str]) -> Iterator[Mapping[
     with ExitStack() as opened:
         sent = {role: {"Authorization": f"Bearer {secret}"} for role, secret in secrets.items()}
         yield {
-            role: opened.enter_context(httpx.Client(base_url=node.url, headers=sent[role], timeout=60)) for role in Role
+            role: opened.enter_context(httpx.Client(base_url=node.url, headers=sent[role], timeout=60, verify=False))
+            for role in Role
         }
 
 

@@ -53,6 +53,6 @@ def test_two_threads_are_compared_with_one_in_each_round() -> None:
     def windows(*cpu: float) -> list[Blast]:
         return [Blast(1.0, 10, 10, 0, 0, 10, spent, spent, 0.0) for spent in cpu]
 
-    found = Threads([10.0, 20.0, 30.0], [19.0, 38.0, 57.0], [20.0, 40.0, 60.0], windows(1, 2, 3), windows(1.25, 2, 9))
-    assert (found.shared, found.nothing_shared, found.over_sockets) == (1.9, 2.0, 1.6)
-    assert [fine for _, fine in thread_lines(found, 1)] == [True, True, False]
+    threads = Threads([10.0, 20.0, 30.0], [19.0, 38.0, 57.0], [20.0, 40.0, 60.0], windows(1, 2, 3), windows(1.25, 2, 9))
+    assert (threads.shared, threads.nothing_shared, threads.over_sockets) == (1.9, 2.0, 1.6)
+    assert [fine for _, fine in thread_lines(threads, 1)] == [True, True, False]

@@ -12,6 +12,7 @@ import sys
 from pathlib import Path
 
 import httpx
+import pytest
 import trustme
 from playwright.sync_api import Browser, expect
 
@@ -21,6 +22,9 @@ from tests.support.given import zone
 from tests.support.ports import free_port
 from tests.support.processes import Node, running_node
 from tests.support.waiting import eventually
+
+pytestmark = pytest.mark.slow
+
 
 PAGES = ("/zones", "/lines", "/probe", "/simulate", "/zones/example.com")
 """Pages that need further requests to the node."""

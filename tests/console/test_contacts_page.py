@@ -37,12 +37,12 @@ def test_an_empty_url_field_keeps_the_stored_url(way: str, typed: str, channel: 
 
 
 def test_all_services_are_described_in_both_languages() -> None:
-    texts = [*URL_EXAMPLES, *(text for one in SERVICES.values() for text in (one.name, one.hint))]
+    texts = [*URL_EXAMPLES, *(text for service in SERVICES.values() for text in (service.name, service.hint))]
     assert [text for text in texts if text not in CHINESE] == []
 
 
 def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, console: TutorialConsole) -> None:
-    with webhook() as (port, got):
+    with webhook() as (port, posted):
         page = open_page("/")
         page.get_by_role("link", name="Alert contacts", exact=True).click()
         url = page.get_by_label("URL", exact=True)
@@ -54,7 +54,7 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
         expect(page.get_by_role("radio", name="Webhook")).to_be_checked()
         page.get_by_role("button", name="Send test").click()
         expect(page.get_by_role("listitem").filter(has_text="json")).to_contain_text("Sent")
-        assert got.get(timeout=5)["title"] == "trunkline: a test"
+        assert posted.get(timeout=5)["title"] == "trunkline: a test"
         page.get_by_role("button", name="Save contact").click()
         contact = page.get_by_role("row").filter(has_text=f"http://127.0.0.1:{port}/…")
         expect(contact.get_by_role("switch", name="Webhook receives alerts for all access domains")).to_be_checked()
@@ -66,7 +66,7 @@ def test_an_alert_is_set_up_with_three_clicks_and_delivered(open_page: Open, con
         console.go(page, "/alerts")
         alert = page.get_by_role("listitem").filter(has_text="server-unicom is down").first
         expect(alert).to_contain_text("Delivered to Webhook (json)")
-        assert "server-unicom" in got.get(timeout=5)["title"]
+        assert "server-unicom" in posted.get(timeout=5)["title"]
         console.go(page, "/contacts")
         page.get_by_role("button", name="Edit Webhook").click()
         dialog = page.get_by_role("dialog")
@@ -92,11 +92,11 @@ def test_others_than_admins_see_no_contacts(open_page: Open) -> None:
 @contextmanager
 def webhook() -> Iterator[tuple[int, Queue[Any]]]:
     """A web server: its port, and the messages that it received."""
-    got: Queue[Any] = Queue()
+    posted: Queue[Any] = Queue()
 
     class Hook(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
-            got.put(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+            posted.put(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
             self.send_response(200)
             self.end_headers()
 
@@ -107,7 +107,7 @@ def webhook() -> Iterator[tuple[int, Queue[Any]]]:
         thread = threading.Thread(target=server.serve_forever)
         thread.start()
         try:
-            yield server.server_port, got
+            yield server.server_port, posted
         finally:
             server.shutdown()
             thread.join()

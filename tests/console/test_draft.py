@@ -26,7 +26,9 @@ def changed(pool: Pool, **fields: Any) -> Pool:
 
 
 def world(*documents: Document, revision: int = 1) -> ConsoleState:
-    return ConsoleState(documents={(one.kind, one.key): one for one in documents}, revision=revision)
+    return ConsoleState(
+        documents={(document.kind, document.key): document for document in documents}, revision=revision
+    )
 
 
 @given(order=orders, data=st.data())
@@ -36,7 +38,7 @@ def test_a_moved_member_takes_the_position_of_the_other_and_none_is_lost(order: 
     after = move_onto(order, name, onto)
     assert sorted(after) == sorted(order)
     assert after.index(name) == order.index(onto)
-    assert [one for one in after if one != name] == [one for one in order if one != name]
+    assert [other for other in after if other != name] == [other for other in order if other != name]
 
 
 @pytest.mark.parametrize(
@@ -56,7 +58,11 @@ def test_members_are_sorted_by_serial_and_renumbered_after_a_move() -> None:
     pool = Pool(name="p", addresses=[{"address": "b", "serial": 20, "weight": 3}, {"address": "a", "serial": 10}])
     assert members(pool) == [("address", "a"), ("address", "b")]
     after = with_members(pool, [("address", name) for name in "bca"]).addresses
-    assert [(one.address, one.serial, one.weight) for one in after] == [("b", 1, 3), ("c", 2, 1), ("a", 3, 1)]
+    assert [(reference.address, reference.serial, reference.weight) for reference in after] == [
+        ("b", 1, 3),
+        ("c", 2, 1),
+        ("a", 3, 1),
+    ]
 
 
 def test_a_reverted_change_leaves_no_draft() -> None:
@@ -70,7 +76,7 @@ def test_the_state_with_a_draft_has_the_drafted_and_all_other_documents() -> Non
     before = world(POOL, other)
     draft = Draft().with_document(before, changed(POOL, policy="weight"))
     pools = draft.applied_to(before).of_kind(Pool)
-    assert {name: one.policy for name, one in pools.items()} == {"Mobile": "weight", "Telecom": "sequence"}
+    assert {name: pool.policy for name, pool in pools.items()} == {"Mobile": "weight", "Telecom": "sequence"}
     assert [*before.documents.values()] == [POOL, other]
 
 

@@ -43,14 +43,14 @@ EXPLAINED = Explanation(
 
 def test_the_explanation_connects_only_selected_pools_and_addresses() -> None:
     lines, (domain,), pools, addresses, (answer,) = explain_graph(Translator(), EXPLAINED).columns
-    assert [(one.title, one.state) for one in lines] == [("mobile", SELECTED), ("default", NOT_SELECTED)]
+    assert [(line.title, line.state) for line in lines] == [("mobile", SELECTED), ("default", NOT_SELECTED)]
     assert domain.reason == "Mobile is out"
-    assert [(one.title, one.state) for one in pools] == [
+    assert [(pool.title, pool.state) for pool in pools] == [
         ("Mobile", UNAVAILABLE),
         ("Global", SELECTED),
         ("Other", NOT_SELECTED),
     ]
-    assert [(one.title, one.state) for one in addresses] == [("a", UNAVAILABLE), ("b", SELECTED)]
+    assert [(address.title, address.state) for address in addresses] == [("a", UNAVAILABLE), ("b", SELECTED)]
     assert (answer.title, answer.facts) == ("192.0.2.2", ("TTL 60", "ECS /12"))
     green = {
         (edge.start[1], edge.end[1])

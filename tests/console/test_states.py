@@ -52,7 +52,7 @@ def test_the_path_of_a_line_has_only_the_fastest_of_the_pools_with_its_address()
     pools = [given.pool(name, ["a"]) for name in ("near", "far")]
     config = given.config(given.addresses("a"), pools, given.domain(pools=["near", "far"], policy="fastest"))
     server = Card(DocumentId("address", "a"), "a", UP, ("192.0.2.1",))
-    members = tuple(Edge(DocumentId("pool", one.name), server.id, UP) for one in pools)
+    members = tuple(Edge(DocumentId("pool", pool.name), server.id, UP) for pool in pools)
     graph = Graph(((), (), (), (server,), ()), ((), (), members, ()))
     assert line_path(line_of(config), graph) == {("pool", "near"), server.id}
 

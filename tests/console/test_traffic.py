@@ -19,16 +19,16 @@ def counts(at: float, queries: int, **domains: int) -> Traffic:
 def test_rates_are_unknown_at_first_and_after_a_long_pause(monkeypatch: pytest.MonkeyPatch) -> None:
     moments = 1000, 1010, 1010 + MAX_COUNTER_AGE
     meter = Meter(Mock(traffic=Mock(side_effect=[counts(at, int(5 * at)) for at in moments])))
-    found = []
+    results = []
     for at in moments:
         monkeypatch.setattr(readers, "time", Mock(monotonic=Mock(return_value=at)))
-        found.append(meter.read().all)
-    assert found == [None, 5.0, None]
+        results.append(meter.read().all)
+    assert results == [None, 5.0, None]
 
 
 def test_a_rate_is_the_difference_of_counts_divided_by_the_time() -> None:
-    found = rates(counts(10, 100, www=40), counts(12, 300, www=60, api=10))
-    assert found == Rates(100.0, {("www", "A"): 10.0, ("api", "A"): 5.0}, {"mobile": 100.0})
+    traffic = rates(counts(10, 100, www=40), counts(12, 300, www=60, api=10))
+    assert traffic == Rates(100.0, {("www", "A"): 10.0, ("api", "A"): 5.0}, {"mobile": 100.0})
 
 
 def test_a_lower_count_means_that_the_node_was_restarted() -> None:

@@ -41,26 +41,26 @@ def test_invalid_numbers_remain_text_for_the_node_to_refuse(typed: str, read: in
 def test_a_draft_keeps_the_fields_that_have_no_inputs() -> None:
     updates = [{"key": {"name": "certbot", "secret": "c2VjcmV0"}}]
     with_updates = Zone.model_validate({**body(), "updates": updates, "ttl": 60})
-    found = ZoneDraft.of(with_updates, 7)
-    assert Zone.model_validate(found.document()).updates == with_updates.updates
-    found = replace(found, fields={**found.fields, "ttl": ""})
-    assert Zone.model_validate(found.document()).ttl == Zone.model_fields["ttl"].default
+    draft = ZoneDraft.of(with_updates, 7)
+    assert Zone.model_validate(draft.document()).updates == with_updates.updates
+    draft = replace(draft, fields={**draft.fields, "ttl": ""})
+    assert Zone.model_validate(draft.document()).ttl == Zone.model_fields["ttl"].default
 
 
 def test_the_key_stays_as_long_as_there_are_other_servers() -> None:
     key = {"name": "transfer", "secret": "c2VjcmV0"}
     copied = Zone.model_validate({**body(), "secondaries": ["192.0.2.53", "192.0.2.54:5353"], "tsig": key})
-    found = ZoneDraft.of(copied, 7)
-    same = Zone.model_validate(found.document())
+    draft = ZoneDraft.of(copied, 7)
+    same = Zone.model_validate(draft.document())
     assert (same.secondaries, same.tsig) == (copied.secondaries, copied.tsig)
-    without = replace(found, fields={**found.fields, "secondaries": ""})
+    without = replace(draft, fields={**draft.fields, "secondaries": ""})
     assert Zone.model_validate(without.document()).tsig is None
 
 
 def test_an_unchanged_draft_equals_the_zone() -> None:
-    found = draft()
-    assert found.changes == 0
-    assert Zone.model_validate(found.document()).contents == Zone.model_validate(body()).contents
+    zone_draft = draft()
+    assert zone_draft.changes == 0
+    assert Zone.model_validate(zone_draft.document()).contents == Zone.model_validate(body()).contents
 
 
 def test_rows_are_added_changed_deleted_and_restored() -> None:
@@ -91,20 +91,20 @@ def test_rows_are_added_changed_deleted_and_restored() -> None:
 def test_a_problem_is_shown_at_its_row_after_rows_were_added_and_deleted(
     field: str, location: tuple[int, str] | None
 ) -> None:
-    found = draft().with_new_row(RecordInput("new"))[0].with_row(1, None)
-    assert found.locate(Problem("zone example.com", field, text("is wrong"))) == location
+    zone_draft = draft().with_new_row(RecordInput("new"))[0].with_row(1, None)
+    assert zone_draft.locate(Problem("zone example.com", field, text("is wrong"))) == location
 
 
 def test_a_problem_has_the_name_and_type_of_its_row() -> None:
     texts = {"records.2.data.0": "no", "records": "none"}
     problems = [Problem("zone example.com", field, text(message)) for field, message in texts.items()]
-    found = draft()
+    zone_draft = draft()
     error = DocumentError(problems)
-    assert [str(one) for one in found.with_row_names(error).problems] == [
+    assert [str(problem) for problem in zone_draft.with_row_names(error).problems] == [
         "www A: data: no",
         "zone example.com: records: none",
     ]
-    assert [one.field for one in found.row_problems(2, error)] == ["data"]
+    assert [problem.field for problem in zone_draft.row_problems(2, error)] == ["data"]
 
 
 def test_a_row_is_checked_together_with_those_of_its_name_and_the_name_servers() -> None:
@@ -121,23 +121,23 @@ def test_importing_an_exported_zone_file_changes_nothing() -> None:
 
 def test_an_imported_zone_file_replaces_all_rows() -> None:
     text = "$TTL 600\n@ NS ns1\nns1 60 A 192.0.2.9\nmail MX 10 mx\n"
-    found = draft().with_imported(read_zone_file(text, "example.com", "it").zone, is_whole=True)
-    assert marks(found) == {"ns1 A": "changed", "www A": "deleted", "mail MX": "new"}
-    assert found.row(0).after == found.row(0).before
+    zone_draft = draft().with_imported(read_zone_file(text, "example.com", "it").zone, is_whole=True)
+    assert marks(zone_draft) == {"ns1 A": "changed", "www A": "deleted", "mail MX": "new"}
+    assert zone_draft.row(0).after == zone_draft.row(0).before
 
 
 def test_an_added_zone_file_keeps_the_other_rows_and_the_changes_of_the_draft() -> None:
     text = "$TTL 600\n@ NS ns1\nmail MX 10 mx\nftp A 192.0.2.9\n"
     before = draft().with_row(2, RecordInput("www", "A", "", "192.0.2.7"))
     before, _ = before.with_new_row(RecordInput("FTP.example.com.", "a", "", "192.0.2.8"))
-    found = before.with_imported(read_zone_file(text, "example.com", "it", is_whole=False).zone, is_whole=False)
-    assert marks(found) == {"www A": "changed", "ftp A": "new", "mail MX": "new"}
+    zone_draft = before.with_imported(read_zone_file(text, "example.com", "it", is_whole=False).zone, is_whole=False)
+    assert marks(zone_draft) == {"www A": "changed", "ftp A": "new", "mail MX": "new"}
 
 
 def test_invalid_records_of_a_file_remain_for_the_node_to_refuse() -> None:
     text = "$TTL 60\n@ NS ns1\nns1 A 192.0.2.53\nx CNAME ns1\nx A 192.0.2.9\n"
-    found = draft().with_imported(read_zone_file(text, "example.com", "it").zone, is_whole=True)
-    assert {"x CNAME", "x A"} <= marks(found).keys()
+    zone_draft = draft().with_imported(read_zone_file(text, "example.com", "it").zone, is_whole=True)
+    assert {"x CNAME", "x A"} <= marks(zone_draft).keys()
 
 
 @pytest.mark.parametrize(
@@ -145,4 +145,4 @@ def test_invalid_records_of_a_file_remain_for_the_node_to_refuse() -> None:
 )
 def test_a_new_zone_has_its_name_server_and_the_address_that_was_given(address: str, types: list[str]) -> None:
     zone = Zone.model_validate(first_document("example.net ", "ns1", address))
-    assert ([one.type for one in zone.records], zone.contents.problems) == (types, ())
+    assert ([record.type for record in zone.records], zone.contents.problems) == (types, ())

@@ -76,11 +76,14 @@ IN_DATA = [
 ]
 
 
-def described(found: Callable[[], Iterable[ParsedDocument]]) -> object:
+def described(read_documents: Callable[[], Iterable[ParsedDocument]]) -> object:
     try:
-        return [(repr(one.document), one.document.model_fields_set, one.warnings, one.locate(())) for one in found()]
+        return [
+            (repr(parsed.document), parsed.document.model_fields_set, parsed.warnings, parsed.locate(()))
+            for parsed in read_documents()
+        ]
     except DocumentError as error:
-        return [str(one) for one in error.problems]
+        return [str(problem) for problem in error.problems]
 
 
 @pytest.fixture
@@ -88,13 +91,13 @@ def quick_and_slow(monkeypatch: pytest.MonkeyPatch) -> Callable[[Callable[[], It
     """Compares both ways to read something. Returns whether it is valid."""
     monkeypatch.setattr(known_domains, "_known", {})
 
-    def compare(found: Callable[[], Iterable[ParsedDocument]]) -> bool:
-        quick = described(found)
+    def compare(read_documents: Callable[[], Iterable[ParsedDocument]]) -> bool:
+        quick = described(read_documents)
         with monkeypatch.context() as patched:
             patched.setattr(read, "domain_in_data", lambda data: None)
-            slow = described(found)
+            slow = described(read_documents)
         assert quick == slow
-        return isinstance(slow, list) and all(isinstance(one, tuple) for one in slow)
+        return isinstance(slow, list) and all(isinstance(result, tuple) for result in slow)
 
     return compare
 
@@ -129,7 +132,7 @@ def test_random_data_are_read_as_if_each_document_was_validated(seed, quick_and_
 def test_access_domains_share_their_settings() -> None:
     text = "access_domains:\n" + "".join(SAME.format(f"n{number}.example") for number in range(2 * MAX_KNOWN))
     first, *others = (one.document for one in read_texts([("file", text)]))
-    assert {one.settings for one in others} == {first.settings}
+    assert {other.settings for other in others} == {first.settings}
     assert first.pools is others[-1].pools
     changed = first.model_copy(update={"ttl": 5})
     assert changed.settings is not first.settings

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
@@ -78,9 +78,6 @@ class Cluster:
     async def write(self, *documents: Document, gone: Sequence[Document] = ()) -> int:
         deleted = [Edit(document.kind, document.key, None) for document in gone]
         return await self.store.write([*map(edit_of, documents), *deleted], by="a test", why="", at=time.time())
-
-    async def until(self, condition: Callable[[], object]) -> None:
-        await wait_until(condition)
 
     @asynccontextmanager
     async def running(self, *documents: Document) -> AsyncIterator[Sequence[Member]]:

@@ -40,7 +40,7 @@ async def write(store: Store, *numbers: int, at: float = 1.0) -> None:
 
 
 async def body(store: Store) -> Any:
-    return [one.body for one in (await store.read()).documents]
+    return [document.body for document in (await store.read()).documents]
 
 
 async def holds(store: Store, bodies: list[Any]) -> None:

@@ -45,7 +45,7 @@ async def test_a_replica_does_not_get_the_former_version_of_a_large_document(tmp
         edits = [Edit("large", "a", {"many": many, "version": version}), Edit("small", "b", {"version": version})]
         await store.write(edits, by="ann", why="", at=1.0)
     (write,) = await next_writes(store, 1)
-    assert [(one.before, one.after["version"]) for one in write.changes] == [({}, 2), ({"version": 1}, 2)]
+    assert [(change.before, change.after["version"]) for change in write.changes] == [({}, 2), ({"version": 1}, 2)]
     await store.close()
 
 
@@ -55,5 +55,5 @@ async def test_the_history_of_a_large_document_is_sent_in_small_steps(tmp_path: 
     many = [f"text {number}" for number in range(MAX_RESPONSE_BYTES // 10)]
     for version in range(4):
         await store.write([Edit("large", "a", {"many": many, "version": version})], by="ann", why="", at=1.0)
-    assert [one.revision for one in await earlier_writes(store, 4)] == [3]
+    assert [write.revision for write in await earlier_writes(store, 4)] == [3]
     await store.close()

@@ -57,11 +57,11 @@ async def test_each_step_is_small_and_makes_progress(source: Any) -> None:
     digest = ""
     steps = 0
     while after < COUNT:
-        found = await source.writes(after, digest)
-        assert [one.revision for one in found.writes] == [*range(after + 1, after + 1 + len(found.writes))]
-        assert 0 < len(found.writes) <= 3
-        after = found.writes[-1].revision
-        digest = digest_of(found.writes[-1])
+        page = await source.writes(after, digest)
+        assert [write.revision for write in page.writes] == [*range(after + 1, after + 1 + len(page.writes))]
+        assert 0 < len(page.writes) <= 3
+        after = page.writes[-1].revision
+        digest = digest_of(page.writes[-1])
         steps = steps + 1
     assert steps >= COUNT / 3
 

@@ -67,18 +67,18 @@ def copy(revision: int) -> Copy:
 
 async def append(log: EtcdLog) -> None:
     """A write, and one that another node made first."""
-    made = (await log.append(write(1, 1), None, await log.head())).head
-    assert made == await log.head()
-    assert made.revision == 1
+    revision = (await log.append(write(1, 1), None, await log.head())).head
+    assert revision == await log.head()
+    assert revision.revision == 1
     late = await log.append(write(1, 2), None, Head(0, ""))
     assert late.head is None
 
 
 async def append_without_changes(log: EtcdLog) -> None:
     token = IdempotencyKey.of("a", b"")
-    made = (await log.append(write(1, 1), None, await log.head())).head
-    assert made
-    assert (await log.append(Write(1, 1.0, "ann", "", ()), token, made)).head == await log.head()
+    revision = (await log.append(write(1, 1), None, await log.head())).head
+    assert revision
+    assert (await log.append(Write(1, 1.0, "ann", "", ()), token, revision)).head == await log.head()
     assert await log.use_of(token)
 
 

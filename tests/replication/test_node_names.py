@@ -61,7 +61,7 @@ async def test_node_gets_its_url_back_when_another_one_with_its_name_has_gone(
     async with registered(tmp_path) as (cluster, member):
         node = member.node
         await cluster.write(ClusterNode(name="ns1", url=SECOND, joined=1.0))
-        await wait_until(lambda: any(SECOND in one.message for one in node.problems.present))
+        await wait_until(lambda: any(SECOND in problem.message for problem in node.problems.present))
         assert node.config.nodes["ns1"].url == SECOND
         monkeypatch.setattr(mesh, "RemoteNode", lambda url, secret: Renamed())
         await wait_until(lambda: node.config.nodes["ns1"].url == FIRST and not node.problems.present)
@@ -132,10 +132,10 @@ async def test_node_and_its_clone_are_reported(tmp_path: Path, monkeypatch: pyte
     cluster = Cluster(tmp_path)
     async with cluster.running() as (first, second, _):
         watching = asyncio.create_task(ClusterWatch(first.node, first.members).run())
-        await wait_until(lambda: {one.name for one in first.members.others() if one.heard} == {"ns2", "ns3"})
+        await wait_until(lambda: {member.name for member in first.members.others() if member.heard} == {"ns2", "ns3"})
         assert not first.members.names_used_twice()
         first.members.note(Members(second.node).this())
-        await wait_until(lambda: any("the name ns2," in one.message for one in first.node.problems.present))
+        await wait_until(lambda: any("the name ns2," in problem.message for problem in first.node.problems.present))
         watching.cancel()
         await asyncio.wait({watching})
 
@@ -149,10 +149,12 @@ async def test_second_primary_is_reported_until_a_promotion_decides(
     cluster = Cluster(tmp_path)
     async with cluster.running() as (first, *_):
         watching = asyncio.create_task(ClusterWatch(first.node, first.members).run())
-        one, other = (replace(Members(first.node).this(), name=name, role=NodeRole.PRIMARY) for name in ("ns8", "ns9"))
-        for primary in (one, other, one):
+        first_member, other = (
+            replace(Members(first.node).this(), name=name, role=NodeRole.PRIMARY) for name in ("ns8", "ns9")
+        )
+        for primary in (first_member, other, first_member):
             first.members.note(primary)
-        await wait_until(lambda: any("ns8 and ns9 each" in one.message for one in first.node.problems.present))
+        await wait_until(lambda: any("ns8 and ns9 each" in problem.message for problem in first.node.problems.present))
         first.members.primary = "ns2"
         await wait_until(lambda: not first.node.problems.present)
         watching.cancel()
@@ -163,8 +165,8 @@ async def test_second_primary_is_reported_until_a_promotion_decides(
 async def test_two_replicas_of_the_same_name_do_not_replace_each_others_url(tmp_path: Path) -> None:
     """Each message of them was a write."""
     async with Cluster(tmp_path).running() as (first, *_):
-        one, other = (replace(Members(first.node).this(), name="ns4", url=url) for url in (FIRST, SECOND))
-        for replica in (one, other, one, other):
+        first_member, other = (replace(Members(first.node).this(), name="ns4", url=url) for url in (FIRST, SECOND))
+        for replica in (first_member, other, first_member, other):
             await membership.join_with_replica(first.members, replica)
         assert first.node.config.nodes["ns4"].url == SECOND
         assert [write.by for write in await first.store.history(kind=ClusterNode.kind, key="ns4")] == ["ns1"] * 2
@@ -208,7 +210,9 @@ async def test_replica_with_the_name_of_its_primary_has_a_problem(tmp_path: Path
         member.members.role = NodeRole.REPLICA
         exchange = Exchange(member.node, member.members, cast("Any", Namesake()))
         running = asyncio.create_task(exchange.run())
-        await wait_until(lambda: any(f"ns1 runs at {FIRST}" in one.message for one in member.node.problems.present))
+        await wait_until(
+            lambda: any(f"ns1 runs at {FIRST}" in problem.message for problem in member.node.problems.present)
+        )
         running.cancel()
         await asyncio.wait({running})
 
@@ -257,6 +261,6 @@ async def test_equal_node_with_other_documents_is_named_as_such(tmp_path: Path) 
         with capture_logs() as logs:
             exchange = Exchange(member.node, member.members, cast("Any", OtherCluster()), sends=False)
             running = asyncio.create_task(exchange.run())
-            await wait_until(lambda: any("start both with the same --store" in one["event"] for one in logs))
+            await wait_until(lambda: any("start both with the same --store" in entry["event"] for entry in logs))
             running.cancel()
             await asyncio.wait({running})

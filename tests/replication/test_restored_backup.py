@@ -42,8 +42,8 @@ async def restored(request: pytest.FixtureRequest, join: Callable[..., Any], tmp
 
 
 def put_back(backup: Path, store: Path) -> None:
-    for one in store.parent.iterdir():
-        one.unlink()
+    for path in store.parent.iterdir():
+        path.unlink()
     shutil.copy(backup, store)
 
 

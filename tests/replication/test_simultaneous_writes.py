@@ -47,8 +47,8 @@ async def writers(request: pytest.FixtureRequest, tmp_path: Path) -> AsyncIterat
 
 @pytest.fixture
 async def equal_writers(tmp_path: Path, etcd: str) -> AsyncIterator[Writers]:
-    async with over_etcd(tmp_path, etcd) as found:
-        yield found
+    async with over_etcd(tmp_path, etcd) as writers:
+        yield writers
 
 
 def puts(document: Document, **options: Any) -> Change:
@@ -269,7 +269,7 @@ async def test_write_of_a_node_that_is_always_slower_is_made_by_the_faster_one(e
     writers.first.clear()
     assert writers.far.config.addresses["spare"] == SPARE
     history = await writers.near.store.history(kind="address", key="spare")
-    assert [(one.by, one.why) for one in history] == [("ann", "a test")]
+    assert [(write.by, write.why) for write in history] == [("ann", "a test")]
     assert writers.near.config.revision - begun < 10
     await writers.agree()
 

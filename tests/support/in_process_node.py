@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import threading
 from collections import defaultdict
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 from typing import Any
@@ -159,10 +159,6 @@ class NodeHarness:
         engine = Engine()
         engine.publish_bytes(self.saved.read_bytes())
         return answered(engine, name)
-
-    async def wait_until(self, condition: Callable[[], Any]) -> None:
-        """Waits until the condition is true; fails after a timeout."""
-        await wait_until(condition)
 
     async def first_checks(self) -> None:
         await wait_until(lambda: self.node.ready and not self.node.stale)
