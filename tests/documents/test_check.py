@@ -97,6 +97,7 @@ def test_an_access_domain_belongs_to_the_closest_zone() -> None:
     assert configuration.zone_of("example.org") is None
 
 
+@pytest.mark.slow
 def test_ten_thousand_missing_names_are_reported_quickly() -> None:
     ghosts = [address(f"server-{number:05}-a", f"10.0.{number // 250}.{number % 250 + 1}") for number in range(10_000)]
     pools = [pool(f"P{number}", [f"server-{number:05}-b"]) for number in range(10_000)]

@@ -103,6 +103,7 @@ def test_a_damaged_table_is_replaced_by_the_previous_one(folder: Folder, damage:
         read_table(folder.of(2))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("damage", ["in_use.json", "2/table"])
 async def test_jobs_run_after_a_start_with_damaged_files(folder: Folder, tmp_path: Path, damage: str) -> None:
     write(folder, 1, layer("a"))

@@ -81,7 +81,7 @@ async def test_current_check_state_is_saved_for_the_new_process(
     monkeypatch.setattr(state_file, "MIN_DELAY", 0.01)
     async with healthy(NodeHarness(tmp_path)) as harness:
         health = tmp_path / "state.jsonl"
-        state = harness.node._state_file
+        state = harness.node._restart_state.file
         await wait_until(health.exists)
         for _ in range(5):
             await wait_until(lambda: not state.due.is_set() and not state._one_at_a_time.locked())  # all is saved

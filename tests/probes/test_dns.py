@@ -56,8 +56,8 @@ def giving(*records: str, rcode: str = "NOERROR", flags: int = 0, **changes: Any
     return answer
 
 
-async def check(answer: Answer, host: str = "127.0.0.1", **fields: Any) -> Observation:
-    async with name_server(answer, host) as port:
+async def check(respond: Answer, host: str = "127.0.0.1", **fields: Any) -> Observation:
+    async with name_server(respond, host) as port:
         return await NetworkProber().check(resolving(**fields), host, port)
 
 

@@ -17,6 +17,12 @@ from trunkline.reasons.reason import Reason
 PROBER = NetworkProber()
 
 
+@pytest.fixture
+def anyio_backend() -> str:
+    """Plain asyncio: these tests replace its sockets."""
+    return "asyncio"
+
+
 def pinging(packets: int = 4, loss_rate: int = 100, timeout: float = 0.3) -> PingMonitor:
     return PingMonitor(name="ping", protocol="ping", packets=packets, loss_rate=loss_rate, timeout=timeout)
 

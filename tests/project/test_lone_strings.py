@@ -43,6 +43,7 @@ def test_lone_strings_are_found(source: str, lines: list[int]) -> None:
     assert lone_strings(source) == lines
 
 
+@pytest.mark.slow
 def test_no_string_is_a_statement_of_its_own() -> None:
     files = [file for folder in FOLDERS for file in (ROOT / folder).rglob("*.py")]
     assert files

@@ -93,7 +93,7 @@ async def test_failover_overrides_and_restarts_change_nothing_else_while_a_revis
 
         for node in (ns1, ns2, ns3):
             node.prober.set_result("192.0.2.1", DOWN)
-            await wait_until(lambda one=node: one.query("one.example.com") == {"192.0.2.2"})
+            await wait_until(lambda node=node: node.query("one.example.com") == {"192.0.2.2"})
 
         assert not any(member.node.answers_by(held) for member in (ns1, ns2, ns3))
 

@@ -163,6 +163,7 @@ def test_without_the_setting_a_server_that_some_locations_do_not_reach_is_an_inc
     assert "still get 127.1.1.1" in incident.effect
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(6))
 def test_each_client_is_judged_by_its_most_specific_line_with_a_location(seed):
     """Statuses leave out lines that repeat a wider one; that must not change what any client gets."""

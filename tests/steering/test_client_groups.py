@@ -58,6 +58,7 @@ def random_availability(config, chance):
     return Availability.of(config, health.verdicts)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(40))
 def test_the_clients_of_a_group_get_the_same_answer_whatever_the_locations_report(seed):
     chance = random.Random(seed)

@@ -51,6 +51,7 @@ async def seen(store: Store, query: dict[str, Any]) -> list[Any]:
     ]
 
 
+@pytest.mark.slow
 @settings(max_examples=60, deadline=None)
 @given(
     st.lists(st.lists(entries, max_size=8), max_size=4), st.lists(queries, min_size=1, max_size=4), st.integers(0, 4)

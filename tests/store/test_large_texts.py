@@ -63,6 +63,7 @@ async def everything(store: Store) -> list[Any]:
     return [contents, past, written, await store.history(limit=1000), selected]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("_small_sizes")
 @pytest.mark.parametrize("seed", range(12))
 async def test_a_store_reads_large_documents_as_a_simple_one_does(seed: int, tmp_path: Path) -> None:

@@ -207,6 +207,7 @@ def test_a_dry_run_of_move_store_keeps_the_format(second: Path, etcd: str) -> No
     assert (dump(second), copies(second)) == (before, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("fixture", "fault"), [("first", "kill"), ("second", "kill"), ("second", "file size"), ("second", "full")]
 )

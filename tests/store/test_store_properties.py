@@ -7,12 +7,16 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
+import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from trunkline.errors import Conflict
 from trunkline.store.contract import STATUS, Contents, Edit, LogEntry, Store, StoredDocument
 from trunkline.store.contract import Write as StoredWrite
+
+pytestmark = pytest.mark.slow
+
 
 Write = tuple[list[Edit], int | None]
 Story = list[StoredWrite]

@@ -90,7 +90,7 @@ def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path
             done = ns2.run("disable", "address", "server-mobile", "--wait")
             assert "waits for the nodes that apply it first: ns3" in done.stderr
             for node in (ns1, ns2):
-                eventually(lambda one=node: "repair that node" in one.readiness()[1])
+                eventually(lambda node=node: "repair that node" in node.readiness()[1])
                 assert "held back" in node.run("show", "nodes").stdout
                 assert node.ask(CLIENTS["mobile"]) == {MOBILE}
             forced = ns2.run("override", "server-unicom", "down", "--reason", "new disks")
