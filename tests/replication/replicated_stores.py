@@ -41,13 +41,13 @@ class Connections:
     def _event(self, source: str, other: str) -> asyncio.Event:
         return self._cut.setdefault(frozenset((source, other)), asyncio.Event())
 
-    async def call(self, source: str, other: str, method: str, *arguments: Any) -> Any:
+    async def call(self, source: str, other: str, method: str, *arguments: Any, **options: Any) -> Any:
         """What the other node returns."""
         cut = self._event(source, other)
         self.before.get(method, _nothing)(source, other)
         if cut.is_set() or other not in self.running:
             raise Unreachable(f"no node answers at {other}")
-        answer = asyncio.ensure_future(getattr(StorePrimary(self.running[other]), method)(*arguments))
+        answer = asyncio.ensure_future(getattr(StorePrimary(self.running[other]), method)(*arguments, **options))
         broken = asyncio.ensure_future(cut.wait())
         try:
             await asyncio.wait({answer, broken}, return_when=asyncio.FIRST_COMPLETED)

@@ -15,7 +15,7 @@ from trunkline.replication.etcd_source import EtcdSource
 from trunkline.replication.history import copy_of, earlier_writes, is_known, next_writes, promotions, used_tokens
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.roles import NodeRoles
-from trunkline.replication.source import Copy, WriteRequest, Writes
+from trunkline.replication.source import Copy, SentWrite, WriteRequest, Writes
 from trunkline.store.contract import Recheck, Store, Write
 from trunkline.store.sqlite import SqliteStore
 
@@ -44,19 +44,22 @@ class StorePrimary:
     async def copy(self) -> Copy:
         return await copy_of(self.store)
 
-    async def writes(self, after: int, digest: str) -> Writes:
+    async def whole_writes(self, after: int, digest: str) -> Writes:
+        return await self.writes(after, digest, diffs=False)
+
+    async def writes(self, after: int, digest: str, *, diffs: bool = True) -> Writes:
         if not await is_known(self.store, after, digest):
             return Writes((), forgotten=True)
         async for _ in self.store.watch(after):
-            writes = await next_writes(self.store, after)
+            writes = await next_writes(self.store, after, diffs=diffs)
             return Writes(writes, tokens=await used_tokens(self.store, after, writes))
         raise StoreUnreadable("closed")
 
     async def require_write(self, revision: int, digest: str) -> None:
         await is_known(self.store, revision, digest)
 
-    async def earlier_writes(self, before: int) -> tuple[Write, ...]:
-        return await earlier_writes(self.store, before)
+    async def earlier_writes(self, before: int, *, diffs: bool) -> tuple[SentWrite, ...]:
+        return await earlier_writes(self.store, before, diffs=diffs)
 
     async def promotions(self) -> tuple[Write, ...]:
         return await promotions(self.store)

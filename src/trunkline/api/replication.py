@@ -16,12 +16,15 @@ from trunkline.api.bodies import read_bytes, respond
 from trunkline.api.nodes import members_of
 from trunkline.api.router import V1Router
 from trunkline.control.roles import REPLICAS
+from trunkline.documents.config import Config
 from trunkline.documents.kinds import KINDS
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import BadRequest, Conflict, LineTableUnreadable, StoreUnreadable
 from trunkline.probes.agent_protocol import Reports
+from trunkline.replication.diffs import DiffMismatch
 from trunkline.replication.exchange import read_shared_table, take_shared_table
 from trunkline.replication.history import (
+    apply_request_diffs,
     copy_of,
     earlier_writes,
     is_known,
@@ -32,8 +35,8 @@ from trunkline.replication.history import (
 )
 from trunkline.replication.membership import join_with_replica
 from trunkline.replication.promote import roles_of
-from trunkline.replication.remote_node import MEMBER, PROMOTION, SINCE_HEADER, TAKE_OVER_HEADER
-from trunkline.replication.source import REQUEST, Copy, Writes
+from trunkline.replication.remote_node import DIFFS_HEADER, MEMBER, PROMOTION, SINCE_HEADER, TAKE_OVER_HEADER
+from trunkline.replication.source import SENT_REQUEST, Copy, DiffRequest, SentWrite, Writes
 from trunkline.results.nodes import Member, NodeRole
 from trunkline.runtime.threads import is_set_within
 from trunkline.store.contract import Edit, IdempotencyKey, Revision, Write
@@ -65,32 +68,43 @@ async def read_writes(
     wait: Annotated[float, Query(ge=0, le=MAX_WAIT, description="seconds to wait for the first one")] = 0,
 ) -> Response:
     """`forgotten` if the replica's last write is not in this node's history: one of the two stores was restored or
-    created again. Of a large object, `before` is empty."""
+    created again. Of a large object, `before` is empty. With the header X-Accepts-Diffs, a small change of a large
+    object is a diff of its JSON text."""
     store = node.store
     if not await is_known(store, after, digest):
         return respond(Writes((), forgotten=True))
     if await store.revision() <= after:
         newer = node.wait_for_revision(after + 1, published=False, within=wait)
         await until_shutdown(request, newer)
-    writes = await next_writes(store, after)
+    writes = await next_writes(store, after, diffs=DIFFS_HEADER in request.headers)
     tokens = await used_tokens(store, after, writes)
     return await asyncio.to_thread(respond, Writes(writes, tokens=tokens))
 
 
-@router.add("GET /replication/history", REPLICAS, "Earlier writes, for a new replica", response_model=tuple[Write, ...])
+@router.add(
+    "GET /replication/history", REPLICAS, "Earlier writes, for a new replica", response_model=tuple[SentWrite, ...]
+)
 async def read_earlier_writes(
-    node: ThisNode, before: Annotated[int, Query(ge=1, description="the first revision in the replica's history")]
+    request: Request,
+    node: ThisNode,
+    before: Annotated[int, Query(ge=1, description="the first revision in the replica's history")],
 ) -> Response:
     """Newest first. With them the replica has the full history, even if this node is lost."""
-    writes = await earlier_writes(node.store, before)
-    return await asyncio.to_thread(respond, writes, shape=tuple[Write, ...])
+    writes = await earlier_writes(node.store, before, diffs=DIFFS_HEADER in request.headers)
+    return await asyncio.to_thread(respond, writes, shape=tuple[SentWrite, ...])
 
 
 @router.add("POST /replication/writes", REPLICAS, "Execute a write for a replica")
 async def write(request: Request, node: ThisNode) -> Revision:
-    """The replica has checked the write against its own configuration, which was at revision `expected`."""
-    forwarded = await _read(request, REQUEST)
-    await asyncio.to_thread(_refuse_unreadable, forwarded.edits)
+    """The replica has checked the write against its own configuration, which was at revision `expected`. If a diff
+    does not fit, the status is 400, and the replica sends whole objects."""
+    forwarded = await _read(request, SENT_REQUEST)
+    if isinstance(forwarded, DiffRequest):
+        try:
+            forwarded = await apply_request_diffs(node, forwarded)
+        except DiffMismatch as mismatch:
+            raise BadRequest(f"{mismatch}: send whole objects") from None
+    await asyncio.to_thread(_refuse_unreadable, forwarded.edits, node.config)
     return await write_for_other(node, forwarded)
 
 
@@ -205,17 +219,17 @@ async def take_line_table(
     return node.line_tables.chosen_since
 
 
-def _refuse_unreadable(edits: Sequence[Edit]) -> None:
+def _refuse_unreadable(edits: Sequence[Edit], present: Config) -> None:
     """Raises BadRequest for edits that this node could not read from its store: it would not start again."""
     try:
         require_distinct(edits)
         for edit in edits:
             if edit.kind not in KINDS or edit.body is None:
                 continue
-            document = document_of(edit.kind, edit.key, edit.body)
+            document = document_of(edit.kind, edit.key, edit.body, present)
             if document.key != edit.key:
                 raise ValueError(f"{edit.kind} {edit.key} has another name in its body")
-    except (ValueError, StoreUnreadable) as error:
+    except (ValueError, TypeError, AttributeError, StoreUnreadable) as error:
         raise BadRequest(f"this is not a valid write of a replica: {error}") from None
 
 

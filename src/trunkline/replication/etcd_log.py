@@ -1,7 +1,7 @@
 """The write log of all documents in etcd, with these keys:
 
     head            {"revision", "digest"} of the last write
-    writes/N        the write of revision N
+    writes/N        the write of revision N; with diffs if all nodes read them
     tokens/T        the write that was made with the idempotency key T; deleted after some hours
     checkpoint      {"revision", "id", "count"} of a copy of all documents, which is stored in parts
     parts/ID/I      part I of the large value ID: a checkpoint or a large write
@@ -12,21 +12,25 @@ several nodes write at the same time, only one succeeds.
 
 from __future__ import annotations
 
+import asyncio
 import json
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from trunkline.documents.config import Key
 from trunkline.errors import Conflict, Unreachable
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.replication.diffs import Texts, applied, diffed_keys, texts_after
 from trunkline.replication.etcd_checkpoints import EtcdCheckpoints
 from trunkline.replication.etcd_client import NO_SPACE, EtcdClient, EtcdRefusal, EtcdWatch
 from trunkline.replication.etcd_offers import EtcdOffers, Offer
 from trunkline.replication.etcd_transaction import Item, Result, Transaction
 from trunkline.replication.etcd_values import PART_BYTES, EtcdValues, encoded_json, write_key
-from trunkline.replication.source import WRITE, Copy, Writes, digest_of
-from trunkline.store.contract import IdempotencyKey, Revision, UsedToken, Write
+from trunkline.replication.source import WRITE, Copy, DiffWrite, SentWrite, Writes, digest_of
+from trunkline.store.contract import IdempotencyKey, Revision, UsedToken
+from trunkline.store.json_object import encode
 
 WATCH_TIMEOUT = 25.0
 """Seconds to wait for the next write."""
@@ -69,7 +73,7 @@ class Appended:
 
     head: Head | None
     use: UsedToken | None = None
-    others: Sequence[Write] = ()
+    others: Sequence[SentWrite] = ()
     offers: Sequence[Item] = ()
 
 
@@ -148,8 +152,36 @@ class EtcdLog:
         self._last_value = items[len(writes) - 1].value
         return Writes(tuple(writes))
 
+    async def whole_writes(self, after: Revision, digest: str) -> Writes:
+        """See Source.whole_writes. The log has only the diffs, so this applies them to the last checkpoint."""
+        batch = await self.writes(after, digest)
+        if not batch.writes:
+            return batch
+        write = batch.writes[0]
+        if isinstance(write, DiffWrite):
+            texts = await self._texts_at(after, diffed_keys(write.changes))
+            if texts is None:
+                return Writes((), forgotten=True)
+            write = await asyncio.to_thread(applied, write, texts)
+        return Writes((write,))
+
+    async def _texts_at(self, revision: Revision, keys: Sequence[Key]) -> Texts | None:
+        """The texts of some objects at a revision; None if the last checkpoint is newer."""
+        contents = (await self.checkpoints.read()).contents
+        if contents.revision > revision:
+            return None
+        bodies = {(document.kind, document.key): document.body for document in contents.documents}
+        texts: Texts = {key: encode(bodies[key]) for key in keys if key in bodies}
+        for number in range(contents.revision + 1, revision + 1):
+            item = await self._values.get(write_key(number))
+            if not item.changed:
+                return None  # a newer checkpoint has replaced the write meanwhile
+            (write,) = await self._parse_writes([item])
+            texts = await asyncio.to_thread(texts_after, write, texts, keys)
+        return texts
+
     async def append(
-        self, write: Write, key: IdempotencyKey | None, head: Head, offer: Offer | None = None
+        self, write: SentWrite, key: IdempotencyKey | None, head: Head, offer: Offer | None = None
     ) -> Appended:
         """Adds the write that follows `head`, if `head` is still the last write and the idempotency key is unused. The
         key of a write without changes is stored too.
@@ -246,9 +278,9 @@ class EtcdLog:
         self._batch_size = min(fitting, 2 * batch_size, MAX_BATCH_SIZE)
         return self.seen, list(write_items)
 
-    async def _parse_writes(self, items: Iterable[Item]) -> list[Write]:
+    async def _parse_writes(self, items: Iterable[Item]) -> list[SentWrite]:
         """The writes in the first items: at most MAX_READ_BYTES, unless a single write has more."""
-        writes: list[Write] = []
+        writes: list[SentWrite] = []
         size = 0
         for item in items:
             value = await self._values.whole(item.value)
@@ -259,7 +291,7 @@ class EtcdLog:
             self._batch_bytes = size
         return writes
 
-    async def _is_checkpoint_smaller(self, after: Revision, next_writes: Sequence[Write]) -> bool:
+    async def _is_checkpoint_smaller(self, after: Revision, next_writes: Sequence[SentWrite]) -> bool:
         """Whether the last checkpoint has fewer bytes than all writes up to it, judging by the next writes."""
         if self._batch_bytes < MAX_READ_BYTES // 2:
             return False  # a few small writes are copied soon
@@ -316,7 +348,7 @@ def _use_name(key: IdempotencyKey) -> str:
     return f"tokens/{key.value}"
 
 
-def _use_record(key: IdempotencyKey, write: Write) -> bytes:
+def _use_record(key: IdempotencyKey, write: SentWrite) -> bytes:
     outcome = {"digest": key.digest, "revision": write.revision, "made": bool(write.changes)}
     return encoded_json({**outcome, "at": write.at, "by": write.by, "why": write.why})
 

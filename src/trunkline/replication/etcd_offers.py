@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from pydantic import ValidationError
 
 from trunkline.errors import TrunklineError
+from trunkline.replication.diffs import large_keys
 from trunkline.replication.etcd_client import EtcdClient
 from trunkline.replication.etcd_transaction import Item, Transaction
 from trunkline.replication.etcd_values import EtcdValues
@@ -63,7 +64,8 @@ class EtcdOffers:
     async def prepare(self, request: WriteRequest, *, is_late: bool) -> Offer | None:
         """The offer to store if a request fails. A large request is only offered if it `is_late`: other nodes were
         faster in an earlier attempt."""
-        if request.token is None or (len(request.edits) > MAX_EARLY_EDITS and not is_late):
+        is_large = len(request.edits) > MAX_EARLY_EDITS or bool(large_keys(request.edits))
+        if request.token is None or (is_large and not is_late):
             return None
         value = REQUEST.dump_json(request)
         if len(value) > MAX_OFFER_BYTES and not is_late:

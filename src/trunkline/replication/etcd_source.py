@@ -6,20 +6,24 @@ import asyncio
 import random
 import time
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import AsyncExitStack, suppress
 from dataclasses import replace
+from functools import partial
 from uuid import uuid4
 
+from trunkline.control.documents.new_problems import work_for
 from trunkline.errors import Conflict, StoreNotWritable, StoreUnreadable, TrunklineError
 from trunkline.reasons.reason import Reason, reason_of
+from trunkline.replication.diffs import DiffMismatch, with_diffs
 from trunkline.replication.etcd_log import EtcdLog, Head
 from trunkline.replication.etcd_transaction import Item
 from trunkline.replication.history import copy_of
 from trunkline.replication.replicated_store import ReplicatedStore
-from trunkline.replication.source import WriteRequest
+from trunkline.replication.source import SentWrite, WriteRequest
 from trunkline.runtime.logs import log
 from trunkline.runtime.supervise import restart_on_error
+from trunkline.runtime.threads import off_loop
 from trunkline.store.contract import IdempotencyKey, Recheck, Revision, Write
 from trunkline.store.edits import require_store_revision
 
@@ -49,7 +53,10 @@ class EtcdSource:
         self._local_copy = store.local_copy
         self.copy = shared.copy
         self.writes = shared.writes
+        self.whole_writes = shared.whole_writes
         self.revision = shared.revision
+        self.do_all_read_diffs: Callable[[], bool] = lambda: False
+        """Whether every node can read diffs in the log; Mesh sets it."""
         self._writing = asyncio.Lock()
         self._offers: asyncio.Queue[Item | None] = asyncio.Queue()
         """The requests that other nodes have left; None after `close`."""
@@ -75,7 +82,7 @@ class EtcdSource:
             await asyncio.wait({self._checkpoint_task})
         await self.shared.close()
 
-    async def earlier_writes(self, before: Revision) -> tuple[Write, ...]:
+    async def earlier_writes(self, before: Revision, *, diffs: bool) -> tuple[Write, ...]:
         """See Source.earlier_writes. There are none, because writes are deleted when they are in a checkpoint."""
         return ()
 
@@ -165,9 +172,10 @@ class EtcdSource:
                     cleanup.push_async_callback(self.shared.offers.discard, offer)
             revision = head.revision + 1 if changes else head.revision
             write = Write(revision, request.at, request.by, request.why, changes)
-            outcome = await self.shared.append(write, key, head, offer)
-            for earlier_write in outcome.others:
-                await self._local_copy.add(earlier_write)
+            outcome = await self.shared.append(await self._for_log(write), key, head, offer)
+            with suppress(DiffMismatch):  # the loop that follows etcd gets the whole objects
+                for earlier_write in outcome.others:
+                    await self._local_copy.add(earlier_write)
             if outcome.head:
                 if changes:
                     await self._local_copy.add(write)
@@ -178,6 +186,12 @@ class EtcdSource:
             if offer:
                 key = offer_key  # another node may make the write from now on
             is_late = True
+
+    async def _for_log(self, write: Write) -> SentWrite:
+        """The write as it is stored in etcd."""
+        if not self.do_all_read_diffs():
+            return write
+        return await off_loop(partial(with_diffs, write), work_for(write.changes))
 
     async def _check_against(
         self, head: Head, expected: Revision | None, recheck: Recheck | None

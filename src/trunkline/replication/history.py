@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 
-from trunkline.control.documents.new_problems import check_again
+from trunkline.control.documents.new_problems import check_again, work_for
 from trunkline.documents.node_documents import Promotion
 from trunkline.errors import Conflict
 from trunkline.node.node import Node
 from trunkline.reasons.reason import Reason
+from trunkline.replication.diffs import DiffMismatch, diffed_keys, stored_texts, whole_request, with_diffs
 from trunkline.replication.replicated_store import ReplicatedStore
-from trunkline.replication.source import Copy, WriteRequest, digest_of
-from trunkline.store.contract import Body, Revision, Store, StoredChange, UsedToken, Write
+from trunkline.replication.source import Copy, DiffChange, DiffRequest, SentWrite, WriteRequest, digest_of
+from trunkline.runtime.threads import off_loop
+from trunkline.store.contract import Body, Edit, Revision, Store, StoredChange, UsedToken, Write
+from trunkline.store.edits import require_document_revision
 from trunkline.store.json_object import JsonObject
 from trunkline.store.sqlite import SqliteStore
 from trunkline.store.text_diff import diff_of
@@ -27,6 +31,9 @@ MAX_WRITES = 100
 
 MAX_RESPONSE_BYTES = 2_000_000
 """The size of the documents in one response with writes."""
+
+DIFF_COST_BYTES = 200_000
+"""What a diff counts towards MAX_RESPONSE_BYTES beyond its length, because computing its digest takes time."""
 
 MAX_CHANGES = 2000
 """Changes in one response with earlier writes."""
@@ -46,7 +53,7 @@ async def copy_of(store: Store) -> Copy:
     return Copy(contents, last[0] if last else None, keys)
 
 
-async def used_tokens(store: Store, after: Revision, writes: Sequence[Write]) -> tuple[UsedToken, ...]:
+async def used_tokens(store: Store, after: Revision, writes: Sequence[SentWrite]) -> tuple[UsedToken, ...]:
     """The idempotency keys for a replica that gets the `writes` after a revision. The keys of that revision are
     included, because writes without effect may have added more of them since the replica got it."""
     if not isinstance(store, SqliteStore | ReplicatedStore):
@@ -66,18 +73,25 @@ async def is_known(store: Store, revision: Revision, digest: str) -> bool:
     writes = await store.history(limit=1, before=revision + 1)
     if not writes or writes[0].revision != revision:
         return False
-    if digest_of(writes[0]) != digest:
+    if await off_loop(partial(digest_of, writes[0]), work_for(writes[0].changes)) != digest:
         raise Conflict(Reason("source_has_others", revision=revision))
     return True
 
 
-async def earlier_writes(store: Store, before: Revision) -> tuple[Write, ...]:
+async def earlier_writes(store: Store, before: Revision, *, diffs: bool = False) -> tuple[SentWrite, ...]:
     """The last writes before a revision, newest first: at most MAX_WRITES, with at most MAX_CHANGES and
     MAX_RESPONSE_BYTES in all, unless a single write has more."""
     summaries = await store.history(limit=MAX_WRITES, before=before, changes=1)
     change_counts = (len(write.changes) + write.left_out for write in summaries)
-    writes = await store.history(limit=_count_within(change_counts, MAX_CHANGES), before=before)
-    return writes[: _count_within(map(_size_of, writes), MAX_RESPONSE_BYTES)]
+    writes: list[SentWrite] = []
+    size = 0
+    for write in await store.history(limit=_count_within(change_counts, MAX_CHANGES), before=before):
+        sent = await _with_diffs(write) if diffs else write
+        size += _size_of(sent)
+        if writes and size > MAX_RESPONSE_BYTES:
+            break
+        writes.append(sent)
+    return tuple(writes)
 
 
 def _count_within(sizes: Iterable[int], limit: int) -> int:
@@ -105,21 +119,27 @@ def older_source(source_revision: Revision, replica_revision: Revision) -> Confl
     return Conflict(Reason("source_is_older", found=source_revision, revision=replica_revision))
 
 
-async def next_writes(store: Store, after: Revision) -> tuple[Write, ...]:
+async def next_writes(store: Store, after: Revision, *, diffs: bool = False) -> tuple[SentWrite, ...]:
     """The writes after a revision: at most MAX_WRITES, and at most MAX_RESPONSE_BYTES unless a single write has more.
     So a replica with a slow connection keeps what it has transferred."""
     count = min(await store.revision() - after, MAX_WRITES)
     watch = store.watch(after)
-    writes: list[Write] = []
+    writes: list[SentWrite] = []
     size = 0
     for _ in range(count):
         write = await anext(watch)
-        write = replace(write, changes=tuple(map(_without_large_before, write.changes)))
-        size += _size_of(write)
+        sent = await _with_diffs(write) if diffs else write
+        if isinstance(sent, Write):
+            sent = replace(sent, changes=tuple(map(_without_large_before, sent.changes)))
+        size += _size_of(sent)
         if writes and size > MAX_RESPONSE_BYTES:
             break
-        writes.append(write)
+        writes.append(sent)
     return tuple(writes)
+
+
+async def _with_diffs(write: Write) -> SentWrite:
+    return await off_loop(partial(with_diffs, write), work_for(write.changes))
 
 
 def _without_large_before(change: StoredChange) -> StoredChange:
@@ -128,12 +148,38 @@ def _without_large_before(change: StoredChange) -> StoredChange:
     return replace(change, before={}) if is_large else change
 
 
-def _size_of(write: Write) -> int:
-    return sum(_size(change.before) + _size(change.after) for change in write.changes)
+def _size_of(write: SentWrite) -> int:
+    """What a write counts towards MAX_RESPONSE_BYTES."""
+    size = 0
+    for change in write.changes:
+        if isinstance(change, DiffChange):
+            size += DIFF_COST_BYTES + sum(len(step.before) + len(step.after) for step in change.diff)
+        else:
+            size += _size(change.before) + _size(change.after)
+    return size
 
 
 def _size(body: Body | None) -> int:
     return len(body.text) if isinstance(body, JsonObject) else 0
+
+
+async def apply_request_diffs(node: Node, sent: DiffRequest) -> WriteRequest:
+    """The request of a replica with whole objects. Raises Conflict if another write has changed one of the objects.
+    Otherwise it raises DiffMismatch if the replica has to send whole objects."""
+    store = node.store
+    if not isinstance(store, ReplicatedStore):
+        raise DiffMismatch("this store does not keep the texts of objects")
+    texts = await stored_texts(store.local, diffed_keys(sent.edits_with_diffs))
+    try:
+        return await asyncio.to_thread(whole_request, sent, texts)
+    except DiffMismatch:
+        key = sent.request.token
+        is_repeated = key is not None and await store.written_with(key) is not None
+        if not is_repeated:
+            for edit in sent.edits_with_diffs:
+                expectation = Edit(edit.kind, edit.key, None, edit.expected)
+                require_document_revision(expectation, node.config.revisions.get((edit.kind, edit.key), 0))
+        raise
 
 
 async def write_for_other(node: Node, request: WriteRequest) -> Revision:

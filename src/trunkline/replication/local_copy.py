@@ -9,9 +9,11 @@ from dataclasses import replace
 from functools import partial
 
 from trunkline.control.documents.new_problems import work_for
+from trunkline.documents.config import Key
 from trunkline.errors import Conflict, StoreNotWritable
 from trunkline.reasons.reason import Reason, reason_of
-from trunkline.replication.source import Copy, Source, digest_of
+from trunkline.replication.diffs import DiffMismatch, Texts, applied, diffed_keys, reconstructed, stored_texts
+from trunkline.replication.source import Copy, DiffWrite, SentWrite, Source, Writes, digest_of
 from trunkline.runtime.logs import log
 from trunkline.runtime.threads import off_loop
 from trunkline.store.contract import Revision, UsedToken, Write
@@ -59,7 +61,7 @@ class LocalCopy:
         """Reads `revision` and `digest` from the local store, in which this node may have made writes itself."""
         if not self._unsaved:
             for newest in await self._local.history(limit=1):
-                self._advance_to(newest)
+                self._advance_to(newest.revision, digest_of(newest))
 
     async def wait_for(self, revision: Revision) -> None:
         """Waits until the copy has a revision, for at most COPY_TIMEOUT."""
@@ -83,7 +85,15 @@ class LocalCopy:
     async def copy_next(self, source: Source) -> None:
         """Copies the next writes; waits for some time if there are none yet."""
         after = self.revision
-        batch = await source.writes(after, self.digest)
+        try:
+            await self._add_batch(source, after, await source.writes(after, self.digest))
+        except DiffMismatch as mismatch:
+            after = self.revision
+            log.info(f"copying the whole objects of revision {after + 1} from {source.name}: {mismatch}")
+            await self._add_batch(source, after, await source.whole_writes(after, self.digest))
+
+    async def _add_batch(self, source: Source, after: Revision, batch: Writes) -> None:
+        """Adds the writes that the source has sent as the next writes after a revision."""
         if batch.forgotten:
             await self._copy_all(source, after)
         pending_keys = deque(sorted(batch.tokens, key=lambda used: used.revision))
@@ -104,12 +114,18 @@ class LocalCopy:
         log.info(f"{source.name} has no history back to revision {after}: copying the whole configuration")
         await self.replace(copy)
 
-    async def add(self, write: Write, used_keys: Sequence[UsedToken] = ()) -> None:
-        """Adds a write unless the copy has it already, with the idempotency keys that were used until then."""
+    async def add(self, sent: SentWrite, used_keys: Sequence[UsedToken] = ()) -> None:
+        """Adds a write unless the copy has it already, with the idempotency keys that were used until then. Raises
+        DiffMismatch."""
         async with self._copying:
-            if write.revision <= self.revision:
+            if sent.revision <= self.revision:
                 return
-            write = await off_loop(partial(_with_texts, write), work_for(write.changes))
+            if isinstance(sent, DiffWrite):
+                write = await asyncio.to_thread(applied, sent, await self._texts(diffed_keys(sent.changes)))
+                digest = sent.digest
+            else:
+                write = await off_loop(partial(_with_texts, sent), work_for(sent.changes))
+                digest = await off_loop(partial(digest_of, write), work_for(sent.changes))
             unsaved = KnownWrites([write])
             self._unsaved.append((unsaved, used_keys))
             try:
@@ -120,7 +136,16 @@ class LocalCopy:
             except BaseException:
                 self._unsaved.pop()
                 raise
-            self._advance_to(write)
+            self._advance_to(write.revision, digest)
+
+    async def _texts(self, keys: Sequence[Key]) -> Texts:
+        """The texts of some objects in the copy, including the changes that are only in memory."""
+        texts = dict(await stored_texts(self._local, keys))
+        for (write,), _ in self._unsaved:
+            for change in write.changes:
+                if change.after is not None:
+                    texts[change.kind, change.key] = encode(change.after)
+        return texts
 
     async def save(self) -> None:
         """Saves the writes that are only in memory. Raises StoreNotWritable if the disk is still full."""
@@ -143,21 +168,40 @@ class LocalCopy:
                 await self._local.replace(copy.contents, copy.last, copy.tokens)
                 self._unsaved.clear()
                 self.disk_failure = None
-                self._advance_to(copy.last)
+                self._advance_to(copy.last.revision, digest_of(copy.last))
         self.lacks_history.set()
 
     async def extend_history(self, source: Source) -> None:
         """Copies some writes from before the first one in the local history, or clears `lacks_history`."""
-        first = await self._local.first_revision()
-        earlier = await source.earlier_writes(first)
-        if earlier and earlier[0].revision == first - 1:
-            await self._local.prepend_history(earlier)
-        else:
-            self.lacks_history.clear()
+        try:
+            await self._prepend_writes(source, diffs=True)
+        except DiffMismatch:
+            await self._prepend_writes(source, diffs=False)
 
-    def _advance_to(self, write: Write) -> None:
-        self.revision = write.revision
-        self.digest = digest_of(write)
+    async def _prepend_writes(self, source: Source, *, diffs: bool) -> None:
+        first = await self._local.first_revision()
+        earlier = await source.earlier_writes(first, diffs=diffs)
+        if not earlier or earlier[0].revision != first - 1:
+            self.lacks_history.clear()
+            return
+        whole_writes = [write for write in earlier if isinstance(write, Write)]
+        if len(whole_writes) == len(earlier):
+            await self._local.prepend_history(whole_writes)
+            return
+        # Each diff is undone on the texts after its write. Only one write at a time is in memory with whole objects.
+        contents = await self._local.read_at(first - 1)
+        texts = {(document.kind, document.key): encode(document.body) for document in contents.documents}
+        del contents
+        for sent in earlier:
+            write = await asyncio.to_thread(reconstructed, sent, texts) if isinstance(sent, DiffWrite) else sent
+            await self._local.prepend_history([write])
+            for change in write.changes:
+                if change.before is not None:
+                    texts[change.kind, change.key] = encode(change.before)
+
+    def _advance_to(self, revision: Revision, digest: str) -> None:
+        self.revision = revision
+        self.digest = digest
         self._progress.notify()
 
 

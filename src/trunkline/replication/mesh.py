@@ -21,6 +21,7 @@ from trunkline.replication.membership import join
 from trunkline.replication.remote_node import RemoteNode
 from trunkline.replication.replicated_store import ReplicatedStore
 from trunkline.replication.same_name import NAME_TAKEN, can_connect, refuses_connections
+from trunkline.replication.schema import DIFFS
 from trunkline.replication.source import WriteRequest
 from trunkline.results.nodes import NodeRole
 from trunkline.runtime.supervise import restart_on_error
@@ -53,8 +54,16 @@ class Mesh:
             group.create_task(restart_on_error(self._register, "registration of this node"))
             group.create_task(restart_on_error(partial(make_offered_writes, self._node), "writes for other nodes"))
             group.create_task(restart_on_error(partial(report_compaction, self._node), "watch over etcd's history"))
+            group.create_task(restart_on_error(self._allow_diffs, "diffs in etcd"))
             connect = partial(_connect, self._secret)
             group.create_task(Exchanges(self._node, self._members, self._url, connect).run())
+
+    async def _allow_diffs(self) -> None:
+        """Lets the source write diffs while all nodes read them. Each time the store is opened, it has a new source."""
+        while True:
+            if source := _etcd_of(self._node):
+                source.do_all_read_diffs = partial(self._members.schemas.all_support, DIFFS)
+            await asyncio.sleep(POLL_INTERVAL)
 
     async def _register(self) -> None:
         """Adds this node to the shared documents, and adds it again if it was removed."""

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar
@@ -11,15 +13,27 @@ from uuid import uuid4
 from pydantic import TypeAdapter, ValidationError
 
 from trunkline.documents.node_documents import Promotion
-from trunkline.errors import Conflict, NotTrunkline, TrunklineError, Unauthorized
+from trunkline.errors import BadRequest, Conflict, NotTrunkline, TrunklineError, Unauthorized
 from trunkline.probes.agent_protocol import Reports
 from trunkline.reasons.reason import Reason
+from trunkline.replication.diffs import large_keys, request_with_diffs, stored_texts
 from trunkline.replication.same_name import PROCESS_HEADER
-from trunkline.replication.source import COPY, REQUEST, WRITES, WRITTEN, Copy, WriteRequest, Writes
+from trunkline.replication.source import (
+    COPY,
+    SENT_REQUEST,
+    WRITES,
+    WRITTEN,
+    Copy,
+    DiffRequest,
+    SentWrite,
+    WriteRequest,
+    Writes,
+)
 from trunkline.results.nodes import Member
 from trunkline.runtime.destinations import shown_url
 from trunkline.runtime.threads import in_daemon_thread
 from trunkline.store.contract import IdempotencyKey, Recheck, Revision, Write
+from trunkline.store.sqlite import SqliteStore
 
 if TYPE_CHECKING:
     from trunkline.client.http import HttpConnection
@@ -36,6 +50,9 @@ SINCE_HEADER = "X-In-Use-Since"
 TAKE_OVER_HEADER = "X-Takes-Over"
 """The header by which the new primary asks the former primary whether it may take over."""
 
+DIFFS_HEADER = "X-Accepts-Diffs"
+"""The header by which a node asks for diffs. Earlier releases ignore it, but would refuse an unknown parameter."""
+
 TIMEOUT = 10.0
 """Seconds without any data after which an ordinary request fails."""
 
@@ -49,12 +66,14 @@ ROLE_TIMEOUT = 2.0
 """The timeout of requests about which node is the primary."""
 
 JSON_CONTENT = {"Content-Type": "application/json"}
+ACCEPT_DIFFS = {DIFFS_HEADER: "yes"}
 
 MEMBER = TypeAdapter(Member)
 MEMBERS = TypeAdapter(tuple[Member, ...])
 REVISION = TypeAdapter(Revision)
 PROMOTION: TypeAdapter[Promotion | None] = TypeAdapter(Promotion | None)
 WRITE_LIST = TypeAdapter(tuple[Write, ...])
+SENT_WRITES = TypeAdapter(tuple[SentWrite, ...])
 REPORTS = TypeAdapter(tuple[Reports, ...])
 
 
@@ -67,6 +86,8 @@ class RemoteNode:
 
         self.url = url
         self.name = f"the node at {shown_url(url)}"
+        self.diff_base: SqliteStore | None = None
+        """This node's copy of the other node's documents. With it, `write` sends diffs."""
         self._http = HttpConnection(url, token, timeout=TIMEOUT)
         self._long_poll = HttpConnection(url, token, timeout=2 * LONG_POLL_SECONDS)
         self._large = HttpConnection(url, token, timeout=LARGE_TIMEOUT)
@@ -84,20 +105,36 @@ class RemoteNode:
     async def writes(self, after: Revision, digest: str) -> Writes:
         """See Source.writes."""
         query = {"after": after, "digest": digest, "wait": LONG_POLL_SECONDS}
-        return await self._request(self._long_poll, WRITES, "GET", "/writes", params=query)
+        return await self._request(self._long_poll, WRITES, "GET", "/writes", params=query, headers=ACCEPT_DIFFS)
+
+    async def whole_writes(self, after: Revision, digest: str) -> Writes:
+        """See Source.whole_writes."""
+        return await self._request(self._large, WRITES, "GET", "/writes", params={"after": after, "digest": digest})
 
     async def require_write(self, revision: Revision, digest: str) -> None:
         """Raises Conflict if the other node has a different write of that revision."""
-        await self._request(self._http, WRITES, "GET", "/writes", params={"after": revision, "digest": digest})
+        query = {"after": revision, "digest": digest}
+        await self._request(self._http, WRITES, "GET", "/writes", params=query, headers=ACCEPT_DIFFS)
 
     async def write(self, request: WriteRequest, recheck: Recheck | None = None) -> Revision:
         """See Source.write. The other node checks the write. An idempotency key makes it safe to repeat the request
         after a connection error."""
         key = request.token or IdempotencyKey.of(str(uuid4()), b"")
-        content = REQUEST.dump_json(replace(request, token=key))
-        return await in_daemon_thread(
-            lambda: self._http.write(int, "POST", "/v1/replication/writes", content=content, headers=JSON_CONTENT)
-        )
+        request = replace(request, token=key)
+        if diff_request := await self._with_diffs(request):
+            with suppress(BadRequest):  # the other node runs a release without diffs, or a diff does not fit
+                return await in_daemon_thread(partial(self._send_write, diff_request))
+        return await in_daemon_thread(partial(self._send_write, request))
+
+    async def _with_diffs(self, request: WriteRequest) -> DiffRequest | None:
+        keys = large_keys(request.edits)
+        if self.diff_base is None or not keys:
+            return None
+        return await asyncio.to_thread(request_with_diffs, request, await stored_texts(self.diff_base, keys))
+
+    def _send_write(self, request: WriteRequest | DiffRequest) -> Revision:
+        content = SENT_REQUEST.dump_json(request)
+        return self._http.write(int, "POST", "/v1/replication/writes", content=content, headers=JSON_CONTENT)
 
     async def revision(self) -> Revision:
         """See Source.revision."""
@@ -113,9 +150,11 @@ class RemoteNode:
                 raise
         return await self.written_with(IdempotencyKey(token.value, token.former_digest))
 
-    async def earlier_writes(self, before: Revision) -> tuple[Write, ...]:
+    async def earlier_writes(self, before: Revision, *, diffs: bool) -> tuple[SentWrite, ...]:
         """See Source.earlier_writes."""
-        return await self._request(self._large, WRITE_LIST, "GET", "/history", params={"before": before})
+        query = {"before": before}
+        headers = ACCEPT_DIFFS if diffs else {}
+        return await self._request(self._large, SENT_WRITES, "GET", "/history", params=query, headers=headers)
 
     async def refusal(self) -> None:
         """See Source.refusal. A primary that can be followed takes writes."""

@@ -134,6 +134,7 @@ class NodeRoles:
         self.newer = 0
         if self.position.url:
             self.primary = self.node_at(self.position.url)
+            self.primary.diff_base = self.store.local
         elif promotion and not self.is_primary:
             self.store.refusal = text(
                 f"{promotion.node} is the primary now, and its URL is unknown: restart this node with --follow "

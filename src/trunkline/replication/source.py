@@ -5,13 +5,14 @@ from __future__ import annotations
 
 import hashlib
 from dataclasses import dataclass
-from typing import Protocol
+from typing import Annotated, Protocol
 
-from pydantic import TypeAdapter
+from pydantic import Field, TypeAdapter
 
 from trunkline.reasons.reason import Reason
-from trunkline.store.contract import Contents, Edit, IdempotencyKey, Recheck, Revision, UsedToken, Write
+from trunkline.store.contract import Contents, Edit, IdempotencyKey, Recheck, Revision, StoredChange, UsedToken, Write
 from trunkline.store.json_object import encode, quoted
+from trunkline.store.text_diff import TextDiff
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,11 +26,36 @@ class Copy:
 
 
 @dataclass(frozen=True, slots=True)
+class DiffChange:
+    """The change of a large object, as a diff of its JSON text."""
+
+    kind: str
+    key: str
+    diff: TextDiff
+
+
+@dataclass(frozen=True, slots=True)
+class DiffWrite:
+    """A write in which some changes are diffs. `digest` is the digest of the write with whole objects."""
+
+    revision: Revision
+    at: float
+    by: str
+    why: str
+    changes: tuple[StoredChange | DiffChange, ...]
+    digest: str
+
+
+SentWrite = Annotated[Write | DiffWrite, Field(union_mode="left_to_right")]
+"""A write as nodes exchange it. A release without diffs refuses a DiffWrite, so it cannot misread one."""
+
+
+@dataclass(frozen=True, slots=True)
 class Writes:
     """The next writes after a revision. `forgotten` is True if the history no longer has them all. `tokens` are the
     idempotency keys that were used since that revision, also by writes without effect."""
 
-    writes: tuple[Write, ...]
+    writes: tuple[SentWrite, ...]
     forgotten: bool = False
     tokens: tuple[UsedToken, ...] = ()
 
@@ -51,6 +77,25 @@ class WriteRequest:
     rechecked: bool = False
 
 
+@dataclass(frozen=True, slots=True)
+class DiffEdit:
+    """The edit of a large object, as a diff of its JSON text. `digest` is the SHA-256 of the new text."""
+
+    kind: str
+    key: str
+    diff: TextDiff
+    digest: str
+    expected: Revision | None
+
+
+@dataclass(frozen=True, slots=True)
+class DiffRequest:
+    """A `request` whose edits are moved to `edits_with_diffs`. A release without diffs refuses it."""
+
+    request: WriteRequest
+    edits_with_diffs: tuple[Edit | DiffEdit, ...]
+
+
 class Source(Protocol):
     """The documents that several nodes share, as one node reaches them. The methods raise Conflict, or another
     TrunklineError if the source cannot be used. `name` is for logs."""
@@ -69,7 +114,11 @@ class Source(Protocol):
         """
         ...
 
-    async def earlier_writes(self, before: Revision) -> tuple[Write, ...]:
+    async def whole_writes(self, after: Revision, digest: str) -> Writes:
+        """The next writes after a revision without diffs, for a copy that a diff does not fit."""
+        ...
+
+    async def earlier_writes(self, before: Revision, *, diffs: bool) -> tuple[SentWrite, ...]:
         """Some of the writes before a revision, newest first; none if the source knows no earlier writes."""
         ...
 
@@ -97,17 +146,20 @@ class Source(Protocol):
 COPY = TypeAdapter(Copy)
 WRITES = TypeAdapter(Writes)
 REQUEST = TypeAdapter(WriteRequest)
-WRITE = TypeAdapter(Write)
+SENT_REQUEST: TypeAdapter[WriteRequest | DiffRequest] = TypeAdapter(WriteRequest | DiffRequest)
+WRITE: TypeAdapter[SentWrite] = TypeAdapter(SentWrite)
 WRITTEN: TypeAdapter[Write | None] = TypeAdapter(Write | None)
 
 
-def digest_of(write: Write) -> str:
+def digest_of(write: SentWrite) -> str:
     """Identifies a write. Stores with different histories, as after restoring a backup, have different digests for the
     same revision.
 
     It is the SHA-256 of a JSON object as `encode` would write it. The documents are neither parsed nor joined, because
     a zone may have many megabytes.
     """
+    if isinstance(write, DiffWrite):
+        return write.digest
     digest = hashlib.sha256(f'{{"at":{float(write.at)!r},"by":{quoted(write.by)},"changes":['.encode())
     separator = ""
     for change in write.changes:
