@@ -18,7 +18,7 @@ LOAD := bench/load/target/release/load
 LOAD_SOURCES := bench/load/Cargo.toml bench/load/Cargo.lock $(shell find bench/load/src engine/xdp/src -name '*.rs')
 IN_LOAD := cd bench/load && cargo
 
-.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade image test-image test test-all test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
+.PHONY: help install run carriers cluster demo test-carriers dist release test-packages test-upgrade test-rolling-upgrade image test-image test test-all test-python test-engine test-load check lint lint-engine lint-benches lint-load lint-python types bench performance browser tools screenshots measure faults cluster-faults secondaries fuzz fuzz-api docs requirements audit clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 20
@@ -48,6 +48,9 @@ test-packages: install ## install a wheel and a Debian package on new systems, a
 
 test-upgrade: install ## upgrade the wheel, the Debian and the RPM package of an older commit, or of FROM=, while the node answers (needs root, and Debian)
 	@$(MAKE) --no-print-directory --file packaging/Makefile test-upgrade
+
+test-rolling-upgrade: install ## upgrade three nodes of the program OLD= one at a time, under queries and writes, with a primary and over etcd
+	$(BIN)/python -m tests.rolling_upgrade $(OLD)
 
 image: ## build the container image in dist/ (needs root, and Debian); VARIANT=node: without console and alerts
 	@$(MAKE) --no-print-directory --file packaging/Makefile image
