@@ -112,13 +112,17 @@ class ReplicaSet:
     async def _exchange_promotions(self) -> None:
         """Sends the last promotion to all nodes. A node that knows a later promotion responds with it."""
         while True:
-            roles = await self._roles()
-            await asyncio.gather(*(self._exchange_promotion(roles, url) for url in self._other_urls()))
-            await roles.compare({name: await self._connection(url) for name, url in self._members.urls.items()})
-            others = [entry for name, entry in self._node.config.nodes.items() if name != self._node.place]
-            if all(entry.url for entry in others):
-                roles.confirm()
+            with suppress(StoreUnreadable):  # the store was closed during this round, as for a reload
+                await self._ask_all_nodes(await self._roles())
             await asyncio.sleep(PROMOTION_INTERVAL)
+
+    async def _ask_all_nodes(self, roles: NodeRoles) -> None:
+        """Exchanges the last promotion with all nodes, and compares their revisions with this node's revision."""
+        await asyncio.gather(*(self._exchange_promotion(roles, url) for url in self._other_urls()))
+        await roles.compare({name: await self._connection(url) for name, url in self._members.urls.items()})
+        others = [entry for name, entry in self._node.config.nodes.items() if name != self._node.place]
+        if all(entry.url for entry in others):
+            roles.confirm()
 
     def _other_urls(self) -> Collection[str]:
         """The known URLs of the other nodes."""
