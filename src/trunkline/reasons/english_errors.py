@@ -167,8 +167,7 @@ ERRORS: Mapping[str, str] = {
     "store_of_other_program": "{path} is another program's database | name another file",
     "store_of_other_version": "{path} has tables of version {version}, this trunkline knows version {known} | run the "
     "trunkline that wrote it, or a newer one",
-    "store_not_converted": "the store cannot be converted from format {version} to {known}, and is unchanged: {cause} "
-    "| correct the cause, or run the previous release",
+    "store_not_converted": "the store cannot be converted from format {version} to {known}, and is unchanged: {cause}",
     "store_needs_space": "converting {path} needs {needed:,} MB of free space | make room on the disk",
     "file_failed": "{path}: {error} | check the file system",
     "restore_or_name_other": "restore it from a backup, or name another file",

@@ -36,6 +36,7 @@ def back_up(store: Path, target: Path, *, replace: bool = False) -> Revision:
             draft.rename(target)
     finally:
         draft.unlink(missing_ok=True)
+        draft.with_name(f"{draft.name}-journal").unlink(missing_ok=True)  # SQLite leaves it if the disk is full
     return revision
 
 

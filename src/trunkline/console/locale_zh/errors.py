@@ -132,7 +132,7 @@ ERRORS = {
     "store_without_directory": "{path}：没有目录 {folder} | 请先创建",
     "store_of_other_program": "{path} 是其他程序的数据库 | 请指定其他文件",
     "store_of_other_version": "{path} 的表版本为 {version}，此 trunkline 支持版本 {known} | 请运行写入该文件的 trunkline，或更新的版本",
-    "store_not_converted": "无法把存储从格式 {version} 转换为格式 {known}，存储未作改动：{cause} | 请排除原因，或运行上一个软件版本",
+    "store_not_converted": "无法把存储从格式 {version} 转换为格式 {known}，存储未作改动：{cause}",
     "store_needs_space": "转换 {path} 需要 {needed:,} MB 可用空间 | 请清理磁盘空间",
     "file_failed": "{path}：{error} | 请检查文件系统",
     "restore_or_name_other": "请从备份恢复，或指定其他文件",
