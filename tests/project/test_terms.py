@@ -128,7 +128,7 @@ NOT_IN_MESSAGES = NOT_IN_GUIDES | {
 NOT_PROSE = re.compile(
     r"(?<!版本 )\{[^{}]*\}"  # parameters
     r"|[\w/]*/documents\b|\bdocuments?\.\w|YAML document"  # paths, JavaScript, and YAML's own term
-    r"|(?s:.*\b(SELECT|INSERT INTO|DELETE FROM|CREATE TABLE|CROSS JOIN)\b.*)"
+    r"|(?s:.*\b(SELECT|INSERT INTO|DELETE FROM|CREATE TABLE|ALTER TABLE|CROSS JOIN)\b.*)"
 )
 
 STORED = (": no cookie of the one before is good any more",)

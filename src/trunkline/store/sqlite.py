@@ -231,7 +231,7 @@ class SqliteStore:
         return follow(self._notifier, after, fetch)
 
     def _cached_writes_after(self, revision: Revision) -> Sequence[Write] | None:
-        """The next writes after that revision; None if only the store's thread can tell."""
+        """The next writes after that revision; None if they have to be read from the file."""
         if writes := self._writes_in_use.get(revision):
             return writes
         is_newest = self._cached_revision == (self._requested_writes, revision)
