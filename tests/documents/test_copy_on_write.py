@@ -6,11 +6,13 @@ from hypothesis import strategies as st
 from trunkline.documents import copy_on_write
 from trunkline.documents.copy_on_write import with_changes
 
-KEYS = st.integers(0, copy_on_write.SMALL + 20).map(lambda number: number * 7 % (copy_on_write.SMALL + 21))
+KEYS = st.integers(0, copy_on_write.MAX_COPIED_SIZE + 20).map(
+    lambda number: number * 7 % (copy_on_write.MAX_COPIED_SIZE + 21)
+)
 CHANGES = st.lists(st.tuples(st.dictionaries(KEYS, st.text(max_size=2), max_size=30), st.sets(KEYS, max_size=30)))
 
 
-@given(size=st.sampled_from([0, 5, copy_on_write.SMALL + 10]), changes=CHANGES)
+@given(size=st.sampled_from([0, 5, copy_on_write.MAX_COPIED_SIZE + 10]), changes=CHANGES)
 def test_a_changed_copy_is_like_a_changed_dictionary(size: int, changes: list[tuple[dict[int, str], set[int]]]) -> None:
     wanted = dict.fromkeys(range(size), "first")
     copies = [(with_changes(wanted, {}), wanted)]

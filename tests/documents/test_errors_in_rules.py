@@ -42,8 +42,8 @@ def test_other_documents_are_read(monkeypatch: pytest.MonkeyPatch) -> None:
             raise KeyError("a bug")
         return original(raw)
 
-    original = read._read_one
-    monkeypatch.setattr(read, "_read_one", read_one)
+    original = read._parse
+    monkeypatch.setattr(read, "_parse", read_one)
     source = "addresses:\n- {name: broken}\n- {name: wrong}\n"
     with pytest.raises(DocumentError) as refused:
         read.read_texts([("a.yaml", source), ("b.yaml", "pools: 5")])

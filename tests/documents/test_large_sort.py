@@ -7,11 +7,11 @@ import random
 import pytest
 
 from trunkline.documents.index import in_order
-from trunkline.documents.large_sort import STEP, sorted_in_steps
+from trunkline.documents.large_sort import STEP_SIZE, sorted_in_steps
 
 
-@pytest.mark.parametrize("count", [0, 1, STEP, 3 * STEP + 5])
+@pytest.mark.parametrize("count", [0, 1, STEP_SIZE, 3 * STEP_SIZE + 5])
 def test_the_result_is_that_of_sorted(count):
     chance = random.Random(count)
-    keys = [(chance.choice(["pool", "address"]), f"n{chance.randrange(9 * STEP)}") for _ in range(count)]
+    keys = [(chance.choice(["pool", "address"]), f"n{chance.randrange(9 * STEP_SIZE)}") for _ in range(count)]
     assert sorted_in_steps(keys) == in_order(keys) == sorted(keys)

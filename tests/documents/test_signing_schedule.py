@@ -12,7 +12,7 @@ from trunkline.documents.config import Config
 from trunkline.documents.document import Document
 from trunkline.documents.zones import signing_schedule
 from trunkline.documents.zones.keys import SigningKey, ZoneKeys, ds_text
-from trunkline.documents.zones.signing_schedule import KEPT, schedule
+from trunkline.documents.zones.signing_schedule import KEY_RETENTION_SECONDS, schedule
 
 SIGNED = zone("example.com", records("ns1", "A", "192.0.2.53", ttl=3600), ttl=60, dnssec=True)
 PRIVATE = "5e" * 32
@@ -89,8 +89,8 @@ def test_keys_stay_for_some_time_after_signing_ended_and_are_used_again() -> Non
     ended = written(UNSIGNED, keys(key(announced=True)), 100.0)
     assert ended
     assert ended.ended == 100.0
-    assert written(UNSIGNED, ended, 100.0 + KEPT - 1) == ended
-    assert written(UNSIGNED, ended, 100.0 + KEPT) is None
+    assert written(UNSIGNED, ended, 100.0 + KEY_RETENTION_SECONDS - 1) == ended
+    assert written(UNSIGNED, ended, 100.0 + KEY_RETENTION_SECONDS) is None
     again = written(SIGNED, ended, 200.0)
     assert again == keys(since=200.0)
     assert not again.newest.announced

@@ -16,12 +16,12 @@ MAIL = "mailto"
 WEBHOOK = "json"
 
 TLS_PORT = 465
-"""SMTP servers expect TLS from the beginning there (RFC 8314), and STARTTLS at other ports."""
+"""At this port SMTP servers expect TLS from the beginning (RFC 8314), at other ports STARTTLS."""
 
-VISIBLE = 4
+VISIBLE_TOKEN_LENGTH = 4
 """Characters of a token that are shown, so that two robots can be distinguished."""
 
-MIN_TOKEN = 16
+MIN_TOKEN_LENGTH = 16
 """Nothing is shown of shorter tokens."""
 
 
@@ -59,7 +59,7 @@ class MailServer:
 
 
 def service_of(typed: str) -> str:
-    """The scheme for a URL or an e-mail address, in its usual form (`json` also for `jsons`); empty if it is none."""
+    """The scheme for a URL or an e-mail address, in its usual form (`json` also for `jsons`); empty for other text."""
     url = _split(typed.strip())
     if url.scheme in ("http", "https") and url.hostname:
         return next((scheme for scheme, chat in CHATS.items() if chat.host == url.hostname), WEBHOOK)
@@ -69,7 +69,7 @@ def service_of(typed: str) -> str:
 
 
 def channel_url(typed: str, secret: str = "") -> str:
-    """The URL of the channel for the URL that a service shows. `secret` is that of a DingTalk robot with signatures.
+    """The URL of the channel for the URL that a service shows. `secret` is for DingTalk robots with signatures.
 
     Apprise URLs stay as they are. Raises ValueError with a Reason if the URL is not complete.
     """
@@ -85,10 +85,11 @@ def channel_url(typed: str, secret: str = "") -> str:
         query = urlencode([(f"-{name}", value) for name, value in parse_qsl(url.query, keep_blank_values=True)])
         return url._replace(scheme="json" if url.scheme == "http" else "jsons", query=query, fragment="").geturl()
     chat = CHATS[service]
-    found = re.fullmatch(rf"{re.escape(chat.begins)}({chat.token})/?([?&#].*)?", typed)
-    if not found:
+    match = re.fullmatch(rf"{re.escape(chat.begins)}({chat.token})/?([?&#].*)?", typed)
+    if not match:
         raise ValueError(Reason("incomplete_service_url", service=chat.name, begins=chat.begins))
-    return f"{service}://{quote(secret, safe='')}{'@' if secret else ''}{found[1]}"
+    login = f"{quote(secret, safe='')}@" if secret else ""
+    return f"{service}://{login}{match[1]}"
 
 
 def mail_url(recipients: str, through: MailServer) -> str:
@@ -96,19 +97,20 @@ def mail_url(recipients: str, through: MailServer) -> str:
 
     The sender is the user if that is an address, otherwise the first recipient. Raises ValueError with a Reason.
     """
-    addresses = [one for one in re.split(r"[\s,;，；]+", recipients) if one]
+    addresses = [address for address in re.split(r"[\s,;，；]+", recipients) if address]
     user = through.user.strip()
     server = _split(f"//{through.server.strip()}")
-    if not addresses or not all(re.fullmatch(r"[^@/?&]+@[^@/?&]+", one) for one in addresses):
+    if not addresses or not all(re.fullmatch(r"[^@/?&]+@[^@/?&]+", address) for address in addresses):
         raise ValueError(Reason("no_mail_address"))
     if not server.hostname or server.path:
         raise ValueError(Reason("no_mail_server"))
-    login = ":".join(quote(one, safe="") for one in (user, through.password) if one)
+    login = ":".join(quote(part, safe="") for part in (user, through.password) if part)
     options = {"from": user if "@" in user else addresses[0], "to": ",".join(addresses)}
     if through.password and server.port == TLS_PORT:
         options["mode"] = "ssl"
     scheme = "mailtos" if through.password else "mailto"
-    return f"{scheme}://{login}{'@' if login else ''}{server.netloc}?{urlencode(options)}"
+    authority = f"{login}@{server.netloc}" if login else server.netloc
+    return f"{scheme}://{authority}?{urlencode(options)}"
 
 
 def describe(stored: str) -> tuple[str, str]:
@@ -124,24 +126,27 @@ def describe(stored: str) -> tuple[str, str]:
         return service, f"{recipients} ({host})" if recipients else host
     if service == WEBHOOK:
         scheme = {"json": "http", "jsons": "https"}.get(url.scheme, url.scheme)
-        return service, f"{scheme}://{host}{'/…' if url.path.strip('/') or url.query else ''}"
+        has_hidden_part = url.path.strip("/") or url.query
+        return service, f"{scheme}://{host}/…" if has_hidden_part else f"{scheme}://{host}"
     return service, f"{url.scheme}://…"
 
 
 def _without_token(stored: str, service: str) -> str:
     chat = CHATS[service]
     address = stored.removeprefix(chat.begins) if stored.startswith(chat.begins) else stored.partition("://")[2]
-    token = re.split("[?&#]", address)[0].rpartition("@")[2].strip("/")
+    path = re.split("[?&#]", address)[0]
+    token = path.rpartition("@")[2].strip("/")
     if not re.fullmatch(chat.token, token):  # another way to use the service, such as a bot of Slack
         return f"{service}://…"
-    return f"{chat.begins}…{token[-VISIBLE:] if len(token) >= MIN_TOKEN else ''}"
+    ending = token[-VISIBLE_TOKEN_LENGTH:] if len(token) >= MIN_TOKEN_LENGTH else ""
+    return f"{chat.begins}…{ending}"
 
 
 def _split(url: str) -> SplitResult:
-    """Without any part if it is not a valid URL."""
+    """The parts of a URL; all empty if it is not valid."""
     try:
-        found = urlsplit(url)
-        found.port  # noqa: B018  raises ValueError
+        parts = urlsplit(url)
+        parts.port  # noqa: B018  raises ValueError
     except ValueError:
         return urlsplit("")
-    return found
+    return parts

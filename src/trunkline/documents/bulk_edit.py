@@ -35,7 +35,7 @@ class BulkEdit(Part):
 
 
 def edited(domains: Iterable[AccessDomain], edit: BulkEdit) -> Iterator[AccessDomain]:
-    """Those of the access domains that the edit changes, in their new form."""
+    """The access domains that the edit changes, in their new form."""
 
     @cache
     def update(settings: SharedSettings) -> dict[str, Any]:
@@ -43,20 +43,24 @@ def edited(domains: Iterable[AccessDomain], edit: BulkEdit) -> Iterator[AccessDo
         wanted = {"ttl": edit.ttl, "enabled": edit.enabled, "pools": pools}
         return {name: value for name, value in wanted.items() if value not in (None, getattr(settings, name))}
 
-    return (one.model_copy(update=changed) for one in domains if (changed := update(one.settings)))
+    for domain in domains:
+        if changes := update(domain.settings):
+            yield domain.model_copy(update=changes)
 
 
 def _replaced(settings: SharedSettings, pool: PoolReplacement) -> tuple[PoolReference, ...]:
-    """If the new pool is there already, both references become one."""
+    """If the list has the new pool already, both references become one, at the position of the first."""
     if pool.new is None or pool.old not in settings.pool_names:
-        return tuple(one for one in settings.pools if one.pool != pool.old)
-    both = [one for one in settings.pools if one.pool in (pool.old, pool.new)]
-    joined = _joined(both, pool.new, by_weight=find_policy(settings.policy).by_weight)
-    return tuple(joined if one is both[0] else one for one in settings.pools if one is both[0] or one not in both)
+        return tuple(ref for ref in settings.pools if ref.pool != pool.old)
+    affected = [ref for ref in settings.pools if ref.pool in (pool.old, pool.new)]
+    references = [ref for ref in settings.pools if ref not in affected]
+    joined = _joined(affected, pool.new, by_weight=find_policy(settings.policy).by_weight)
+    references.insert(settings.pools.index(affected[0]), joined)
+    return tuple(references)
 
 
 def _joined(references: Sequence[PoolReference], pool: str, *, by_weight: bool) -> PoolReference:
-    first = min(references, key=lambda one: one.serial)
-    lines = tuple(dict.fromkeys(line for one in references for line in one.lines))
-    weight = min(sum(one.weight for one in references), MAX_WEIGHT) if by_weight else first.weight
+    first = min(references, key=lambda ref: ref.serial)
+    lines = tuple(dict.fromkeys(line for ref in references for line in ref.lines))
+    weight = min(sum(ref.weight for ref in references), MAX_WEIGHT) if by_weight else first.weight
     return first.model_copy(update={"pool": pool, "lines": lines, "weight": weight})

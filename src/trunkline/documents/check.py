@@ -100,8 +100,8 @@ def _has_plain_name(document: Document) -> bool:
 
 def invisible_characters(name: str) -> Iterator[Reason]:
     """Refuses invisible characters, because users could not type the name."""
-    if found := _INVISIBLE.search(name):
-        reason = Reason("invisible_character", given=repr(name), character=f"U+{ord(found[0]):04X}")
+    if invisible := _INVISIBLE.search(name):
+        reason = Reason("invisible_character", given=repr(name), character=f"U+{ord(invisible[0]):04X}")
         plain = _INVISIBLE.sub("", name)
         yield reason.with_remedy(Reason("write", name=plain)) if plain else reason
 
@@ -236,8 +236,8 @@ def _of_mixed_types(domain: SteeringSettings, config: Config) -> FieldProblems:
     of_names = [(index, pool.name) for index, pool in pools if pool.type == "domain"]
     of_addresses = [(index, pool.name) for index, pool in pools if pool.type != "domain"]
     if of_names and of_addresses:
-        (index, name) = of_addresses[0]
-        (other_index, other) = of_names[0]
+        index, name = of_addresses[0]
+        other_index, other = of_names[0]
         policies = tuple(name for name, policy in all_policies().items() if not policy.several)
         reason = Reason("pools_of_two_types", policy=domain.policy, name=name, other=other, policies=policies)
         yield FieldProblem(f"pools.{max(index, other_index)}.pool", reason)
@@ -278,14 +278,16 @@ def _affected(config: Config, changed: Iterable[Key] | None) -> Iterable[Documen
     keys = None if changed is None else set(changed)
     if keys is None or any(kind in CHECK_ALL for kind, _ in keys):
         return config.documents.values()
-    put = [config.documents[key] for key in keys if key in config.documents]
-    found = config.dependents(keys) | {key for document in put for key in _neighbours(document)}
-    found |= {(Maintenance.kind, name) for name in config.maintenance if (Address.kind, name) in keys}
-    return [config.documents[key] for key in in_order(found) if key in config.documents]
+    affected = config.dependents(keys)
+    for key in keys:
+        if key in config.documents:
+            affected.update(_neighbours(config.documents[key]))
+    affected.update((Maintenance.kind, name) for name in config.maintenance if (Address.kind, name) in keys)
+    return [config.documents[key] for key in in_order(affected) if key in config.documents]
 
 
 def _neighbours(document: Document) -> Iterator[Key]:
-    """Documents that it refers to, which may exceed a limit now, and access domains of the same name."""
+    """The documents that a document refers to, which may now exceed a limit, and access domains of the same name."""
     match document:
         case Address():
             yield from ((Monitor.kind, ref.monitor) for ref in document.monitors)
@@ -299,8 +301,8 @@ def _neighbours(document: Document) -> Iterator[Key]:
 def _name_problems(document: Document) -> Iterator[Reason]:
     if not isinstance(document, AccessDomain | Zone):
         yield from invisible_characters(document.name)
-        if found := _IN_QUOTES.fullmatch(document.name):
-            yield Reason("name_in_quotes", given=document.name, remedy=Reason("write", name=found[1]))
+        if quoted := _IN_QUOTES.fullmatch(document.name):
+            yield Reason("name_in_quotes", given=document.name, remedy=Reason("write", name=quoted[1]))
         return
     yield from _not_a_domain_name(document.name)
     if isinstance(document, AccessDomain) and "*" in document.name.removeprefix("*."):

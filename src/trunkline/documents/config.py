@@ -84,21 +84,24 @@ class Config:
     @classmethod
     def of(cls, documents: Iterable[Document], revision: int = 1) -> Config:
         """A config of these documents, all with the same revision."""
-        found = {(document.kind, document.key): document for document in documents}
-        return cls(revision, found, dict.fromkeys(found, revision))
+        by_key = {(document.kind, document.key): document for document in documents}
+        return cls(revision, by_key, dict.fromkeys(by_key, revision))
 
     def changed(
         self, put: Iterable[Document], removed: Iterable[Key], revision: int, written: Mapping[Key, int] | None = None
     ) -> Config:
         """The next config, with some documents written and others removed. `written` holds the revisions at which they
-        were written, if these differ from that of the config."""
-        found = {(document.kind, document.key): document for document in put}
-        deleted = [key for key in removed if key in self.documents and key not in found]
-        documents = with_changes(self.documents, found, deleted)
-        written_at = dict.fromkeys(found, revision) | {key: at for key, at in (written or {}).items() if key in found}
-        after = Config(revision, documents, with_changes(self.revisions, written_at, deleted))
-        step = _Step(self._identity, frozenset((*found, *deleted)))
-        after.__dict__.update(_index=self._index.changed(found, deleted), _steps=(*self._steps[1 - MAX_STEPS :], step))
+        were written, if these differ from `revision`."""
+        put_by_key = {(document.kind, document.key): document for document in put}
+        deleted = [key for key in removed if key in self.documents and key not in put_by_key]
+        revisions = dict.fromkeys(put_by_key, revision)
+        if written:
+            revisions.update({key: written[key] for key in put_by_key if key in written})
+        documents = with_changes(self.documents, put_by_key, deleted)
+        after = Config(revision, documents, with_changes(self.revisions, revisions, deleted))
+        step = _Step(self._identity, frozenset(put_by_key).union(deleted))
+        after.__dict__["_index"] = self._index.changed(put_by_key, deleted)
+        after.__dict__["_steps"] = (*self._steps, step)[-MAX_STEPS:]
         after.__dict__["_sorted"] = _sorted_after(self, step.keys, after)
         return after
 
@@ -108,28 +111,27 @@ class Config:
         return last is not None and last.base is before._identity and last.keys == {*keys}
 
     def is_derived_from(self, before: Config) -> bool:
-        """Whether it is known that changes of `before` led to this config. One that was read anew may have another
-        history."""
+        """Whether changes of `before` are known to have led to this config. A config that was read from the store again
+        may have another history."""
         return self is before or any(step.base is before._identity for step in self._steps)
 
     def written(self, revision: int) -> Config:
-        """The same documents, with the revision at which the last change was written."""
+        """A copy in which the documents of the last change have the revision at which they were written."""
         written = {key: revision for key in self._steps[-1].keys if key in self.documents}
         after = Config(revision, self.documents, with_changes(self.revisions, written))
         after.__dict__.update(_index=self._index, _steps=self._steps, _sorted=self._sorted)
         return after
 
     def indexed(self) -> Config:
-        """Itself, after creating the indexes, which otherwise happens at the first use. Call this in a thread."""
+        """Creates the indexes, which otherwise happens at their first use, and returns self. Call it in a thread."""
         _ = self._index
         return self
 
     def sorted_keys(self, kind: str) -> Sequence[str]:
         """The keys of all documents of a kind, in order. They are sorted once, and then updated with each change."""
-        found = self._sorted.get(kind)
-        if found is None:
-            found = self._sorted[kind] = sorted(self._index.kinds.get(kind, ()))
-        return found
+        if kind not in self._sorted:
+            self._sorted[kind] = sorted(self.of_kind(kind))
+        return self._sorted[kind]
 
     def of_kind(self, kind: str) -> Mapping[str, Document]:
         """The documents of a kind, by key."""
@@ -201,12 +203,15 @@ class Config:
     @cached_property
     def answered_names(self) -> Mapping[str, str]:
         """The names of enabled access domains and all names above them, each with one of these access domains."""
-        found: dict[str, str] = {}
+        names: dict[str, str] = {}
         for domain in self.access_domains.values():
-            for above in with_parents(domain.name) if domain.enabled else ():
-                if found.setdefault(above, domain.name) != domain.name:
+            if not domain.enabled:
+                continue
+            for name in with_parents(domain.name):
+                if name in names:
                     break
-        return found
+                names[name] = domain.name
+        return names
 
     @cached_property
     def locations(self) -> frozenset[str]:
@@ -221,8 +226,8 @@ class Config:
     @cached_property
     def serial_skip(self) -> node_documents.SerialSkip:
         """How far all serials are ahead of the revisions."""
-        found = self.documents.get((node_documents.SerialSkip.kind, node_documents.NO_SKIP.key))
-        return found if isinstance(found, node_documents.SerialSkip) else node_documents.NO_SKIP
+        stored = self.documents.get((node_documents.SerialSkip.kind, node_documents.NO_SKIP.key))
+        return stored if isinstance(stored, node_documents.SerialSkip) else node_documents.NO_SKIP
 
     @property
     def brake_release_revision(self) -> int:
@@ -233,18 +238,18 @@ class Config:
     @property
     def cookie_secret(self) -> node_documents.CookieSecret | None:
         """The secret for DNS cookies; None until a node has created it."""
-        found = self.documents.get((node_documents.CookieSecret.kind, "cookies"))
-        return found if isinstance(found, node_documents.CookieSecret) else None
+        stored = self.documents.get((node_documents.CookieSecret.kind, "cookies"))
+        return stored if isinstance(stored, node_documents.CookieSecret) else None
 
     @cached_property
     def settings(self) -> Settings:
         """The stored settings, or the defaults."""
-        found = self.documents.get((Settings.kind, DEFAULT_SETTINGS.key))
-        return found if isinstance(found, Settings) else DEFAULT_SETTINGS
+        stored = self.documents.get((Settings.kind, DEFAULT_SETTINGS.key))
+        return stored if isinstance(stored, Settings) else DEFAULT_SETTINGS
 
     def referrers(self, kind: str, key: str) -> tuple[Key, ...]:
-        """The documents that refer to this one, and those that an override, active member, ranking or last good
-        record is for."""
+        """The documents that refer to this one. For an override, active member, ranking or last good record: the
+        document that it is about."""
         if kind in REFERRER:
             return tuple([(REFERRER[kind], name) for name in self._index.referrers[kind].get(key, ())])
         match kind:
@@ -258,7 +263,7 @@ class Config:
         return ()
 
     def dependents(self, keys: Iterable[Key]) -> set[Key]:
-        """These documents and all that refer to them, directly or indirectly."""
+        """The given documents and all that refer to them, directly or indirectly."""
         names = self.dependent_names(keys)
         return {(kind, name) for kind in names for name in names[kind]}
 
@@ -291,18 +296,26 @@ class Config:
 
 def _sorted_after(before: Config, changed: Collection[Key], after: Config) -> dict[str, Sequence[str]]:
     """The sorted keys of `before` with these changes. Kinds with many changes are left out, so that they are sorted
-    again when someone asks."""
-    found = dict(before._sorted)
-    if len(changed) > MAX_INSERTED:
-        return {kind: keys for kind, keys in found.items() if not any(kind == one for one, _ in changed)}
-    moved = [key for key in changed if key[0] in found and (key in before.documents) != (key in after.documents)]
-    copied = {kind: list(found[kind]) for kind in {kind for kind, _ in moved}}
-    for kind, key in moved:
-        if (kind, key) in after.documents:
-            insort(copied[kind], key)
-        else:
-            del copied[kind][bisect_left(copied[kind], key)]
-    return found | copied
+    again when they are needed."""
+    sorted_keys = dict(before._sorted)
+    if not sorted_keys:
+        return sorted_keys
+    for kind, names in names_by_kind(changed).items():
+        if kind not in sorted_keys:
+            continue
+        if len(names) > MAX_INSERTED:
+            del sorted_keys[kind]
+            continue
+        added = [name for name in names if name not in before.of_kind(kind)]
+        removed = [name for name in names if name not in after.of_kind(kind)]
+        if added or removed:
+            keys = list(sorted_keys[kind])
+            for name in added:
+                insort(keys, name)
+            for name in removed:
+                del keys[bisect_left(keys, name)]
+            sorted_keys[kind] = keys
+    return sorted_keys
 
 
 def differences(before: Config, after: Config, kinds: Collection[str] | None = None) -> set[Key]:
@@ -312,7 +325,10 @@ def differences(before: Config, after: Config, kinds: Collection[str] | None = N
     """
     touched: set[Key] = set()
     for keys in _touched(before, after):
-        touched.update(keys if kinds is None else [key for key in keys if key[0] in kinds])
+        if kinds is None:
+            touched.update(keys)
+        else:
+            touched.update([(kind, name) for kind, name in keys if kind in kinds])
     old_document = before.documents.get
     new_document = after.documents.get
     touched.difference_update([key for key in touched if old_document(key) is new_document(key)])
@@ -320,7 +336,7 @@ def differences(before: Config, after: Config, kinds: Collection[str] | None = N
 
 
 def count_changes(before: Config, after: Config) -> int:
-    """At most so many documents differ between two configs. Much faster than `differences`."""
+    """An upper bound for the number of documents that differ between two configs. Much faster than `differences`."""
     return sum(map(len, _touched(before, after)))
 
 
@@ -328,7 +344,7 @@ def _touched(before: Config, after: Config) -> Sequence[Collection[Key]]:
     """The keys of each step between two configs; all keys of both if the steps are not known."""
     for number, step in enumerate(after._steps):
         if step.base is before._identity:
-            return [one.keys for one in after._steps[number:]]
+            return [later_step.keys for later_step in after._steps[number:]]
     return before.documents, after.documents
 
 

@@ -8,7 +8,7 @@ from typing import Annotated, ClassVar, Literal, Self, get_args
 from pydantic import Field, model_validator
 
 from trunkline.documents.document import Document, Name, Part
-from trunkline.documents.reading.text_length import ADDRESS, SHORT
+from trunkline.documents.reading.text_length import ADDRESS, SHORT_TEXT
 from trunkline.reasons.reason import Reason
 
 
@@ -48,7 +48,7 @@ Groups = Annotated[tuple[Name, ...], Field(max_length=MAX_GROUPS)]
 class Channel(Part):
     """One destination: an Apprise URL, given directly or in an environment variable of the node."""
 
-    title: Annotated[str, SHORT] = Field(
+    title: Annotated[str, SHORT_TEXT] = Field(
         "",
         description="shown in place of the URL, which can contain secrets; at most 500 characters",
     )
@@ -57,7 +57,7 @@ class Channel(Part):
         description="an Apprise URL: mailto://, dingtalk://, wecombot://, feishu://, slack://, json:// …; "
         "at most 16,000 characters",
     )
-    url_env: Annotated[str, SHORT] = Field(
+    url_env: Annotated[str, SHORT_TEXT] = Field(
         "",
         pattern=r"^([A-Za-z_][A-Za-z0-9_]*)?$",
         description="name of an environment variable that holds the URL; at most 500 characters",

@@ -13,11 +13,11 @@ K = TypeVar("K")
 V = TypeVar("V")
 T = TypeVar("T")
 
-SMALL = 1000
+MAX_COPIED_SIZE = 1000
 """Copying a dictionary of up to this size takes about 10 microseconds."""
 
-SHARE = 16
-"""One of so many entries may be changed before all are copied into a new dictionary."""
+ENTRIES_PER_CHANGE = 16
+"""If there is more than one change for this many entries, all entries are copied into a new dictionary."""
 
 
 class _Mark(Enum):
@@ -31,22 +31,22 @@ def with_changes(before: Mapping[K, V], put: Mapping[K, V], removed: Iterable[K]
     Returns `before` itself if nothing is to be changed. Neither it nor `put` may be modified afterwards. The order is
     that of a dictionary, except that a key that is removed and added again may be back in its earlier place.
     """
-    gone = {key for key in removed if key in before}
-    if not (put or gone):
+    deleted = {key for key in removed if key in before}
+    if not (put or deleted):
         return before
     if not before:
         return dict(put)
     base, changes = (before._base, before._changes) if isinstance(before, _ChangedMapping) else (before, {})
-    found: dict[K, V | _Mark] = {**changes, **put}
-    for key in gone:
+    all_changes: dict[K, V | _Mark] = {**changes, **put}
+    for key in deleted:
         if key in base:
-            found[key] = _Mark.REMOVED
+            all_changes[key] = _Mark.REMOVED
         else:
-            del found[key]
-    if len(base) <= SMALL or len(found) > len(base) // SHARE:
-        return _merged(base, found)
+            del all_changes[key]
+    if len(base) <= MAX_COPIED_SIZE or len(all_changes) > len(base) // ENTRIES_PER_CHANGE:
+        return _merged(base, all_changes)
     added = sum(key not in before for key in put)
-    return _ChangedMapping(base, found, len(before) + added - len(gone))
+    return _ChangedMapping(base, all_changes, len(before) + added - len(deleted))
 
 
 def changed_keys(before: Mapping[K, V], after: Mapping[K, V]) -> set[K]:
@@ -60,17 +60,17 @@ def changed_keys(before: Mapping[K, V], after: Mapping[K, V]) -> set[K]:
 
 
 def is_copy(before: Mapping[K, V], after: Mapping[K, V]) -> bool:
-    """Whether they share what did not change."""
+    """Whether two mappings share what did not change."""
     base = before._base if isinstance(before, _ChangedMapping) else before
     return isinstance(after, _ChangedMapping) and after._base is base
 
 
 def _merged(base: Mapping[K, V], changes: Mapping[K, V | _Mark]) -> dict[K, V]:
-    found = {**base, **changes}
+    merged = {**base, **changes}
     removed = _Mark.REMOVED
     for key in [key for key, value in changes.items() if value is removed]:
-        del found[key]
-    return cast(dict[K, V], found)
+        del merged[key]
+    return cast(dict[K, V], merged)
 
 
 class _ChangedMapping(Mapping[K, V]):
@@ -84,16 +84,16 @@ class _ChangedMapping(Mapping[K, V]):
         self._length = length
 
     def __getitem__(self, key: K) -> V:
-        found = self._changes.get(key, _Mark.UNCHANGED)
-        if found is _Mark.UNCHANGED:
+        change = self._changes.get(key, _Mark.UNCHANGED)
+        if change is _Mark.UNCHANGED:
             return self._base[key]
-        if found is _Mark.REMOVED:
+        if change is _Mark.REMOVED:
             raise KeyError(key)
-        return found
+        return change
 
     def __contains__(self, key: object) -> bool:
-        found = self._changes.get(cast(K, key), _Mark.UNCHANGED)
-        return key in self._base if found is _Mark.UNCHANGED else found is not _Mark.REMOVED
+        change = self._changes.get(cast(K, key), _Mark.UNCHANGED)
+        return key in self._base if change is _Mark.UNCHANGED else change is not _Mark.REMOVED
 
     @overload
     def get(self, key: K, /) -> V | None: ...
@@ -102,19 +102,19 @@ class _ChangedMapping(Mapping[K, V]):
     def get(self, key: K, /, default: V | T) -> V | T: ...
 
     def get(self, key: K, /, default: T | None = None) -> V | T | None:
-        """Without an exception for a missing key, which Mapping.get would catch."""
-        found = self._changes.get(key, _Mark.UNCHANGED)
-        if found is _Mark.UNCHANGED:
+        """Faster than Mapping.get, which raises and catches an exception for a missing key."""
+        change = self._changes.get(key, _Mark.UNCHANGED)
+        if change is _Mark.UNCHANGED:
             return self._base.get(key, default)
-        return default if found is _Mark.REMOVED else found
+        return default if change is _Mark.REMOVED else change
 
     def __len__(self) -> int:
         return self._length
 
     def __iter__(self) -> Iterator[K]:
         removed = {key for key, value in self._changes.items() if value is _Mark.REMOVED}
-        kept = filterfalse(removed.__contains__, self._base) if removed else self._base
-        return chain(kept, [key for key in self._changes if key not in self._base])
+        remaining = filterfalse(removed.__contains__, self._base) if removed else self._base
+        return chain(remaining, [key for key in self._changes if key not in self._base])
 
     def items(self) -> ItemsView[K, V]:
         """All entries."""
@@ -127,9 +127,9 @@ class _ChangedMapping(Mapping[K, V]):
     def each_value(self) -> Iterator[V]:
         """Iterates over the values without a call of `__getitem__` for each, which is much faster."""
         present = map(self._changes.get, self._base, self._base.values())
-        kept = filter(partial(is_not, _Mark.REMOVED), present)
+        remaining = filter(partial(is_not, _Mark.REMOVED), present)
         added = [value for key, value in self._changes.items() if key not in self._base]
-        return cast(Iterator[V], chain(kept, added))
+        return cast(Iterator[V], chain(remaining, added))
 
 
 class _Items(ItemsView[K, V]):

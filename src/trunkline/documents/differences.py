@@ -45,13 +45,14 @@ def body_changes(kind: str, before: Mapping[str, Any] | None, after: Mapping[str
     """
     if before and after and kind in KINDS:
         try:
-            return [*field_changes(*(KINDS[kind].model_validate(body) for body in (before, after)))]
+            model = KINDS[kind]
+            return list(field_changes(model.model_validate(before), model.model_validate(after)))
         except ValidationError:
             pass
     old = before or {}
     new = after or {}
     names = [name for name in {**old, **new} if old.get(name) != new.get(name)]
-    return [FieldChange(name, *(hidden_field(name, side.get(name)) for side in (old, new))) for name in names]
+    return [FieldChange(name, hidden_field(name, old.get(name)), hidden_field(name, new.get(name))) for name in names]
 
 
 MAX_LENGTH = 120
@@ -63,7 +64,7 @@ MAX_ENTRIES = 6
 
 def difference_lines(differences: Iterable[FieldChange], fields: Iterable[str]) -> list[str]:
     """The changes of one document in a plan, one line per field. Without `differences` only the names of the fields."""
-    return [change_text(one.field, one.before, one.after) for one in differences] or [*fields]
+    return [change_text(change.field, change.before, change.after) for change in differences] or [*fields]
 
 
 def change_text(field: str, before: Any, after: Any) -> str:
@@ -87,9 +88,13 @@ def value_text(value: Any) -> str:
         text = ", ".join(map(value_text, value))
     elif isinstance(value, bool):
         text = str(value).lower()
+    elif isinstance(value, float):
+        text = f"{value:g}"
     else:
-        text = "" if value is None else f"{value:g}" if isinstance(value, float) else str(value)
-    return (text if len(text) <= MAX_LENGTH else f"{text[:MAX_LENGTH]}…") or "none"
+        text = "" if value is None else str(value)
+    if len(text) > MAX_LENGTH:
+        return f"{text[:MAX_LENGTH]}…"
+    return text or "none"
 
 
 def _details(value: Mapping[str, Any] | Sequence[Any]) -> str:
@@ -99,9 +104,9 @@ def _details(value: Mapping[str, Any] | Sequence[Any]) -> str:
 def _entries(before: Sequence[Any], after: Sequence[Any]) -> str:
     old = set(map(str, before))
     new = set(map(str, after))
-    added = [one for one in after if str(one) not in old]
-    removed = [one for one in before if str(one) not in new]
-    parts = [f"{sign} {value_text(some)}" for sign, some in (("+", added), ("-", removed)) if some]
+    added = [entry for entry in after if str(entry) not in old]
+    removed = [entry for entry in before if str(entry) not in new]
+    parts = [f"{sign} {value_text(entries)}" for sign, entries in (("+", added), ("-", removed)) if entries]
     return "; ".join(parts) or "order changed"
 
 
@@ -123,17 +128,22 @@ def _of_parts(prefix: str, before: Part, after: Part) -> Iterator[FieldChange]:
 def _of_values(field: str, old: Any, new: Any) -> Iterator[FieldChange]:
     if isinstance(old, Part) and isinstance(new, Part):
         yield from _of_parts(f"{field}.", old, new)
-    elif isinstance(old, tuple) and isinstance(new, tuple) and isinstance((*old, *new)[0], Part):
+    elif isinstance(old, tuple) and isinstance(new, tuple) and isinstance((old or new)[0], Part):
         yield from _of_members(field, old, new)
     elif isinstance(old, Mapping) and isinstance(new, Mapping):
         for name in {**old, **new}:
             if old.get(name) != new.get(name):
-                sides = (old.get(name), new.get(name))
-                hidden = is_secret_header(name)
-                yield FieldChange(f"{field}.{name}", *(HIDDEN if one and hidden else one for one in sides))
+                yield FieldChange(f"{field}.{name}", _shown_header(name, old), _shown_header(name, new))
     else:
         name = field.rpartition(".")[2]
-        yield FieldChange(field, *(hidden_field(name, to_jsonable_python(one)) for one in (old, new)))
+        before = hidden_field(name, to_jsonable_python(old))
+        after = hidden_field(name, to_jsonable_python(new))
+        yield FieldChange(field, before, after)
+
+
+def _shown_header(name: str, headers: Mapping[str, str]) -> str | None:
+    value = headers.get(name)
+    return HIDDEN if value and is_secret_header(name) else value
 
 
 def _of_members(field: str, old: Sequence[Part], new: Sequence[Part]) -> Iterator[FieldChange]:
@@ -141,28 +151,38 @@ def _of_members(field: str, old: Sequence[Part], new: Sequence[Part]) -> Iterato
     before = _by_name(old)
     after = _by_name(new)
     same_order = [name for name in before if name in after] == [name for name in after if name in before]
-    unnumbered = same_order and _are_numbered(old) and _are_numbered(new)
+    ignores_serials = same_order and _are_numbered(old) and _are_numbered(new)
     for name in {**before, **after}:
-        one = before.get(name)
-        other = after.get(name)
-        if one is None or other is None:
-            yield FieldChange(f"{field}.{name}", _body(one, len(old)), _body(other, len(new)))
-        elif one != other:
-            sides = (_without_serial(one), _without_serial(other)) if unnumbered else (one, other)
-            yield from _of_parts(f"{field}.{name}.", *sides)
+        old_member = before.get(name)
+        new_member = after.get(name)
+        if old_member is None or new_member is None:
+            yield FieldChange(f"{field}.{name}", _body(old_member, len(old)), _body(new_member, len(new)))
+        elif ignores_serials:
+            yield from _of_parts(f"{field}.{name}.", _without_serial(old_member), _without_serial(new_member))
+        else:
+            yield from _of_parts(f"{field}.{name}.", old_member, new_member)
 
 
 def _by_name(members: Iterable[Part]) -> dict[str, Part]:
     """Members by name; a second one with the same name is "web 2"."""
-    found: dict[str, Part] = {}
+    by_name: dict[str, Part] = {}
     for serial, member in enumerate(members, start=1):
-        name = next((str(value) for key in NAMES if (value := getattr(member, key, None))), str(serial))
-        found[name if name not in found else f"{name} {serial}"] = member
-    return found
+        name = _name_of(member) or str(serial)
+        if name in by_name:
+            name = f"{name} {serial}"
+        by_name[name] = member
+    return by_name
+
+
+def _name_of(member: Part) -> str | None:
+    for field in NAMES:
+        if name := getattr(member, field, None):
+            return str(name)
+    return None
 
 
 def _are_numbered(members: Sequence[Part]) -> bool:
-    return all(one.serial == serial for serial, one in enumerate(members, start=1) if isinstance(one, Share))
+    return all(member.serial == serial for serial, member in enumerate(members, start=1) if isinstance(member, Share))
 
 
 def _without_serial(member: Part) -> Part:
@@ -183,26 +203,30 @@ def _of_records(before: Zone, after: Zone, field: str) -> Iterator[FieldChange]:
     old = _record_sets(before, removed)
     new = _record_sets(after, added)
     for name in sorted(old.keys() | new.keys()):
-        (ttl, data) = old.get(name, (None, None))
-        (new_ttl, new_data) = new.get(name, (None, None))
+        ttl, data = old.get(name, (None, None))
+        new_ttl, new_data = new.get(name, (None, None))
         if data != new_data:
             yield FieldChange(name, data, new_data)
         if data and new_data and ttl != new_ttl:
-            ttls = (before.ttl if ttl is None else ttl, after.ttl if new_ttl is None else new_ttl)
-            yield FieldChange(f"{name} ttl", *ttls)
+            ttl_before = before.ttl if ttl is None else ttl
+            ttl_after = after.ttl if new_ttl is None else new_ttl
+            yield FieldChange(f"{name} ttl", ttl_before, ttl_after)
 
 
 def _record_sets(zone: Zone, records: Iterable[RecordSet]) -> dict[str, tuple[int | None, list[str]]]:
     """TTL and data by "www.example.com A". The zone's default TTL is None, because the field `ttl` shows its
     changes."""
-    found: dict[str, tuple[int | None, list[str]]] = {}
-    for one in records:
-        name = f"{_absolute(one, zone)} {one.type.upper()}"
-        _, data = found.get(name, (None, []))
-        found[name] = None if one.ttl == zone.ttl else one.ttl, sorted([*data, *one.data])
-    return found
+    sets: dict[str, tuple[int | None, list[str]]] = {}
+    for record_set in records:
+        name = f"{_absolute(record_set, zone)} {record_set.type.upper()}"
+        ttl = None if record_set.ttl == zone.ttl else record_set.ttl
+        _, data = sets.get(name, (None, []))
+        sets[name] = ttl, sorted([*data, *record_set.data])
+    return sets
 
 
 def _absolute(record: RecordSet, zone: Zone) -> str:
     name = record.name.lower()
-    return zone.name if name == "@" else name.removesuffix(".") if name.endswith(".") else f"{name}.{zone.name}"
+    if name == "@":
+        return zone.name
+    return name.removesuffix(".") if name.endswith(".") else f"{name}.{zone.name}"

@@ -22,7 +22,8 @@ _DOT = re.compile("[.\u3002\uff0e\uff61]")
 
 TYPOGRAPHIC_QUOTES = re.compile("[\u2018\u2019\u201c\u201d\uff02]")
 
-MAX_LABEL_LENGTH, MAX_NAME_LENGTH = 63, 253
+MAX_LABEL_LENGTH = 63
+MAX_NAME_LENGTH = 253
 """Characters, in the ASCII form (RFC 1035 section 2.3.4)."""
 
 _NORMALIZED = re.compile(r"[a-z0-9_*-]{1,63}(?:\.[a-z0-9_*-]{1,63})*")
@@ -84,8 +85,9 @@ def _reason(text: str) -> Reason | None:
     if "" in labels[:-1]:
         plain = ".".join(filter(None, labels))
         return Reason("label_empty", name=plain if plain and len(plain) <= MAX_NAME_LENGTH else None)
-    if text.isascii() and (longest := max(map(len, labels))) > MAX_LABEL_LENGTH:
-        return Reason("label_too_long", count=longest, limit=MAX_LABEL_LENGTH)
+    longest_label = max(map(len, labels))
+    if text.isascii() and longest_label > MAX_LABEL_LENGTH:
+        return Reason("label_too_long", count=longest_label, limit=MAX_LABEL_LENGTH)
     if text.isascii() and len(text) > MAX_NAME_LENGTH:
         return Reason("name_too_long", count=len(text), limit=MAX_NAME_LENGTH)
     return None
@@ -131,8 +133,8 @@ def host_in_url(name: str) -> str:
     """The host in a text that is a URL, or has a port or path; empty for a name that can be delegated."""
     if not _URL.match(name) and _TOP_LABEL.fullmatch(name.rpartition(".")[2]):
         return ""
-    found = _HOST_IN_URL.match(name)
-    return found[1] if found else "a name such as example.com"
+    match = _HOST_IN_URL.match(name)
+    return match[1] if match else "a name such as example.com"
 
 
 DomainName = Annotated[str, AfterValidator(normalize_hosted_name)]

@@ -18,13 +18,13 @@ JITTER = 0.1
 """Maximum random delay of a check, as a part of its interval. It prevents checks of several tasks from staying
 synchronized."""
 
-MISSED = 3
+MAX_MISSED_INTERVALS = 3
 """Number of intervals without a report after which a location no longer counts."""
 
 
 def lasts(monitor: Monitor) -> float:
     """The number of seconds for which a location's report on a task of this monitor counts."""
-    return MISSED * monitor.interval + monitor.timeout
+    return MAX_MISSED_INTERVALS * monitor.interval + monitor.timeout
 
 
 def detection_time(interval: float, timeout: float, evaluation_count: int) -> int:
@@ -51,15 +51,16 @@ def address_detection_time(address: Address, monitors: Mapping[str, Monitor]) ->
     if address.mode == "manual" or not address.monitors:
         return None
     used = [monitors[reference.monitor] for reference in address.monitors]
-    times = sorted(detection_time(one.interval, one.timeout, one.evaluation_count) for one in used)
-    return next(
-        time for failed, time in enumerate(times, 1) if not address.judgement.met(len(times) - failed, len(times))
-    )
+    times = sorted(detection_time(monitor.interval, monitor.timeout, monitor.evaluation_count) for monitor in used)
+    failed = 1
+    while address.judgement.met(len(times) - failed, len(times)):
+        failed += 1
+    return times[failed - 1]
 
 
 def domain_failover(domain: AccessDomain, config: Config) -> Reason:
     """How soon clients of an access domain get another answer when any of its addresses fails, as a sentence."""
-    times = {one.name: address_detection_time(one, config.monitors) for one in _addresses(domain, config)}
+    times = {address.name: address_detection_time(address, config.monitors) for address in _addresses(domain, config)}
     detected = [time for time in times.values() if time is not None]
     if not detected:
         return Reason("no_failover")
@@ -68,7 +69,11 @@ def domain_failover(domain: AccessDomain, config: Config) -> Reason:
 
 
 def _addresses(domain: AccessDomain, config: Config) -> Iterator[Address]:
-    """The addresses that it can answer with."""
-    pools = (config.pools[reference.pool] for reference in domain.pools)
-    found = (config.addresses[reference.address] for pool in pools if pool.enabled for reference in pool.addresses)
-    return (one for one in found if one.enabled and (one.mode == "auto" or one.manual_status == "available"))
+    """The addresses that the access domain can answer with."""
+    for reference in domain.pools:
+        pool = config.pools[reference.pool]
+        for member in pool.addresses:
+            address = config.addresses[member.address]
+            is_usable = address.mode == "auto" or address.manual_status == "available"
+            if pool.enabled and address.enabled and is_usable:
+                yield address

@@ -1,6 +1,6 @@
 """What a validation rule reports about one field of a document.
 
-An internal error in a rule is reported by the name of the document that caused it. The others are handled as usual.
+An internal error in a rule is reported as a problem of the document that caused it. Other documents are still checked.
 """
 
 from __future__ import annotations
@@ -21,9 +21,9 @@ class FieldProblem:
     field: str
     reason: Reason
 
-    def at(self, place: str) -> Problem:
+    def at(self, source: str) -> Problem:
         """The problem of the document with that name or location."""
-        return Problem(place, self.field, self.reason)
+        return Problem(source, self.field, self.reason)
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,22 +65,22 @@ def duplicate_members(field: str, noun: str, members: Sequence[tuple[str, int | 
 
 
 def internal_error(error: Exception) -> Reason:
-    """The kind of the error and its place in the code. Its message may contain secrets from the document."""
-    at = error.__traceback__
-    while at and at.tb_next:
-        at = at.tb_next
-    place = f" at {at.tb_frame.f_globals.get('__name__')}:{at.tb_lineno}" if at else ""
-    return Reason("internal_error", error=f"{type(error).__name__}{place}")
+    """The type of the error and its position in the code. Its message is left out, because it may contain secrets."""
+    innermost = error.__traceback__
+    while innermost and innermost.tb_next:
+        innermost = innermost.tb_next
+    position = f" at {innermost.tb_frame.f_globals.get('__name__')}:{innermost.tb_lineno}" if innermost else ""
+    return Reason("internal_error", error=f"{type(error).__name__}{position}")
 
 
-def findings(rule: Callable[..., Iterable[FieldProblem]], *given: Any) -> FieldProblems:
+def findings(rule: Callable[..., Iterable[FieldProblem]], *arguments: Any) -> FieldProblems:
     """What a rule finds in a document. An internal error in it is one more finding."""
     try:
-        yield from rule(*given)
+        yield from rule(*arguments)
     except Exception as error:
         yield FieldProblem("", internal_error(error))
 
 
-def problems_of(error: Exception, place: str) -> Sequence[Problem]:
-    """What prevented a document or file at `place` from being read."""
-    return error.problems if isinstance(error, DocumentError) else [Problem(place, "", internal_error(error))]
+def problems_of(error: Exception, source: str) -> Sequence[Problem]:
+    """What prevented the document or file at `source` from being read."""
+    return error.problems if isinstance(error, DocumentError) else [Problem(source, "", internal_error(error))]

@@ -28,7 +28,7 @@ def read_address(text: str) -> IPAddress:
 
 
 def is_address(text: str) -> bool:
-    """Whether it is an IP address as it stands, and not a name."""
+    """Whether the text is an IP address as it stands, and not a name."""
     if ":" not in text and not text[-1:].isdigit():  # most names: no exception, which would be slow
         return False
     try:
@@ -39,7 +39,9 @@ def is_address(text: str) -> bool:
 
 def unmap_ipv4(address: IPAddress) -> IPAddress:
     """Converts an IPv4-mapped IPv6 address to IPv4; returns others unchanged."""
-    return (isinstance(address, IPv6Address) and address.ipv4_mapped) or address
+    if isinstance(address, IPv6Address) and address.ipv4_mapped:
+        return address.ipv4_mapped
+    return address
 
 
 def read_network(text: str) -> IPNetwork:
@@ -63,10 +65,14 @@ def without_brackets(text: str) -> str:
 
 def embedded_address(text: str) -> IPAddress | None:
     """The address in a text with a scheme, port, path or leading zeros; None if there is none."""
-    found = _AROUND.fullmatch(text.strip().lower())
-    host = (found["v6"] or found["v4"]) if found else ""
+    match = _AROUND.fullmatch(text.strip().lower())
+    if match is None:
+        return None
+    host = match["v6"] or match["v4"]
+    if ":" not in host:
+        host = _LEADING_ZERO.sub("", host)
     with suppress(ValueError):
-        return unmap_ipv4(ip_address(host if ":" in host else _LEADING_ZERO.sub("", host)))
+        return unmap_ipv4(ip_address(host))
     return None
 
 

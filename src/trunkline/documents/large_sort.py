@@ -10,14 +10,14 @@ from typing import Any, TypeVar
 
 T = TypeVar("T", bound=Any)
 
-STEP = 4096
-"""So many are sorted in two milliseconds."""
+STEP_SIZE = 4096
+"""Values that are sorted at once, in two milliseconds."""
 
 
 def sorted_in_steps(values: Iterable[T]) -> list[T]:
-    """The same list as sorted() returns. It sorts parts first: these are then merged quickly."""
-    found = list(values)
-    for start in range(0, len(found), STEP):
-        found[start : start + STEP] = sorted(found[start : start + STEP])
-    found.sort()
-    return found
+    """Sorts like sorted(), but parts of the list first. The sorted parts are then merged quickly."""
+    ordered = list(values)
+    for start in range(0, len(ordered), STEP_SIZE):
+        ordered[start : start + STEP_SIZE] = sorted(ordered[start : start + STEP_SIZE])
+    ordered.sort()
+    return ordered

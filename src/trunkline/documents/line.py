@@ -12,7 +12,7 @@ from pydantic import AfterValidator, BeforeValidator, Field, model_validator
 
 from trunkline.documents.document import Document, LineCode
 from trunkline.documents.ip_text import IPNetwork, read_network
-from trunkline.documents.reading.text_length import SHORT
+from trunkline.documents.reading.text_length import SHORT_TEXT
 from trunkline.reasons.reason import Reason
 
 MAX_ASN = (1 << 32) - 1
@@ -57,7 +57,7 @@ class CustomLine(Document):
     kind: ClassVar[str] = "line"
 
     name: LineCode = Field(description="the line's code, as pools refer to it")
-    title: Annotated[str, SHORT] = Field("", description="a comment; at most 500 characters")
+    title: Annotated[str, SHORT_TEXT] = Field("", description="a comment; at most 500 characters")
     networks: Annotated[tuple[str, ...], AfterValidator(normalize_prefixes)] = Field(
         (), description="CIDR prefixes, IPv4 and IPv6; they take precedence over AS numbers"
     )

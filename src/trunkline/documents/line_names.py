@@ -16,7 +16,7 @@ _CODE = re.compile("[a-z][a-z0-9_-]*")
 _CHINA = "中国"
 """This prefix can be omitted: 电信 is 中国电信."""
 
-_LONGEST = 50
+_MAX_CHINESE_LENGTH = 50
 """No Chinese name has so many characters."""
 
 _FORMER_NAMES = {"everyone else": "default"}
@@ -29,32 +29,36 @@ def code_of_line(text: str) -> str:
         return text
     known = _codes()
     name = text.strip().casefold()
-    if found := known.get(name) or known.get(f"{_CHINA}{name}"):
-        return found
+    if code := known.get(name) or known.get(f"{_CHINA}{name}"):
+        return code
     return name if _CODE.fullmatch(name) else _codes_by_words().get(_words(name), text)
 
 
 def names_of_line(code: str) -> tuple[str, ...]:
-    """Its code, and its English and Chinese name if it is built in."""
-    return (code, row["name"], row["zh"]) if (row := _rows().get(code)) else (code,)
+    """The code of a line, and its English and Chinese name if it is built in."""
+    row = _rows().get(code)
+    return (code, row["name"], row["zh"]) if row else (code,)
 
 
 def _words(name: str) -> frozenset[str]:
-    """The same for each order of the words. Chinese has no spaces: 广东电信 is a rotation of 电信广东."""
-    words = [one for one in re.findall(r"\w+", name.replace(_CHINA, "")) if one != "china"]
+    """A key that does not depend on the order of the words. Chinese has no spaces, so all rotations are used: 广东电信
+    is a rotation of 电信广东."""
+    words = [word for word in re.findall(r"\w+", name.replace(_CHINA, "")) if word != "china"]
     if name.isascii():
         return frozenset(words)
     joined = "".join(words)
-    return frozenset(joined[at:] + joined[:at] for at in range(len(joined) if len(joined) < _LONGEST else 0))
+    if len(joined) >= _MAX_CHINESE_LENGTH:
+        return frozenset()
+    return frozenset(joined[cut:] + joined[:cut] for cut in range(len(joined)))
 
 
 @cache
 def _codes_by_words() -> Mapping[frozenset[str], str]:
-    """Without those that several lines have."""
-    found: dict[frozenset[str], set[str]] = {}
+    """Line codes by the `_words` of their names. Keys that several lines share are left out."""
+    all_codes: dict[frozenset[str], set[str]] = {}
     for name, code in _codes().items():
-        found.setdefault(_words(name), set()).add(code)
-    return {words: codes.pop() for words, codes in found.items() if words and len(codes) == 1}
+        all_codes.setdefault(_words(name), set()).add(code)
+    return {words: codes.pop() for words, codes in all_codes.items() if words and len(codes) == 1}
 
 
 def combine(lines: Iterable[str]) -> str:

@@ -8,7 +8,7 @@ from pydantic import AwareDatetime, Field, StringConstraints, model_validator
 
 from trunkline.documents.document import Document
 from trunkline.documents.pool import Override
-from trunkline.documents.reading.text_length import REASON, SHORT
+from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.reasons.reason import Reason
 
 
@@ -24,7 +24,9 @@ class Maintenance(Document):
     starts: AwareDatetime = Field(description="with its time zone, such as 2030-03-01T02:00:00+08:00")
     ends: AwareDatetime = Field(description="with its time zone, such as 2030-03-01T04:00:00+08:00")
     alert: bool = Field(False, description="as in an override")
-    by: Annotated[str, SHORT] = Field("", description="the author, always set from the token; at most 500 characters")
+    by: Annotated[str, SHORT_TEXT] = Field(
+        "", description="the author, always set from the token; at most 500 characters"
+    )
 
     @model_validator(mode="after")
     def _ends_after_start(self) -> Self:
@@ -33,10 +35,12 @@ class Maintenance(Document):
         return self
 
     def drain(self, present: Override | None, now: float) -> Override | None:
-        """The override that begins now. None if the maintenance is over, or the `present` one keeps the address out
-        for longer: its end must not bring back a server that somebody took out for another reason."""
+        """The override that begins now. None if the maintenance is over, or the `present` override keeps the address
+        out for longer: the end of the maintenance must not bring back a server that is out for another reason."""
         ends = min(self.ends.timestamp(), LAST_SECOND)
-        if ends <= now or (present and present.state != "up" and (present.expires or ends) >= ends):
+        if ends <= now:
+            return None
+        if present and present.state != "up" and (present.expires is None or present.expires >= ends):
             return None
         return Override(
             name=self.name, state="drain", reason=self.reason, by=self.by, since=now, expires=ends, alert=self.alert
@@ -44,4 +48,4 @@ class Maintenance(Document):
 
 
 LAST_SECOND = 253_402_300_799
-"""Of the year 9999 in UTC, the latest end of an override."""
+"""The end of the year 9999 in UTC, the latest end of an override."""

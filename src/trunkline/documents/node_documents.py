@@ -109,8 +109,8 @@ class Promotion(Document):
     at: float = Field(description="when, in seconds since the epoch")
 
     def replaces(self, other: Promotion | None) -> bool:
-        """Whether this one counts, and not the other. All nodes come to the same result, also if two were made the
-        primary while they could not reach each other."""
+        """Whether this promotion wins over the other. All nodes come to the same result, also if two were promoted
+        while they could not reach each other."""
         return other is None or (self.term, self.at, self.node) > (other.term, other.at, other.node)
 
 
@@ -132,11 +132,11 @@ class CookieSecret(Document):
     made: float = Field(description="when the secret was created, in seconds since the epoch")
 
     def rotated(self, secret: str, at: float) -> CookieSecret:
-        """With a new secret; the current one becomes the previous one."""
+        """A copy with a new secret; the current secret becomes the previous one."""
         return CookieSecret(present=secret, former=self.present, made=at)
 
     def without_previous(self) -> CookieSecret:
-        """Without the previous secret, so that nobody can use a leaked one any longer."""
+        """A copy without the previous secret, so that a leaked secret can no longer be used."""
         return CookieSecret(present=self.present, made=self.made)
 
 
@@ -174,12 +174,12 @@ class SerialSkip(Document):
     term: int = Field(0, ge=0, description="the term of the last promotion that this takes into account")
 
     def raised(self, term: int = 0) -> SerialSkip:
-        """The same after writes may have been lost, by the promotion with that term if one is given."""
+        """A higher skip, for when writes may have been lost. `term` is that of the promotion that lost them, if any."""
         return SerialSkip(skipped=self.skipped + STEP, term=term or self.term)
 
 
 STEP = 100_000_000
-"""Far more than the writes during an outage, and far less than the 2^31 by which a serial may increase at once. Being a
-power of ten, it leaves the revision readable."""
+"""Serials that are skipped at once: far more than the writes during an outage, and far less than the 2^31 by which a
+serial may increase. A power of ten leaves the revision readable."""
 
 NO_SKIP = SerialSkip()

@@ -8,7 +8,7 @@ from pydantic import Field, StringConstraints, model_validator
 
 from trunkline.documents.document import Document
 from trunkline.documents.endpoint import Endpoint, EndpointType, endpoint_type
-from trunkline.documents.reading.text_length import REASON, SHORT
+from trunkline.documents.reading.text_length import REASON, SHORT_TEXT
 from trunkline.documents.reference import (
     DEFAULT_POLICY,
     POLICIES,
@@ -80,7 +80,9 @@ class Override(Document):
     reason: Annotated[str, StringConstraints(min_length=1), REASON] = Field(
         description="the reason; shown wherever the override has an effect; at most 4,000 characters"
     )
-    by: Annotated[str, SHORT] = Field("", description="the author, always set from the token; at most 500 characters")
+    by: Annotated[str, SHORT_TEXT] = Field(
+        "", description="the author, always set from the token; at most 500 characters"
+    )
     since: Seconds = Field(0, description="seconds since the epoch; set when it is written")
     expires: Seconds | None = Field(None, description="seconds since the epoch, when it ends. Default: never")
     alert: bool = Field(

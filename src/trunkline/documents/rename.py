@@ -37,8 +37,8 @@ _REFERRERS: Mapping[str, Mapping[str, str]] = {
 RENAMABLE = tuple(_REFERRERS)
 """Kinds that can be renamed. The names of zones and access domains are domain names that resolvers query."""
 
-RENAMED_ALONG = frozenset(one.kind for one in (ActiveMember, FoundLines, LastGood, Ranking, Token))
-"""Kinds that are in no file, but have such names."""
+RENAMED_ALONG = frozenset(model.kind for model in (ActiveMember, FoundLines, LastGood, Ranking, Token))
+"""Kinds that are in no file, but contain names of documents that can be renamed."""
 
 
 def renamed(config: Config, key: Key, new: str) -> tuple[Document, Mapping[Key, Document]]:
@@ -49,7 +49,9 @@ def renamed(config: Config, key: Key, new: str) -> tuple[Document, Mapping[Key, 
     kind, old = key
     fields = {**config.documents[key].model_dump(mode="json"), "name": new}
     document = read_document(KINDS[kind], fields, lambda path: f"{kind} {new}")
-    return document, {key: document, **dict(_updated_referrers(config, kind, old, document.key))}
+    changed = {key: document}
+    changed.update(_updated_referrers(config, kind, old, document.key))
+    return document, changed
 
 
 def _updated_referrers(config: Config, kind: str, old: str, new: str) -> Iterator[tuple[Key, Document]]:
@@ -67,7 +69,7 @@ def _updated_referrers(config: Config, kind: str, old: str, new: str) -> Iterato
 def _replaced(value: Any, path: str, old: str, new: str) -> Any:
     """The value with the new name in place of the old one at the path, in every member of the lists on the way."""
     if isinstance(value, tuple):
-        return tuple([_replaced(one, path, old, new) for one in value])
+        return tuple([_replaced(member, path, old, new) for member in value])
     if not path:
         return new if value == old else value
     field, _, rest = path.partition(".")
@@ -78,9 +80,10 @@ def _replaced(value: Any, path: str, old: str, new: str) -> Any:
 
 def _state_of_list(state: Document, kind: str, old: str, new: str) -> Document:
     """The active member or the ranking of a list, if a member or the owner of the list is renamed."""
-    member_of = {Address.kind: f"{Pool.kind} ", Pool.kind: f"{AccessDomain.kind} "}.get(kind)
-    if member_of and state.name.startswith(member_of):
-        for path in ("orders.members", "orders.active") if isinstance(state, Ranking) else ("member",):
+    owner_kind = {Address.kind: Pool.kind, Pool.kind: AccessDomain.kind}.get(kind)
+    if owner_kind and state.name.startswith(f"{owner_kind} "):
+        paths = ["orders.members", "orders.active"] if isinstance(state, Ranking) else ["member"]
+        for path in paths:
             state = _replaced(state, path, old, new)
     elif kind == Pool.kind and state.name == list_name(kind, old):
         return state.model_copy(update={"name": list_name(kind, new)})

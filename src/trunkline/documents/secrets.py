@@ -1,6 +1,6 @@
 """The secrets in documents, and the placeholder that is shown instead.
 
-Secret are the URLs of alert channels, the values of headers whose names suggest credentials, request bodies that
+Secrets are the URLs of alert channels, the values of headers whose names suggest credentials, request bodies that
 contain such names, and TSIG keys. A document that is written with a placeholder keeps the stored secret.
 """
 
@@ -26,28 +26,28 @@ D = TypeVar("D", bound=Document)
 _SECRET_HEADER = re.compile("auth|cookie|token|secret|pass|key|session|credential|signature", re.IGNORECASE)
 
 _WITH_SECRETS = (Monitor.kind, Zone.kind)
-_LARGE = ("records", "dynamic_records")
-"""Lists without secrets."""
+_RECORD_FIELDS = ("records", "dynamic_records")
+"""Long lists without secrets, which are not searched."""
 
 
 def is_secret_header(name: str) -> bool:
-    """Whether the value of this header is a secret, such as that of Authorization, Cookie or X-Api-Key."""
+    """Whether the value of a header is a secret, as for Authorization, Cookie or X-Api-Key."""
     return _SECRET_HEADER.search(name) is not None
 
 
 def hidden_field(name: str, value: Any) -> Any:
     """The value of a field of any document or part, with placeholders for the secrets in it."""
     if name in ("url", "secret"):
-        return value and HIDDEN
+        return HIDDEN if value else value
     if name == "headers" and isinstance(value, Mapping):
-        return {header: HIDDEN if is_secret_header(header) else one for header, one in value.items()}
+        return {header: HIDDEN if is_secret_header(header) else text for header, text in value.items()}
     if name == "request_body" and isinstance(value, str):
         return HIDDEN if _SECRET_HEADER.search(value) else value
     if isinstance(value, Mapping):
-        return {inner: hidden_field(inner, one) for inner, one in value.items()}
-    if name in _LARGE or not isinstance(value, list | tuple):
+        return {key: hidden_field(key, member) for key, member in value.items()}
+    if name in _RECORD_FIELDS or not isinstance(value, list | tuple):
         return value
-    return type(value)([hidden_field("", one) for one in value])
+    return type(value)([hidden_field("", member) for member in value])
 
 
 def without_secrets(document: D) -> D:
@@ -56,7 +56,9 @@ def without_secrets(document: D) -> D:
         hidden = {name: hidden_field(name, getattr(document, name)) for name in ("headers", "request_body")}
         return document.model_copy(update=hidden)
     if isinstance(document, ContactGroup):
-        channels = (one.model_copy(update={"url": HIDDEN}) if one.url else one for one in document.channels)
+        channels = (
+            channel.model_copy(update={"url": HIDDEN}) if channel.url else channel for channel in document.channels
+        )
         return document.model_copy(update={"channels": tuple(channels)})
     if isinstance(document, Zone) and (document.tsig or document.updates):
         return cast(D, _with_secrets(document, lambda key: HIDDEN))
@@ -69,13 +71,14 @@ def _with_secrets(zone: Zone, secret_of: Callable[[TsigKey], str]) -> Zone:
     def replaced(key: TsigKey) -> TsigKey:
         return key.model_copy(update={"secret": secret_of(key)})
 
-    updates = tuple(one.model_copy(update={"key": replaced(one.key)}) for one in zone.updates)
-    return zone.model_copy(update={"tsig": zone.tsig and replaced(zone.tsig), "updates": updates})
+    updates = tuple(permission.model_copy(update={"key": replaced(permission.key)}) for permission in zone.updates)
+    tsig = replaced(zone.tsig) if zone.tsig else None
+    return zone.model_copy(update={"tsig": tsig, "updates": updates})
 
 
 def body_without_secrets(kind: str, body: Mapping[str, Any]) -> Mapping[str, Any]:
-    """The same for the stored body of a monitor or zone, which may be of another version. Only operators read the
-    bodies of contact groups."""
+    """The stored body of a monitor or zone with placeholders for its secrets. It may be of another release. Bodies of
+    contact groups stay as they are, because only operators read them."""
     return {name: hidden_field(name, value) for name, value in body.items()} if kind in _WITH_SECRETS else body
 
 
@@ -97,46 +100,75 @@ def with_stored_secrets(documents: Iterable[Document], stored: Config) -> list[D
 
 def _restored(document: Document, stored: Document | None) -> tuple[Document, list[str]]:
     """The document with its stored secrets, and the fields whose placeholders stand for nothing."""
-    if isinstance(document, WebMonitor) and HIDDEN in (document.request_body, *document.headers.values()):
-        known = {name.lower(): value for name, value in getattr(stored, "headers", {}).items()}
-        hidden = [name for name, value in document.headers.items() if value == HIDDEN and is_secret_header(name)]
-        headers = {name: known.get(name.lower(), HIDDEN) for name in hidden}
-        missing = [f"headers.{name}" for name in hidden if name.lower() not in known]
-        body = getattr(stored, "request_body", "") if document.request_body == HIDDEN else document.request_body
-        missing += ["request_body"] if document.request_body and not body else []
-        return document.model_copy(update={"headers": {**document.headers, **headers}, "request_body": body}), missing
+    if isinstance(document, WebMonitor):
+        return _with_stored_credentials(document, stored if isinstance(stored, WebMonitor) else None)
     if isinstance(document, ContactGroup):
-        before = stored.channels if isinstance(stored, ContactGroup) else ()
-        urls = [_stored_url(document.channels, place, before) for place in range(len(document.channels))]
-        channels = [one.model_copy(update={"url": url}) for one, url in zip(document.channels, urls, strict=True)]
-        missing = [f"channels.{place}.url" for place, url in enumerate(urls) if url == HIDDEN]
-        return document.model_copy(update={"channels": tuple(channels)}), missing
+        return _with_stored_urls(document, stored.channels if isinstance(stored, ContactGroup) else ())
     if isinstance(document, Zone):
         return _with_stored_keys(document, stored if isinstance(stored, Zone) else None)
     return document, []
 
 
+def _with_stored_credentials(monitor: WebMonitor, stored: WebMonitor | None) -> tuple[WebMonitor, list[str]]:
+    """Restores secret headers and the request body."""
+    if monitor.request_body != HIDDEN and HIDDEN not in monitor.headers.values():
+        return monitor, []
+    stored_headers = {name.lower(): value for name, value in stored.headers.items()} if stored else {}
+    headers = dict(monitor.headers)
+    missing = []
+    for name, value in monitor.headers.items():
+        if value == HIDDEN and is_secret_header(name):
+            if name.lower() in stored_headers:
+                headers[name] = stored_headers[name.lower()]
+            else:
+                missing.append(f"headers.{name}")
+    body = monitor.request_body
+    if body == HIDDEN:
+        body = stored.request_body if stored else ""
+        if not body:
+            missing.append("request_body")
+    return monitor.model_copy(update={"headers": headers, "request_body": body}), missing
+
+
+def _with_stored_urls(group: ContactGroup, stored: Sequence[Channel]) -> tuple[ContactGroup, list[str]]:
+    """Restores the URLs of channels."""
+    channels = []
+    missing = []
+    for index, channel in enumerate(group.channels):
+        url = _stored_url(group.channels, index, stored)
+        channels.append(channel.model_copy(update={"url": url}))
+        if url == HIDDEN:
+            missing.append(f"channels.{index}.url")
+    return group.model_copy(update={"channels": tuple(channels)}), missing
+
+
 def _with_stored_keys(zone: Zone, stored: Zone | None) -> tuple[Zone, list[str]]:
-    """The same for TSIG keys. A key for updates is found by its name, that for transfers also under another name."""
+    """Restores TSIG keys. A key for updates is found by its name; the key for transfers may also have been renamed."""
     keys = [("tsig", zone.tsig)] if zone.tsig else []
-    keys += [(f"updates.{index}.key", one.key) for index, one in enumerate(zone.updates)]
+    keys += [(f"updates.{index}.key", permission.key) for index, permission in enumerate(zone.updates)]
     if not any(key.secret == HIDDEN for _, key in keys):
         return zone, []
-    known = {one.key.name: one.key.secret for one in stored.updates} if stored else {}
+    secrets = {permission.key.name: permission.key.secret for permission in stored.updates} if stored else {}
     if stored and stored.tsig:
-        known.setdefault(zone.tsig.name if zone.tsig else stored.tsig.name, stored.tsig.secret)
-    missing = [f"{field}.secret" for field, key in keys if key.secret == HIDDEN and key.name not in known]
-    return _with_secrets(zone, lambda key: known.get(key.name, HIDDEN) if key.secret == HIDDEN else key.secret), missing
+        transfer_key = zone.tsig or stored.tsig
+        secrets.setdefault(transfer_key.name, stored.tsig.secret)
+
+    def secret_of(key: TsigKey) -> str:
+        return secrets.get(key.name, HIDDEN) if key.secret == HIDDEN else key.secret
+
+    missing = [f"{field}.secret" for field, key in keys if key.secret == HIDDEN and key.name not in secrets]
+    return _with_secrets(zone, secret_of), missing
 
 
-def _stored_url(channels: Sequence[Channel], place: int, stored: Sequence[Channel]) -> str:
-    """The URL of a channel. A placeholder stands for that of the only stored channel with its title. Where several have
-    that title, or none has one, it is the channel at the same place, if the number of channels is the same."""
-    channel = channels[place]
+def _stored_url(channels: Sequence[Channel], index: int, stored: Sequence[Channel]) -> str:
+    """The URL of a channel. A placeholder stands for the URL of the only stored channel with the same title. If several
+    have that title, the channel at the same index counts, provided that the number of channels has not changed."""
+    channel = channels[index]
     if channel.url != HIDDEN:
         return channel.url
-    same_title = [one.url for one in stored if one.title == channel.title]
-    if len(same_title) == 1:
-        return same_title[0] or HIDDEN
-    at_same_place = len(channels) == len(stored) and stored[place].title == channel.title
-    return stored[place].url or HIDDEN if at_same_place else HIDDEN
+    urls_with_title = [other.url for other in stored if other.title == channel.title]
+    if len(urls_with_title) == 1:
+        return urls_with_title[0] or HIDDEN
+    if len(channels) == len(stored) and stored[index].title == channel.title:
+        return stored[index].url or HIDDEN
+    return HIDDEN

@@ -54,7 +54,7 @@ def _description(field: str) -> str | None:
 
 
 class Floods(_Limits):
-    """The same limits under their earlier names. Exports contain them, so that earlier versions can read the files."""
+    """The rate limits under their earlier names. Exports contain them, so that earlier versions can read the files."""
 
     alike_per_second: Rate | None = Field(None, description=_description("responses_per_second"))
     responses_per_second: Rate | None = Field(None, description=_description("all_per_second"))
@@ -186,7 +186,7 @@ class AlertSettings(Part):
 
     @property
     def zone(self) -> ZoneInfo | None:
-        """None if it is not set, or unknown on this machine: that must not make the settings unreadable there."""
+        """The time zone. None if it is not set or this machine does not know it, so that settings stay readable."""
         try:
             return ZoneInfo(self.time_zone)
         except (ValueError, OSError, ZoneInfoNotFoundError):
@@ -234,8 +234,7 @@ class Settings(Document):
 
     @model_validator(mode="after")
     def _rate_limit_equals_floods(self) -> Self:
-        """Sets whichever of the two is missing. Only `floods` is stored and returned, for clients that know only
-        that."""
+        """Sets whichever of the two is missing. Only `floods` is stored and returned, for older clients."""
         names = _EARLIER_NAMES.items()
         if "rate_limit" not in self.model_fields_set:
             self.__dict__["rate_limit"] = RateLimit(**{new: getattr(self.floods, old) for new, old in names})

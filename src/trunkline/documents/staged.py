@@ -1,4 +1,4 @@
-"""Staged rollout: a few nodes apply new documents first, the others when these answer correctly.
+"""Staged rollout: a few nodes apply new documents first, and the others follow when the first answer correctly.
 
 Determines which changes wait for the first nodes, and which take effect on all nodes at once.
 """
@@ -23,25 +23,25 @@ def applies_later(config: Config, node: str) -> bool:
 
 
 def is_staged(kind: str) -> bool:
-    """Whether changes of such documents wait. What nodes write themselves does not, nor do overrides and tokens."""
+    """Whether changes of this kind wait. Overrides, maintenance, tokens and what nodes write themselves do not."""
     return kind in SECTION_OF and kind not in (Override.kind, Maintenance.kind)
 
 
 def staged_changes(before: Config, after: Config) -> set[Key]:
     """The documents with other content whose changes wait."""
-    found = {key for key in differences(before, after) if is_staged(key[0])}
-    return {key for key in found if before.documents.get(key) != after.documents.get(key)}
+    written = {(kind, name) for kind, name in differences(before, after) if is_staged(kind)}
+    return {key for key in written if before.documents.get(key) != after.documents.get(key)}
 
 
 def with_urgent_changes(answered: Config, newest: Config) -> Config:
     """The documents to answer with while changes wait: the old ones, with only the changes that do not wait."""
-    changed = {key for key in differences(answered, newest) if not is_staged(key[0])}
+    changed = {(kind, name) for kind, name in differences(answered, newest) if not is_staged(kind)}
     urgent = changed - delayed(changed, answered, newest)
     if not urgent:
         return answered
     put = [newest.documents[key] for key in urgent if key in newest.documents]
-    gone = [key for key in urgent if key not in newest.documents]
-    return answered.changed(put, gone, answered.revision, newest.revisions)
+    deleted = [key for key in urgent if key not in newest.documents]
+    return answered.changed(put, deleted, answered.revision, newest.revisions)
 
 
 def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]:
@@ -55,14 +55,14 @@ def delayed(keys: Collection[Key], answered: Config, newest: Config) -> set[Key]
         return set()
     staged = staged_changes(answered, newest)
     differing = answered.dependents(staged) | newest.dependents(staged)
-    ranks_otherwise = any(kind in (Location.kind, Settings.kind) for kind, _ in staged)
+    changes_rankings = any(kind in (Location.kind, Settings.kind) for kind, _ in staged)
 
     def waits(kind: str, name: str) -> bool:
         if kind == Override.kind:
             return name in answered.addresses and name not in newest.addresses
         if kind in (ZoneDeletion.kind, KeptSerial.kind):
             return bool(staged)
-        if kind == Ranking.kind and ranks_otherwise:
+        if kind == Ranking.kind and changes_rankings:
             return True
         owners = {*answered.referrers(kind, name), *newest.referrers(kind, name)}
         return kind in (ActiveMember.kind, Ranking.kind, LastGood.kind) and not differing.isdisjoint(owners)

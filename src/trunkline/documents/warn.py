@@ -222,10 +222,11 @@ def _of_missing_lines(field: str, members: Sequence[Share]) -> FieldProblems:
 
 def _of_standbys(pool: Pool, config: Config) -> FieldProblems:
     """Standby addresses after an address that is never down."""
-    members = [config.addresses[one.address] for one in sorted(pool.addresses, key=lambda one: one.serial)]
-    enabled = [one for one in members if one.enabled]
-    for place, address in enumerate(enabled[:-1], start=1):
+    references = sorted(pool.addresses, key=lambda ref: ref.serial)
+    addresses = [config.addresses[ref.address] for ref in references]
+    enabled = [address for address in addresses if address.enabled]
+    for index, address in enumerate(enabled[:-1]):
         if address.mode == "auto" and not address.monitors:
-            standbys = tuple(one.name for one in enabled[place:])
+            standbys = tuple(standby.name for standby in enabled[index + 1 :])
             yield FieldProblem("addresses", Reason("standbys_never_used", name=address.name, standbys=standbys))
             return

@@ -16,7 +16,8 @@ def plain_punctuation(text: str) -> str:
 
 def items_of(text: str) -> list[str]:
     """The items of a list with commas or line breaks between them."""
-    return [one.strip() for one in re.split("[,\n]", plain_punctuation(text)) if one.strip()]
+    items = [item.strip() for item in re.split("[,\n]", plain_punctuation(text))]
+    return [item for item in items if item]
 
 
 def words_of(text: str) -> list[str]:
@@ -29,7 +30,7 @@ def has_word(text: str, word: str) -> bool:
     has 广东电信."""
     if word in text:
         return True
-    return not word.isascii() and any(word[:at] in text and word[at:] in text for at in range(2, len(word)))
+    return not word.isascii() and any(word[:cut] in text and word[cut:] in text for cut in range(2, len(word)))
 
 
 def has_words(text: str, typed: str) -> bool:

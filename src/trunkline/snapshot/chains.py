@@ -51,7 +51,7 @@ class Chains:
                 self._solve_loop(name, first_targets)
 
     def _pass_back(self, ends: Iterable[str], sources: Mapping[str, Sequence[str]]) -> None:
-        """Gives each name without a result that of the closest of these names that it leads to."""
+        """Gives each name without a result the result of the closest of these ends that it leads to."""
         waiting = deque(ends)
         while waiting:
             name = waiting.popleft()
@@ -61,14 +61,15 @@ class Chains:
                     waiting.append(source)
 
     def _solve_loop(self, start: str, first_targets: Mapping[str, str]) -> None:
-        """For a name all of whose chains end in loops. Names before a loop get the reason of its first name."""
+        """Finds the result for a name whose chains all end in loops. Names before a loop share its first reason."""
         path: dict[str, int] = {}
         name = start
         while name not in path and name not in self._results:
             path[name] = len(path)
             name = first_targets[name]
-        for member in list(path)[path[name] :] if name in path else ():
-            self._results[member] = _loop_reason(member, first_targets)
+        if name in path:  # the path has reached a new loop
+            for member in list(path)[path[name] :]:
+                self._results[member] = _loop_reason(member, first_targets)
         for before in path:
             self._results.setdefault(before, self._results[name])
 

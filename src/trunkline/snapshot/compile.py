@@ -66,8 +66,14 @@ class Compiled:
     failures: Mapping[Key, Reason] = field(default_factory=dict)
 
 
-CompiledZone = tuple[Zone, ZoneKeys | None, int, ZoneRecords]
-"""The records of a zone, after what they were made from: its document, its keys and the serial."""
+class CompiledZone(NamedTuple):
+    """The records of a zone, with what they were made from."""
+
+    document: Zone
+    keys: ZoneKeys | None
+    serial: int
+    records: ZoneRecords
+
 
 AnswerKey = tuple[SharedSettings, str | None, tuple[str, ...] | None, tuple[LineOrder, ...]]
 """Settings of access domains with the stored state that their answers depend on; see `answer_key`."""
@@ -103,17 +109,18 @@ class Compiler:
         `keys` must contain every access domain that changed since `before`, or whose pools and addresses did, including
         removed ones; and all of them if `before` was compiled for another line table.
         """
-        failures = dict[Key, Reason]()
+        failures: dict[Key, Reason] = {}
         choices, steered, removed = self._steer(before, config, availability, keys, failures)
         same_zones = have_same_zones(before.config, config)
         copied_before = before.copied if config.is_derived_from(before.config) else {}
         copied = before.copied if same_zones else copied_revisions(config, keys, copied_before)
         zones = before.snapshot.zones if same_zones else self._compile_zones(config, copied, failures)
         for (kind, key), reason in before.failures.items():
-            if same_zones if kind == Zone.kind else key not in keys:
+            is_recompiled = not same_zones if kind == Zone.kind else key in keys
+            if not is_recompiled:
                 failures[kind, key] = reason
         requests = before.snapshot.server_options.requests if same_zones else request_kinds(config.zones)
-        gone = {name for key in removed if (name := steered_key(key)) in before.snapshot.steered}
+        gone = {name for name in map(steered_key, removed) if name in before.snapshot.steered}
         snapshot = Snapshot(
             self.table.client_classes,
             zones,
@@ -137,14 +144,14 @@ class Compiler:
     ) -> tuple[dict[str, Choices], dict[SteeredKey, Steered], list[str]]:
         """The choices of these access domains, the entries that differ, and the keys of those that do not answer.
 
-        Most of very many access domains have the same settings as others, so their answers are determined once. Those
-        with internal errors are added to `failures`, and keep their former answers.
+        Answers are determined once for all access domains with the same settings. Access domains with internal
+        errors are added to `failures`, and keep their former answers.
         """
         has_new_table = before.snapshot.client_classes is not self.table.client_classes
         choices: dict[str, Choices] = {}
         steered: dict[SteeredKey, Steered] = {}
         removed: list[str] = []
-        served = dict[AnswerKey, Served]()
+        served_by_settings: dict[AnswerKey, Served] = {}
         locations = location_lines(config)
         if regrouped := _regrouped_domains(before.config, config):
             keys = {*keys, *regrouped}
@@ -157,18 +164,19 @@ class Compiler:
             known = before.snapshot.steered.get(name)
             try:
                 settings = answer_key(domain, config)
-                found = served.get(settings)
-                if found is None:
+                served = served_by_settings.get(settings)
+                if served is None:
                     earlier = before.choices.get(key) if before.config is config else None
-                    found = served[settings] = self._serve(domain, config, availability, earlier, locations)
+                    served = self._serve(domain, config, availability, earlier, locations)
+                    served_by_settings[settings] = served
             except Exception as error:
                 failures[domain.kind, key] = internal_error(error)
                 if known and not has_new_table:
                     continue
                 # Resolvers then query another server.
-                found = _same_for_all(self.views(frozenset()), self._grouping(LineUse()), Draw.FAIL)
-            choices[key] = found.choices
-            entry = Steered(*name, domain.ttl, found.plan, found.answers)
+                served = _same_for_all(self.views(frozenset()), self._grouping(LineUse()), Draw.FAIL)
+            choices[key] = served.choices
+            entry = Steered(*name, domain.ttl, served.plan, served.answers)
             if has_new_table or entry != known:
                 steered[name] = entry
         return choices, steered, removed
@@ -242,17 +250,22 @@ class Compiler:
                 failures[zone.kind, name] = internal_error(error)
                 if name in former:
                     self._zones[name] = former[name]
-        return {records.origin: records for *_, records in self._zones.values()}
+        return {zone.records.origin: zone.records for zone in self._zones.values()}
 
     def _compile_zone(self, zone: Zone, config: Config, copied: int, known: CompiledZone | None) -> CompiledZone:
         """The zone's records, with everything that they depend on. Documents are immutable, so the same objects with
         the same serial give the same records. `copied` is the revision of its copies at other name servers, if any."""
         keys = config.zone_keys.get(zone.name) if zone.dnssec else None
         serial = published_serial(config, zone, copied)
-        if known and known[0] is zone and known[1] is keys:
-            return known if known[2] == serial else (zone, keys, serial, with_serial(known[3], serial))
-        former = (known[0], known[3]) if known and known[1] is keys else None
-        return zone, keys, serial, compile_zone(zone, serial, keys, former)
+        if known is None or known.keys is not keys:
+            records = compile_zone(zone, serial, keys)
+        elif known.document is not zone:
+            records = compile_zone(zone, serial, keys, (known.document, known.records))
+        elif known.serial != serial:
+            records = with_serial(known.records, serial)
+        else:
+            return known
+        return CompiledZone(zone, keys, serial, records)
 
 
 _TYPES: Mapping[str, int] = {name: int(dns.rdatatype.from_text(name)) for name in ANSWERS_WITH}
@@ -293,7 +306,7 @@ def _regrouped_domains(before: Config, after: Config) -> list[str]:
 
 
 def _same_for_all(views: Views, grouping: Grouping, draw: Draw) -> Served:
-    """Without any choice: the zone's own records, or SERVFAIL."""
+    """The answer of an access domain without any choice: the zone's own records, or SERVFAIL."""
     return Served({}, views.plan([0] * len(views.distinct), grouping), (Answer(draw, ()),))
 
 
@@ -303,8 +316,8 @@ def _served(views: Views, grouping: Grouping, choices: Choices, domain: AccessDo
     Equal answers are stored once: the engine then sees that neighbouring networks get the same answer, and returns an
     EDNS client subnet scope for all that are in one group, so that resolvers can cache the answer for more clients.
     """
-    numbers = dict[Answer, int]()
-    number_of = dict[int, int]()  # by the identity of a choice, because hashing it is slow
+    numbers: dict[Answer, int] = {}
+    number_of: dict[int, int] = {}  # by the identity of a choice, because hashing it is slow
     for choice in choices.values():
         if id(choice) not in number_of:
             answer = answer_of(choice, names_apart=domain.type != "CNAME")
@@ -341,15 +354,15 @@ def _each_record_once(groups: Iterable[Group]) -> list[Group]:
     """Pools may share addresses, but a record set has each record once (RFC 2181 section 5). So a group loses the
     records that earlier groups always return. Groups that select by weight keep all records: they may return others."""
     seen: set[bytes] = set()
-    found = []
+    reduced = []
     for group in groups:
         rest = tuple(rdata for rdata in group.rdatas if rdata not in seen)
         if group.draw is Draw.WEIGHT:
-            found.append(group)
+            reduced.append(group)
         elif rest:
-            found.append(group._replace(draw=group.draw if len(rest) > 1 else Draw.ALL, rdatas=rest))
+            reduced.append(group._replace(draw=group.draw if len(rest) > 1 else Draw.ALL, rdatas=rest))
             seen.update(rest)
-    return found
+    return reduced
 
 
 @lru_cache(maxsize=65_536)

@@ -1,11 +1,11 @@
 """Finds answers that lead nowhere: CNAME records to names of hosted zones that have no address.
 
-Such an address stays in answers unless a monitor finds it down, so only the status that people see is corrected.
+Such an address stays in answers unless a monitor finds it down, so only the status that operators see is corrected.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 
@@ -20,6 +20,7 @@ from trunkline.health.availability import Availability, Health, Status, domain_s
 from trunkline.reasons.reason import Reason, several
 from trunkline.snapshot.chains import Chains, Step
 from trunkline.snapshot.compile import Compiled
+from trunkline.steering.choice import Choice
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,63 +34,101 @@ class DeadEnds:
     users: dict[str, list[str]] = field(default_factory=dict)
 
 
+DeadEndFinder = Callable[[str, str], Reason | None]
+"""Says why a query for a name and type gets no address; None if it gets one. For CNAME, any address counts."""
+
+
 def find_dead_ends(compiled: Compiled, availability: Availability) -> DeadEnds:
     """What is available by its checks, but gives all or some of its clients no address."""
     config = compiled.config
-    found = DeadEnds()
-    why = _finder(compiled)
-    keys = dict[str, None]()
-    for pool in (one for one in config.pools.values() if one.type == "domain" and one.enabled):
-        used = [
-            config.addresses[ref.address] for ref in pool.addresses if availability.addresses[ref.address].available
-        ]
-        dead = {one.name: reason for one in used if (reason := why(one.endpoint, "CNAME"))}
-        for name, reason in dead.items():
-            found.addresses[name] = _with_dead_ends(availability.addresses[name], [reason], 1)
-        if dead and availability.pools[pool.name].available:
-            found.pools[pool.name] = _with_dead_ends(availability.pools[pool.name], dead.values(), len(used))
-        if any(why(one.endpoint, type_) for one in used for type_ in ("A", "AAAA")):
-            keys |= dict.fromkeys(config.domains_of_pool.get(pool.name, ()))
+    dead_ends = DeadEnds()
+    finder = _finder(compiled)
+    suspect_domains: dict[str, None] = {}
+    for pool in config.pools.values():
+        if pool.type != "domain" or not pool.enabled:
+            continue
+        endpoints = {
+            ref.address: config.addresses[ref.address].endpoint
+            for ref in pool.addresses
+            if availability.addresses[ref.address].available
+        }
+        reasons = _reasons_by_address(endpoints, "CNAME", finder)
+        for name, reason in reasons.items():
+            dead_ends.addresses[name] = _with_dead_ends(availability.addresses[name], [reason], 1)
+        pool_status = availability.pools[pool.name]
+        if reasons and pool_status.available:
+            dead_ends.pools[pool.name] = _with_dead_ends(pool_status, reasons.values(), len(endpoints))
+        if any(finder(endpoint, "A") or finder(endpoint, "AAAA") for endpoint in endpoints.values()):
+            suspect_domains |= dict.fromkeys(config.domains_of_pool.get(pool.name, ()))
+    _add_access_domains(dead_ends, suspect_domains, compiled, availability, finder)
+    return dead_ends
 
-    known = dict[tuple[int, object], tuple[Status | None, Collection[str]]]()
+
+def _add_access_domains(
+    dead_ends: DeadEnds, keys: Iterable[str], compiled: Compiled, availability: Availability, finder: DeadEndFinder
+) -> None:
+    """Examines access domains with the same choices and settings only once."""
+    results: dict[tuple[int, object], tuple[Status | None, Collection[str]]] = {}
     for key in keys:
-        domain = config.access_domains[key]
-        choices = compiled.choices.get(key, {})
-        alike = id(choices), domain.settings
-        if alike not in known:
-            given = {it.name: it.endpoint for one in choices.values() for pool in one.pools for it in pool.addresses}
-            names = {name: endpoint for name, endpoint in given.items() if endpoint_type(endpoint) == "domain"}
-            dead = {name: reason for name, endpoint in names.items() if (reason := why(endpoint, domain.type))}
-            status = domain_status(domain, config, availability.pools)
-            shown = _with_dead_ends(status, dead.values(), len(given)) if dead and status.available else None
-            known[alike] = shown and replace(shown, available=len(dead) < len(given)), dead.keys()
-        if shown := known[alike][0]:
-            found.access_domains[key] = shown
-            for name in known[alike][1]:
-                found.users.setdefault(name, []).append(key)
-    return found
+        group = id(compiled.choices.get(key)), compiled.config.access_domains[key].settings
+        if group not in results:
+            results[group] = _examine(key, compiled, availability, finder)
+        status, dead_addresses = results[group]
+        if status:
+            dead_ends.access_domains[key] = status
+            for name in dead_addresses:
+                dead_ends.users.setdefault(name, []).append(key)
 
 
-def causes(found: DeadEnds, compiled: Compiled) -> Mapping[str, Reason]:
-    """Why each address that is answered with leads nowhere."""
+def _examine(
+    key: str, compiled: Compiled, availability: Availability, finder: DeadEndFinder
+) -> tuple[Status | None, Collection[str]]:
+    """The corrected status of an access domain, if it needs one, and its addresses that lead nowhere."""
+    domain = compiled.config.access_domains[key]
+    endpoints: dict[str, str] = {}
+    for choice in compiled.choices.get(key, {}).values():
+        for pool in choice.pools:
+            endpoints |= {address.name: address.endpoint for address in pool.addresses}
+    reasons = _reasons_by_address(endpoints, domain.type, finder)
+    status = domain_status(domain, compiled.config, availability.pools)
+    if not reasons or not status.available:
+        return None, ()
+    status = _with_dead_ends(status, reasons.values(), len(endpoints))
+    return replace(status, available=len(reasons) < len(endpoints)), reasons.keys()
+
+
+def _reasons_by_address(endpoints: Mapping[str, str], type_: str, finder: DeadEndFinder) -> dict[str, Reason]:
+    """Why addresses lead nowhere. `endpoints` are by the name of the address."""
+    reasons = {}
+    for name, endpoint in endpoints.items():
+        reason = finder(endpoint, type_) if endpoint_type(endpoint) == "domain" else None
+        if reason:
+            reasons[name] = reason
+    return reasons
+
+
+def causes(dead_ends: DeadEnds, compiled: Compiled) -> Mapping[str, Reason]:
+    """Why each address in an answer leads nowhere."""
     config = compiled.config
-    why = _finder(compiled)
-    reasons = (
-        (name, why(config.addresses[name].endpoint, config.access_domains[keys[0]].type))
-        for name, keys in found.users.items()
-        if name in config.addresses
-    )
-    return {name: reason for name, reason in reasons if reason}
+    finder = _finder(compiled)
+    reasons = {}
+    for name, keys in dead_ends.users.items():
+        if name not in config.addresses:
+            continue
+        domain = config.access_domains[keys[0]]
+        if reason := finder(config.addresses[name].endpoint, domain.type):
+            reasons[name] = reason
+    return reasons
 
 
 def _with_dead_ends(status: Status, reasons: Collection[Reason], count: int) -> Status:
-    """For something with `count` addresses, of which some lead nowhere."""
+    """The status of something with `count` addresses, of which some lead nowhere."""
     health = Health.EXCEPTIONAL if len(reasons) == count else Health.OK_ALERT
-    return replace(status, health=health, reason=several([*dict.fromkeys(reasons)]))
+    distinct_reasons = list(dict.fromkeys(reasons))
+    return replace(status, health=health, reason=several(distinct_reasons))
 
 
-def _finder(compiled: Compiled) -> Callable[[str, str], Reason | None]:
-    """A function that says why a query of a name and type gets no address. For CNAME, any address counts."""
+def _finder(compiled: Compiled) -> DeadEndFinder:
     chains: dict[str, Chains] = {type_: Chains(partial(_step, compiled, type_)) for type_ in ANSWERS_WITH}
     return lambda name, type_: chains[type_].why_no_address(name)
 
@@ -100,27 +139,29 @@ def _step(compiled: Compiled, type_: str, name: str) -> Step:
     if zone is None or zone.awaits_transfer:
         return None
     targets = Targets(zone.contents)
-    if targets.find(parsed) is Target.ELSEWHERE or (
-        targets.find(parsed) is Target.CNAME and not targets.records(parsed)
-    ):
-        return None  # delegated, or below a DNAME record
+    target = targets.find(parsed)
+    is_below_dname = target is Target.CNAME and not targets.records(parsed)
+    if target is Target.ELSEWHERE or is_below_dname:
+        return None
     types = ("A", "AAAA") if type_ == "CNAME" else (type_,)
     owner = _owner(name, compiled)
     if owner is None:
         return Reason("cname_to_missing_name", name=name, zone=zone.name)
     records = zone.contents.sets.get(parse_name(owner), {})
-    steered = [choices for one in ("CNAME", *types) if (choices := compiled.choices.get(f"{owner}/{one}"))]
+    steered: list[Choice] = []
+    for steered_type in ("CNAME", *types):
+        steered += compiled.choices.get(f"{owner}/{steered_type}", {}).values()
     if steered:
-        following = {endpoint for choices in steered for one in choices.values() for endpoint in one.endpoints}
+        following = {endpoint for choice in steered for endpoint in choice.endpoints}
     elif RdataType.CNAME in records:
         following = {to_text(rdata.target) for rdata in records[RdataType.CNAME].rdatas}  # type: ignore[attr-defined]
-    elif any(RdataType[one] in records for one in types):
+    elif any(RdataType[address_type] in records for address_type in types):
         return None
     elif aliases := _aliases_of_addresses(owner, compiled):
         following = aliases
     else:
         return Reason("cname_to_name_without_address", name=name, types=types, zone=zone.name)
-    return following if following and all(endpoint_type(one) == "domain" for one in following) else None
+    return following if following and all(endpoint_type(endpoint) == "domain" for endpoint in following) else None
 
 
 def _aliases_of_addresses(owner: str, compiled: Compiled) -> set[str]:

@@ -36,7 +36,8 @@ VERSION = 2
 SECRET_LENGTH = 16
 """The length of a cookie secret, which is a key for SipHash (RFC 9018 section 4.4)."""
 
-PRIVATE_LENGTH, PUBLIC_LENGTH = 32, 64
+PRIVATE_LENGTH = 32
+PUBLIC_LENGTH = 64
 """The lengths of the two parts of a P-256 key (RFC 6605 section 4)."""
 
 _HEAD = struct.Struct("<4sHHQ")
@@ -82,17 +83,17 @@ def split_frames(encoded: bytes) -> list[bytes]:
     """The snapshot of a file and the appended changes, without an incomplete one after a crash."""
     if len(encoded) < _HEAD.size:
         return [encoded]
-    at = _HEAD.size + _HEAD.unpack_from(encoded)[-1]
-    found = [encoded[:at]]
-    while len(encoded) - at >= _FRAME.size:
-        length, sum_ = _FRAME.unpack_from(encoded, at)
-        begin = at + _FRAME.size
-        at = begin + length
-        change = encoded[begin:at]
-        if not length or len(change) < length or crc32(change) != sum_:
+    offset = _HEAD.size + _HEAD.unpack_from(encoded)[-1]
+    frames = [encoded[:offset]]
+    while len(encoded) - offset >= _FRAME.size:
+        length, checksum = _FRAME.unpack_from(encoded, offset)
+        begin = offset + _FRAME.size
+        offset = begin + length
+        change = encoded[begin:offset]
+        if not length or len(change) < length or crc32(change) != checksum:
             break
-        found.append(change)
-    return found
+        frames.append(change)
+    return frames
 
 
 def _steps(change: Change) -> Iterable[bytes | memoryview]:
@@ -162,17 +163,17 @@ def _all_steered(change: Change) -> Iterable[bytes]:
     # Hashing a plan is slow, because it has many classes. Most entries have the same object.
     distinct = {id(plan): plan for plan in plans}
     numbers: dict[Plan, int] = {}
-    number = {known: numbers.setdefault(plan, len(numbers)) for known, plan in distinct.items()}
+    number_by_identity = {identity: numbers.setdefault(plan, len(numbers)) for identity, plan in distinct.items()}
     yield from map(_plan, numbers)
     for (name, type_), plan in plan_changes:
-        yield b"\x09" + _short(name) + _FOLLOWING.pack(type_, number[id(plan)])
+        yield b"\x09" + _short(name) + _FOLLOWING.pack(type_, number_by_identity[id(plan)])
     answers: dict[int, bytes] = {}  # many entries have the same object
     for entry in put:
-        known = answers.get(id(entry.answers))
-        if known is None:
-            known = answers[id(entry.answers)] = b"".join(map(_answer, entry.answers))
-        head = _STEERED.pack(entry.type, entry.ttl, number[id(entry.plan)], len(entry.answers))
-        yield b"\x06" + _short(entry.name) + head + known
+        encoded = answers.get(id(entry.answers))
+        if encoded is None:
+            encoded = answers[id(entry.answers)] = b"".join(map(_answer, entry.answers))
+        head = _STEERED.pack(entry.type, entry.ttl, number_by_identity[id(entry.plan)], len(entry.answers))
+        yield b"\x06" + _short(entry.name) + head + encoded
 
 
 def _plan(plan: Plan) -> bytes:

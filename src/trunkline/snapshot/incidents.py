@@ -11,7 +11,6 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from heapq import nsmallest
-from itertools import chain
 from typing import NamedTuple
 
 from trunkline.documents.access_domain import AccessDomain
@@ -34,15 +33,18 @@ from trunkline.snapshot.dead_ends import causes, find_dead_ends
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import choose_for_each
 
-MAX_EXAMPLES, MAX_CHANGES = 5, 10
-"""Maximum number of access domains and of changes that are listed for each incident."""
+MAX_EXAMPLES = 5
+"""Access domains that are listed for each incident."""
+
+MAX_CHANGES = 10
+"""Changed answers that are listed for each incident."""
 
 MAX_GROUPS = 1000
 """Number of groups of access domains with the same settings that are examined, the largest first: to determine what
 clients would get otherwise takes about 0.4 ms for each. In the other groups, all access domains that use the address
 count as affected."""
 
-MAX_SHOWN = 3
+MAX_IN_SENTENCE = 3
 """Maximum number of changes, lines and addresses in a sentence."""
 
 ANY = "any"
@@ -69,7 +71,8 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
     pools = dict(_pool_causes(config))
     of_addresses, of_pools = EffectFinder(compiled, availability, addresses.keys()).effects(pools)
     degraded = {name: cause for name, cause in _degraded(availability) if name not in addresses}
-    of_addresses |= EffectFinder(compiled, availability, degraded.keys()).effects(())[0]
+    of_degraded, _ = EffectFinder(compiled, availability, degraded.keys()).effects(())
+    of_addresses |= of_degraded
     addresses |= degraded
     dead_ends = find_dead_ends(compiled, availability)
     for name, reason in causes(dead_ends, compiled).items():
@@ -77,17 +80,21 @@ def find_incidents(compiled: Compiled, availability: Availability, held: Mapping
         unavailable = sum(not dead_ends.access_domains[key].available for key in keys)
         addresses[name] = _Cause("down", reason)
         of_addresses[name] = Effect(len(keys), unavailable, nsmallest(MAX_EXAMPLES, keys))
-    found = [
-        *(_incident("address", name, cause, of_addresses[name], config) for name, cause in addresses.items()),
-        *(_incident("pool", name, cause, of_pools[name], config) for name, cause in pools.items()),
-        *_domains_without_pools(compiled),
-    ]
-    return tuple(sorted(found, key=_urgency))
+    incidents = [_incident("address", name, cause, of_addresses[name], config) for name, cause in addresses.items()]
+    incidents += [_incident("pool", name, cause, of_pools[name], config) for name, cause in pools.items()]
+    incidents += _domains_without_pools(compiled)
+    return tuple(sorted(incidents, key=_urgency))
 
 
 def _urgency(incident: Incident) -> tuple[int, int, int, str]:
-    is_worst = incident.unavailable or (incident.state == "held" and incident.access_domains)
-    rank = 3 if not incident.access_domains else 2 if incident.state == "degraded" else 0 if is_worst else 1
+    if not incident.access_domains:
+        rank = 3
+    elif incident.state == "degraded":
+        rank = 2
+    elif incident.unavailable or incident.state == "held":
+        rank = 0
+    else:
+        rank = 1
     return rank, -incident.unavailable, -incident.access_domains, incident.name
 
 
@@ -99,9 +106,9 @@ def _address_causes(
         if status.is_split:
             yield name, _Cause("down", status.reason, status.down_lines)
         elif status.available:
-            now = held.get(name)
-            if now and (now.is_split or (now.health is Health.EXCEPTIONAL and not now.available)):
-                yield name, _Cause("held", Reason("held_failing", cause=now.reason), now.down_lines)
+            current = held.get(name)
+            if current and (current.is_split or (current.health is Health.EXCEPTIONAL and not current.available)):
+                yield name, _Cause("held", Reason("held_failing", cause=current.reason), current.down_lines)
         elif config.addresses[name].enabled:
             yield name, _address_cause(name, status, config)
 
@@ -123,19 +130,20 @@ def _address_cause(name: str, status: Status, config: Config) -> _Cause:
 
 
 def _pool_causes(config: Config) -> Iterator[tuple[str, _Cause]]:
-    """Pools that an access domain uses, but that have nothing to answer with. A disabled pool is one only if it leaves
-    an access domain without any other."""
+    """Pools that an access domain uses, but that have nothing to answer with. A disabled pool counts only if it leaves
+    an access domain without any other pool."""
     for name, pool in config.pools.items():
         if can_serve(pool, config):
             continue
         domains = [config.access_domains[key] for key in config.domains_of_pool.get(name, ())]
         if pool.enabled and any(domain.enabled for domain in domains):
             yield name, _Cause("empty", NO_ENABLED_ADDRESS)
-        elif any(
-            domain.enabled and not any(can_serve(config.pools[ref.pool], config) for ref in domain.pools)
-            for domain in domains
-        ):
+        elif any(domain.enabled and not _has_usable_pool(domain, config) for domain in domains):
             yield name, _Cause("empty", DISABLED)
+
+
+def _has_usable_pool(domain: AccessDomain, config: Config) -> bool:
+    return any(can_serve(config.pools[ref.pool], config) for ref in domain.pools)
 
 
 def _domains_without_pools(compiled: Compiled) -> Iterator[Incident]:
@@ -184,16 +192,18 @@ class Effect:
         """Counts a group of access domains that are affected."""
         count = len(group.keys)
         self.access_domains += count
-        self.unavailable += 0 if available else count
-        self.unexamined += 0 if examined else count
+        if not available:
+            self.unavailable += count
+        if not examined:
+            self.unexamined += count
         self.examples = nsmallest(MAX_EXAMPLES, [*self.examples, *group.examples])
         self.counts.update(dict.fromkeys(changes, count))
 
     @property
     def changes(self) -> tuple[AnswerEffect, ...]:
         """The most frequent changes."""
-        ordered = sorted(self.counts.items(), key=lambda one: (-one[1], one[0]))
-        return tuple(AnswerEffect(*change, count) for change, count in ordered[:MAX_CHANGES])
+        ordered = sorted(self.counts, key=lambda change: (-self.counts[change], change))
+        return tuple(AnswerEffect(*change, self.counts[change]) for change in ordered[:MAX_CHANGES])
 
     @property
     def reason(self) -> Reason:
@@ -201,7 +211,7 @@ class Effect:
         if not self.access_domains:
             return Reason("effect_none" if self.is_used else "effect_unused")
         examined = self.access_domains - self.unexamined
-        shown = tuple(_change_reason(one, examined) for one in self.changes[:MAX_SHOWN])
+        shown = tuple(_change_reason(change, examined) for change in self.changes[:MAX_IN_SENTENCE])
         count = self.access_domains
         changes = shown or None
         more = len(self.counts) - len(shown) or None
@@ -211,12 +221,13 @@ class Effect:
 
 
 def _change_reason(change: AnswerEffect, affected: int) -> Reason:
-    code = "all" if change.lines == (ANY,) else "clients"
-    after = change.after[:MAX_SHOWN]
-    lines = change.lines[:MAX_SHOWN]
+    clients = "all" if change.lines == (ANY,) else "clients"
+    when = "still" if change.before == change.after else "now"
+    after = change.after[:MAX_IN_SENTENCE]
+    lines = change.lines[:MAX_IN_SENTENCE]
     return Reason(
-        f"{code}_{'still' if change.before == change.after else 'now'}_get",
-        lines=None if code == "all" else lines,
+        f"{clients}_{when}_get",
+        lines=None if clients == "all" else lines,
         other_lines=len(change.lines) - len(lines) or None,
         after=after,
         more=len(change.after) - len(after) or None,
@@ -244,7 +255,7 @@ class _Group:
 
 
 class EffectFinder:
-    """Finds the effects of `down`: the addresses that are not available, or that are although checks of them fail."""
+    """Finds the effects of the addresses in `down`, which are not available or are served although checks fail."""
 
     def __init__(self, compiled: Compiled, availability: Availability, down: Collection[str]) -> None:
         self._compiled = compiled
@@ -276,12 +287,14 @@ class EffectFinder:
         """The enabled access domains that use these pools, the largest group first."""
         config = self._config
         choices = self._compiled.choices
-        found = dict[AnswerKey, _Group]()
-        for key in dict.fromkeys(chain.from_iterable(config.domains_of_pool.get(pool, ()) for pool in sorted(pools))):
+        groups: dict[AnswerKey, _Group] = {}
+        keys = [key for pool in sorted(pools) for key in config.domains_of_pool.get(pool, ())]
+        for key in dict.fromkeys(keys):
             if key in choices:
                 domain = config.access_domains[key]
-                found.setdefault(answer_key(domain, config), _Group(domain, choices[key], [])).keys.append(key)
-        return sorted(found.values(), key=lambda group: -len(group.keys))
+                group = groups.setdefault(answer_key(domain, config), _Group(domain, choices[key], []))
+                group.keys.append(key)
+        return sorted(groups.values(), key=lambda group: -len(group.keys))
 
     def _changes(self, group: _Group, is_available: bool, *, is_detailed: bool) -> dict[str, list[_Change]]:
         """By address that has an effect on this group: the lines whose clients would get it."""
@@ -290,29 +303,31 @@ class EffectFinder:
         concerned = sorted(self._down & used)
         if not (is_detailed and group.choices):
             return {name: [] for name in concerned}
-        found: dict[str, list[_Change]] = {} if is_available else {name: [] for name in concerned}
+        changes: dict[str, list[_Change]] = {} if is_available else {name: [] for name in concerned}
         for names, change in self._missing(group, is_available):
             for name in names:
-                found.setdefault(name, []).append(change)
-        return found
+                changes.setdefault(name, []).append(change)
+        return changes
 
     def _missing(self, group: _Group, is_available: bool) -> Iterator[tuple[set[str], _Change]]:
         """The addresses that clients would get if all were up, each with the lines concerned and the answers before and
         after the failure."""
         usual = choose_for_each(group.domain, group.choices, self._usual_config, self._usual_availability)
         by_choice: dict[tuple[int, int], tuple[Choice, Choice, list[str]]] = {}
-        for view, now in group.choices.items():
-            pair = by_choice.setdefault((id(usual[view]), id(now)), (usual[view], now, []))
-            pair[2].append(view[0] if view else ANY)
+        for view, current in group.choices.items():
+            _, _, lines = by_choice.setdefault((id(usual[view]), id(current)), (usual[view], current, []))
+            lines.append(view[0] if view else ANY)
         by_answers: dict[tuple[tuple[str, ...], tuple[str, ...]], tuple[set[str], list[str]]] = {}
-        for before, now, lines in by_choice.values():
-            is_same = is_available and before.answers == now.answers
-            if names := _names(before) & (self._held if is_same else self._down):
-                found = by_answers.setdefault((before.answers, now.answers), (set(), []))
-                found[0].update(names)
-                found[1].extend(lines)
-        for (answers, after), (names, on) in by_answers.items():
-            yield names, _Change((ANY,) if len(on) == len(group.choices) else _widest(on), answers, after)
+        for before, current, lines in by_choice.values():
+            is_same = is_available and before.answers == current.answers
+            suspects = self._held if is_same else self._down
+            if names := _names(before) & suspects:
+                all_names, all_lines = by_answers.setdefault((before.answers, current.answers), (set(), []))
+                all_names.update(names)
+                all_lines.extend(lines)
+        for (answers_before, answers_after), (names, lines) in by_answers.items():
+            affected_lines = (ANY,) if len(lines) == len(group.choices) else _widest(lines)
+            yield names, _Change(affected_lines, answers_before, answers_after)
 
     @cached_property
     def _held(self) -> frozenset[str]:
@@ -326,15 +341,21 @@ class EffectFinder:
 
     @cached_property
     def _usual_config(self) -> Config:
-        """Without stored active members: the standby of a failed address may have replaced it there."""
-        stored = [(ActiveMember.kind, name) for name in self._config.active_members]
-        rankings = [*map(_with_fastest_active, self._config.rankings.values())]
-        return self._config.changed(rankings, stored, self._config.revision) if stored or rankings else self._config
+        """The config without stored active members: the standby of a failed address may have become active."""
+        config = self._config
+        active_members = [(ActiveMember.kind, name) for name in config.active_members]
+        rankings = [_with_fastest_active(ranking) for ranking in config.rankings.values()]
+        if not active_members and not rankings:
+            return config
+        return config.changed(rankings, active_members, config.revision)
 
 
 def _with_fastest_active(ranking: Ranking) -> Ranking:
-    orders = tuple(one.model_copy(update={"active": next(iter(one.members), "")}) for one in ranking.orders)
-    return ranking.model_copy(update={"orders": orders})
+    orders = []
+    for order in ranking.orders:
+        fastest = order.members[0] if order.members else ""
+        orders.append(order.model_copy(update={"active": fastest}))
+    return ranking.model_copy(update={"orders": tuple(orders)})
 
 
 def _names(choice: Choice) -> set[str]:
@@ -343,6 +364,7 @@ def _names(choice: Choice) -> set[str]:
 
 def _widest(lines: Iterable[str]) -> tuple[str, ...]:
     """The lines that are not part of another one, the default line last."""
-    found = dict.fromkeys(lines)
-    widest = (line for line in found if not any(wider in found and wider != DEFAULT for wider in ancestors(line)))
+    distinct = set(lines)
+    possible_parents = distinct - {DEFAULT}
+    widest = [line for line in distinct if possible_parents.isdisjoint(ancestors(line))]
     return tuple(sorted(widest, key=lambda line: (line == DEFAULT, line)))

@@ -40,12 +40,12 @@ def server_options_of(config: Config, identity: ServerIdentity, requests: Reques
     """The options for this node. Without a secret, cookies are disabled."""
     dns = config.settings.dns
     secret = config.cookie_secret
-    found = (secret.present, secret.former) if secret and dns.cookies else ()
+    secrets = (secret.present, secret.former) if secret and dns.cookies else ()
     return ServerOptions(
         nsid=identity.nsid.encode() if dns.nsid else b"",
         version=(dns.version or "").encode(),
         hostname=identity.hostname.encode() if dns.hostname else b"",
-        secrets=tuple(bytes.fromhex(one) for one in found if one),
+        secrets=tuple(bytes.fromhex(hexadecimal) for hexadecimal in secrets if hexadecimal),
         tcp_idle=round(dns.tcp_idle * 10),
         extended_errors=dns.extended_errors,
         query_log=dns.query_log or 0,

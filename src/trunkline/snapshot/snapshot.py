@@ -191,15 +191,15 @@ class Snapshot:
         """The `steps` of the next snapshot, which replaces or removes these names."""
         if len(steered) > MAX_STEERED:
             return ()
-        return (*self.steps[1 - MAX_STEPS :], (self.identity, steered))
+        return (*self.steps, (self.identity, steered))[-MAX_STEPS:]
 
     def changed_since(self, before: Snapshot) -> Collection[SteeredKey]:
         """The steered names that may differ; all if it is not known how `before` led to this one."""
-        found: set[SteeredKey] = set()
+        names: set[SteeredKey] = set()
         for base, steered in reversed(self.steps):
-            found.update(steered)
+            names.update(steered)
             if base is before.identity:
-                return found
+                return names
         return before.steered.keys() | self.steered.keys()
 
 
@@ -223,22 +223,27 @@ class Change:
     limits: Limits | None = None
 
 
-SHARE = 4
-"""If more than one of so many names of a zone differ, the whole zone is published."""
+NAMES_PER_CHANGE = 4
+"""If there is more than one changed name for this many names of a zone, the whole zone is published."""
 
 
 def difference(before: Snapshot, after: Snapshot) -> Change:
     """The change from `before` to `after`. Identical objects are unchanged."""
     has_new_table = after.client_classes is not before.client_classes
-    touched = before.steered.keys() | after.steered.keys() if has_new_table else after.changed_since(before)
+    if has_new_table:
+        touched: Collection[SteeredKey] = before.steered.keys() | after.steered.keys()
+    else:
+        touched = after.changed_since(before)
     steered: dict[SteeredKey, Steered] = {}
-    moved: dict[SteeredKey, Plan] = {}
+    plan_changes: dict[SteeredKey, Plan] = {}
     for key in touched:
         known = before.steered.get(key)
         entry = after.steered.get(key)
-        if entry and has_new_table and known and (known.ttl, known.answers) == (entry.ttl, entry.answers):
-            moved[key] = entry.plan
-        elif entry and entry is not known:
+        if entry is None:
+            continue
+        if has_new_table and known and (known.ttl, known.answers) == (entry.ttl, entry.answers):
+            plan_changes[key] = entry.plan
+        elif entry is not known:
             steered[key] = entry
     zones, changed_zones = zone_changes(before.zones, after.zones)
     return Change(
@@ -248,7 +253,7 @@ def difference(before: Snapshot, after: Snapshot) -> Change:
         removed_zones=frozenset(before.zones.keys() - after.zones.keys()),
         steered=steered,
         removed_steered=frozenset(key for key in touched if key in before.steered and key not in after.steered),
-        plan_changes=moved,
+        plan_changes=plan_changes,
         server_options=after.server_options if after.server_options != before.server_options else None,
         limits=after.limits if after.limits != before.limits else None,
     )
@@ -260,12 +265,14 @@ def zone_changes(
     """The zones to publish as a whole, and those of which only some names differ."""
     whole: dict[bytes, ZoneRecords] = {}
     changed: dict[bytes, ChangedNames] = {}
-    for origin, zone in after.items() if after is not before else ():
+    if after is before:
+        return whole, changed
+    for origin, zone in after.items():
         known = before.get(origin)
         if known is zone:
             continue
         names = changed_keys(known.names, zone.names) if known and known.keys == zone.keys else None
-        if names is None or len(names) > len(zone.names) // SHARE:
+        if names is None or len(names) > len(zone.names) // NAMES_PER_CHANGE:
             whole[origin] = zone
         else:
             changed[origin] = {name: zone.names.get(name, ()) for name in names}

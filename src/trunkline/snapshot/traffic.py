@@ -15,15 +15,15 @@ from trunkline.documents.line_names import lines_in
 from trunkline.lines.catalogue import DEFAULT
 from trunkline.lines.table import LineTable
 from trunkline.snapshot.compile import Choices, Compiled
-from trunkline.snapshot.views import View
-from trunkline.steering.choice import Choice, ChosenPool, Draw
+from trunkline.snapshot.views import View, view_of
+from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 
 Lines = tuple[str, ...]
-"""All lines that the queries of an access domain were counted under: each under the best one that its client is on.
-Some may be combinations of lines."""
+"""All lines that the queries of an access domain were counted under. A query counts under the best line that its client
+is on. Some may be combinations of lines."""
 
 Counts = Mapping[tuple[str, Lines], Sequence[int]]
-"""By the key of an access domain and its lines: the queries on each of these."""
+"""The number of queries on each line, by the key of an access domain and its lines."""
 
 
 class Share(NamedTuple):
@@ -45,8 +45,8 @@ class Divided:
 
 def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
     """Where these queries go. They may have been counted with other lines than `compiled` uses."""
-    addresses = defaultdict[str, float](float)
-    pools = defaultdict[str, float](float)
+    addresses: defaultdict[str, float] = defaultdict(float)
+    pools: defaultdict[str, float] = defaultdict(float)
     estimated = 0.0
     clients = _Clients(table)
     for choices, lines, queries in _by_choices(counts, compiled):
@@ -54,9 +54,10 @@ def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
         for line, count in zip(lines, queries, strict=True):
             if not count:
                 continue
-            found, is_exact = clients.shares(choices, classes.get(line) or classes[DEFAULT])
-            estimated += 0 if is_exact and line in classes else count
-            for pool, address, part in found:
+            line_shares, is_exact = clients.shares(choices, classes.get(line) or classes[DEFAULT])
+            if not is_exact or line not in classes:
+                estimated += count
+            for pool, address, part in line_shares:
                 addresses[address] += count * part
                 pools[pool] += count * part
     return Divided(dict(addresses), dict(pools), estimated)
@@ -65,56 +66,58 @@ def divide(counts: Counts, compiled: Compiled, table: LineTable) -> Divided:
 def shares(choice: Choice) -> tuple[Share, ...]:
     """How often each address comes first. Records that are given for the case that all is down have no share."""
     pools = choice.pools if choice.draw is Draw.WEIGHT else _each_endpoint_once(choice.pools)
-    return tuple(
-        Share(pool.name, address.name, of_pool * of_address)
-        for pool, of_pool in zip(pools, _parts(choice.draw, [one.weight for one in pools]), strict=True)
-        for address, of_address in zip(
-            pool.addresses, _parts(pool.draw, [one.weight for one in pool.addresses]), strict=True
-        )
-        if address.name
-    )
+    address_shares = []
+    for pool, pool_part in zip(pools, _parts(choice.draw, pools), strict=True):
+        for address, address_part in zip(pool.addresses, _parts(pool.draw, pool.addresses), strict=True):
+            if address.name:
+                address_shares.append(Share(pool.name, address.name, pool_part * address_part))
+    return tuple(address_shares)
 
 
-def _parts(draw: Draw, weights: Sequence[int]) -> list[float]:
+def _parts(draw: Draw, members: Sequence[ChosenPool | ChosenAddress]) -> list[float]:
+    """The part of the answers in which each member comes first."""
+    weights = [member.weight if draw is Draw.WEIGHT else 1 for member in members]
     total = sum(weights)
-    return [weight / total if draw is Draw.WEIGHT else 1 / len(weights) for weight in weights]
+    return [weight / total for weight in weights]
 
 
 def _each_endpoint_once(pools: Sequence[ChosenPool]) -> Sequence[ChosenPool]:
-    """Without the addresses that earlier pools always return, as in `answer_of`."""
+    """The pools without the addresses that earlier pools always return, as in `answer_of`."""
     if len(pools) == 1:
         return pools
     seen: set[str] = set()
-    found = []
+    reduced_pools = []
     for pool in pools:
         if pool.draw is Draw.WEIGHT and len(pool.addresses) > 1:
-            found.append(pool)
-        elif rest := tuple(one for one in pool.addresses if one.endpoint not in seen):
-            found.append(ChosenPool(pool.name, pool.weight, Draw.ROTATE, rest, ()))
-            seen.update(one.endpoint for one in rest)
-    return found
+            reduced_pools.append(pool)
+        elif rest := tuple(address for address in pool.addresses if address.endpoint not in seen):
+            reduced_pools.append(ChosenPool(pool.name, pool.weight, Draw.ROTATE, rest, ()))
+            seen.update(address.endpoint for address in rest)
+    return reduced_pools
 
 
 def _by_choices(counts: Counts, compiled: Compiled) -> Iterable[tuple[Choices, Lines, list[int]]]:
     """The sums of all access domains that share their choices."""
-    alike: dict[tuple[int, Lines], tuple[Choices, list[Sequence[int]]]] = {}
+    groups: dict[tuple[int, Lines], tuple[Choices, list[Sequence[int]]]] = {}
     for (key, lines), queries in counts.items():
         if choices := compiled.choices.get(key):
-            alike.setdefault((id(choices), lines), (choices, []))[1].append(queries)
-    return ((choices, lines, [*map(sum, zip(*rows, strict=True))]) for (_, lines), (choices, rows) in alike.items())
+            _, rows = groups.setdefault((id(choices), lines), (choices, []))
+            rows.append(queries)
+    for (_, lines), (choices, rows) in groups.items():
+        yield choices, lines, [sum(column) for column in zip(*rows, strict=True)]
 
 
 def _counter_finder(counters: Lines) -> Callable[[Sequence[str]], str]:
     """A function from the lines of a client to the counter of its queries: the one with its most specific lines."""
     lines_of = {counter: frozenset(lines_in(counter)) for counter in counters}
-    used = frozenset[str]().union(*lines_of.values())
+    used = frozenset(line for lines in lines_of.values() for line in lines)
 
     @cache
     def best_counter(client_lines: tuple[str, ...]) -> str:
         matching = (counter for counter, lines in lines_of.items() if lines.issubset(client_lines))
         return max(matching, key=lambda counter: [line in lines_of[counter] for line in client_lines], default=DEFAULT)
 
-    return lambda client_lines: best_counter(tuple(filter(used.__contains__, client_lines)))
+    return lambda client_lines: best_counter(view_of(client_lines, used))
 
 
 ClassesByView = dict[View, list[int]]
@@ -130,25 +133,29 @@ class _Clients:
     def classes(self, lines: Lines, views: frozenset[View]) -> Mapping[str, ClassesByView]:
         """For each of these lines the client classes that are counted under it, by the view that they have."""
         if (lines, views) not in self._known:
-            found = self._known[lines, views] = {DEFAULT: {}}
+            classes: dict[str, ClassesByView] = {DEFAULT: {}}
             counter_of = _counter_finder(lines)
-            used = frozenset[str]().union(*views)
+            used = frozenset(line for view in views for line in view)
             for number, labels in enumerate(self.table.classes):
-                line = counter_of(labels)
-                view = tuple(filter(used.__contains__, labels))
+                view = view_of(labels, used)
                 if view in views:
-                    found.setdefault(line, {}).setdefault(view, []).append(number)
+                    by_view = classes.setdefault(counter_of(labels), {})
+                    by_view.setdefault(view, []).append(number)
+            self._known[lines, views] = classes
         return self._known[lines, views]
 
     def shares(self, choices: Choices, classes: ClassesByView) -> tuple[Iterable[Share], bool]:
         """The shares for these clients together, and whether they are the same for all of them."""
         distinct = {id(choices[view]): choices[view] for view in classes}
         of_choice = {identity: shares(choice) for identity, choice in distinct.items()}
-        if len({*of_choice.values()}) <= 1:
+        if len(set(of_choice.values())) <= 1:
             return next(iter(of_choice.values()), ()), True
         sizes = dict.fromkeys(distinct, 0)
         for view, numbers in classes.items():
-            sizes[id(choices[view])] += sum(map(self.table.class_sizes.__getitem__, numbers)) or 1
+            size = sum(self.table.class_sizes[number] for number in numbers)
+            sizes[id(choices[view])] += max(size, 1)
         total = sum(sizes.values())
-        found = [one._replace(part=one.part * size / total) for key, size in sizes.items() for one in of_choice[key]]
-        return found, False
+        weighted = []
+        for identity, size in sizes.items():
+            weighted += [share._replace(part=share.part * size / total) for share in of_choice[identity]]
+        return weighted, False

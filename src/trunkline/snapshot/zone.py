@@ -19,8 +19,11 @@ from trunkline.documents.zones.signing_schedule import dnskey_ttl
 from trunkline.documents.zones.zone import Zone, changed_names
 from trunkline.snapshot.snapshot import RecordSet, ZoneKey, ZoneRecords
 
-REFRESH, RETRY, EXPIRE, NEGATIVE_TTL = 7200, 900, 1_209_600, 300
-"""The default SOA in seconds: the first three are from RIPE-203, the last from RFC 2308 section 5."""
+# The timers of the default SOA record, in seconds.
+REFRESH = 7200  # RIPE-203
+RETRY = 900  # RIPE-203
+EXPIRE = 1_209_600  # RIPE-203
+NEGATIVE_TTL = 300  # RFC 2308 section 5
 
 SERIAL = slice(-20, -16)
 """The serial in the data of a SOA record: the first of five numbers at its end."""
@@ -31,46 +34,48 @@ def compile_zone(
 ) -> ZoneRecords:
     """The records of a valid zone, with this serial. Without `keys` the zone is not signed.
 
-    `known` is the same zone before a change, with the same keys: only other names are compiled then."""
+    `known` is the zone before a change, with the same keys. Only the names that differ from it are compiled."""
     contents = zone.contents
     origin = to_wire(zone.contents.origin)
     changed = contents.sets
     present: Mapping[bytes, tuple[RecordSet, ...]] = {}
-    if known and not (replaced_types(contents) or replaced_types(known[0].contents)):  # else the records are others
-        changed = {name: contents.sets.get(name, {}) for name in changed_names(known[0], zone)}
-        present = known[1].names
-    found = {to_wire(name): _record_sets(types) for name, types in changed.items()}
-    found[origin] = _with_soa(_record_sets(contents.sets.get(contents.origin, {})), _soa_of(zone, serial))
-    put = {name: sets for name, sets in found.items() if sets}
-    names = with_changes(present, put, found.keys() - put.keys())
+    if known:
+        old_zone, old_records = known
+        if not replaced_types(contents) and not replaced_types(old_zone.contents):  # signing would remove records
+            changed = {name: contents.sets.get(name, {}) for name in changed_names(old_zone, zone)}
+            present = old_records.names
+    compiled = {to_wire(name): _record_sets(types) for name, types in changed.items()}
+    compiled[origin] = _with_soa(_record_sets(contents.sets.get(contents.origin, {})), _soa_of(zone, serial))
+    put = {name: sets for name, sets in compiled.items() if sets}
+    names = with_changes(present, put, compiled.keys() - put.keys())
     if keys is None:
         return ZoneRecords(origin, names)
     return ZoneRecords(origin, _signed(names, zone, keys), tuple(_zone_key(key) for key in keys.keys))
 
 
 def _record_sets(types: Mapping[RdataType, ParsedRecordSet]) -> tuple[RecordSet, ...]:
-    return tuple(_record_set(type_, found) for type_, found in sorted(types.items()))
+    return tuple(_record_set(type_, parsed) for type_, parsed in sorted(types.items()))
 
 
 def with_serial(records: ZoneRecords, serial: int) -> ZoneRecords:
-    """The same records after a change of documents that only the serial depends on."""
-    own = records.names[records.origin]
-    (soa,) = (one for one in own if one.type == RdataType.SOA)
-    changed = {records.origin: _with_soa(own, _numbered(soa, serial))}
+    """A compiled zone with another serial."""
+    apex_sets = records.names[records.origin]
+    (soa,) = (record_set for record_set in apex_sets if record_set.type == RdataType.SOA)
+    changed = {records.origin: _with_soa(apex_sets, _numbered(soa, serial))}
     return replace(records, names=with_changes(records.names, changed))
 
 
 def serial_in(records: ZoneRecords) -> int:
     """The serial of a compiled zone."""
-    (soa,) = (one for one in records.names[records.origin] if one.type == RdataType.SOA)
+    (soa,) = (record_set for record_set in records.names[records.origin] if record_set.type == RdataType.SOA)
     return int.from_bytes(soa.rdatas[0][SERIAL])
 
 
 def _soa_of(zone: Zone, serial: int) -> RecordSet:
     contents = zone.contents
-    own = contents.sets.get(contents.origin, {}).get(RdataType.SOA)
-    found = _record_set(RdataType.SOA, own) if own else _default_soa(contents, zone.ttl)
-    return _numbered(found, serial)
+    written = contents.sets.get(contents.origin, {}).get(RdataType.SOA)
+    soa = _record_set(RdataType.SOA, written) if written else _default_soa(contents, zone.ttl)
+    return _numbered(soa, serial)
 
 
 def _numbered(soa: RecordSet, serial: int) -> RecordSet:
@@ -80,36 +85,37 @@ def _numbered(soa: RecordSet, serial: int) -> RecordSet:
 
 def _with_soa(sets: Iterable[RecordSet], soa: RecordSet) -> tuple[RecordSet, ...]:
     """The record sets of the origin in their order, a new SOA record last."""
-    found = {one.type: one for one in sets} | {soa.type: soa}
-    return tuple(found.values())
+    by_type = {record_set.type: record_set for record_set in sets}
+    by_type[soa.type] = soa
+    return tuple(by_type.values())
 
 
 def _signed(
     names: Mapping[bytes, tuple[RecordSet, ...]], zone: Zone, keys: ZoneKeys
 ) -> Mapping[bytes, tuple[RecordSet, ...]]:
-    """The records of a signed zone: with those of its keys, and without those that only the engine can make."""
+    """The records of a signed zone: with DNSKEY, CDS and CDNSKEY, and without the types that the engine creates."""
     origin = to_wire(zone.contents.origin)
     ttl = dnskey_ttl(zone)
     if replaced := replaced_types(zone.contents):
-        below = replaced - {RdataType.DS}  # at a delegation it belongs here
-        kept = {
-            name: tuple(one for one in sets if one.type not in (replaced if name == origin else below))
-            for name, sets in names.items()
-        }
-        names = {name: sets for name, sets in kept.items() if sets}
-    own = [RecordSet(int(RdataType.DNSKEY), ttl, tuple(key.dnskey for key in keys.keys))]
-    if (announced := keys.announced) and not asks_for_removal(zone.contents):
-        ds = announced.ds(origin) or b""
-        own += [RecordSet(int(RdataType.CDS), ttl, (ds,)), RecordSet(int(RdataType.CDNSKEY), ttl, (announced.dnskey,))]
-    return with_changes(names, {origin: (*names[origin], *own)})
+        remaining = {}
+        for name, sets in names.items():
+            removed_types = replaced if name == origin else replaced - {RdataType.DS}  # delegations keep their DS
+            remaining[name] = tuple(record_set for record_set in sets if record_set.type not in removed_types)
+        names = {name: sets for name, sets in remaining.items() if sets}
+    key_sets = [RecordSet(int(RdataType.DNSKEY), ttl, tuple(key.dnskey for key in keys.keys))]
+    announced = keys.announced
+    if announced and not asks_for_removal(zone.contents):
+        key_sets.append(RecordSet(int(RdataType.CDS), ttl, (announced.ds(origin) or b"",)))
+        key_sets.append(RecordSet(int(RdataType.CDNSKEY), ttl, (announced.dnskey,)))
+    return with_changes(names, {origin: (*names[origin], *key_sets)})
 
 
 def _zone_key(key: SigningKey) -> ZoneKey:
     return ZoneKey(key.tag, bytes.fromhex(key.private), bytes.fromhex(key.public))
 
 
-def _record_set(type_: RdataType, found: ParsedRecordSet) -> RecordSet:
-    return RecordSet(int(type_), found.ttl, tuple(rdata.to_wire() or b"" for rdata in found.rdatas))
+def _record_set(type_: RdataType, parsed: ParsedRecordSet) -> RecordSet:
+    return RecordSet(int(type_), parsed.ttl, tuple(rdata.to_wire() or b"" for rdata in parsed.rdatas))
 
 
 def _default_soa(contents: Contents, ttl: int) -> RecordSet:

@@ -28,7 +28,7 @@ from trunkline.snapshot.zone import SERIAL
 from trunkline.steering.choice import Choice, ChosenAddress, ChosenPool, Draw
 from trunkline.steering.choose import choose, configured_lines
 
-QUESTION_AT = 12
+QUESTION_OFFSET = 12
 """The offset of the zone's name in every message of a transfer. Names in the zone end with a pointer to it."""
 
 MADE_BY_SIGNING = frozenset({RdataType.DNSKEY, RdataType.CDS, RdataType.CDNSKEY})
@@ -52,49 +52,54 @@ class ZoneCopy:
 
 def copy_zone(zone: Zone, served: ZoneRecords, config: Config) -> ZoneCopy:
     """The copy of a zone. `served` has the records that the engine answers with."""
-    names = {name: {one.type: one for one in sets} for name, sets in served.names.items()}
-    for name, found in _of_access_domains(zone, config):
-        is_alias = found.type == RdataType.CNAME
-        if not (is_alias and name == served.origin):  # the name of a zone can have no CNAME
-            names[name] = {found.type: found} if is_alias else {**names.get(name, {}), found.type: found}
+    names = {name: {record_set.type: record_set for record_set in sets} for name, sets in served.names.items()}
+    for name, record_set in _of_access_domains(zone, config):
+        if record_set.type != RdataType.CNAME:
+            names.setdefault(name, {})[record_set.type] = record_set
+        elif name != served.origin:  # the apex can have no CNAME
+            names[name] = {record_set.type: record_set}
     soa = names[served.origin].pop(int(RdataType.SOA))
     if served.keys:
         for type_ in MADE_BY_SIGNING:
             names[served.origin].pop(int(type_), None)
-    records = (
-        record for name, types in names.items() for one in types.values() for record in _written(name, one, served)
-    )
-    (first,) = _written(served.origin, soa, served)
-    return ZoneCopy(first, tuple(records), int.from_bytes(soa.rdatas[0][SERIAL]))
+    records: list[bytes] = []
+    for name, types in names.items():
+        for record_set in types.values():
+            records += _wire_records(name, record_set, served)
+    (soa_record,) = _wire_records(served.origin, soa, served)
+    return ZoneCopy(soa_record, tuple(records), int.from_bytes(soa.rdatas[0][SERIAL]))
 
 
-def _written(name: bytes, found: RecordSet, zone: ZoneRecords) -> Iterator[bytes]:
-    owner = name[: len(name) - len(zone.origin)] + (0xC000 | QUESTION_AT).to_bytes(2)
-    for rdata in found.rdatas:
-        yield owner + struct.pack("!HHIH", found.type, 1, found.ttl, len(rdata)) + rdata
+def _wire_records(name: bytes, record_set: RecordSet, zone: ZoneRecords) -> Iterator[bytes]:
+    owner = name[: len(name) - len(zone.origin)] + (0xC000 | QUESTION_OFFSET).to_bytes(2)
+    for rdata in record_set.rdatas:
+        yield owner + struct.pack("!HHIH", record_set.type, 1, record_set.ttl, len(rdata)) + rdata
 
 
 def _of_access_domains(zone: Zone, config: Config) -> Iterator[tuple[bytes, RecordSet]]:
-    """The record sets of all access domains in the zone. A CNAME comes last, because it replaces all others of its
-    name, and that for type A after that for AAAA."""
-    found = [
-        one
-        for one in config.access_domains.values()
-        if one.enabled and (one.name == zone.name or one.name.endswith(f".{zone.name}"))
-    ]
-    here = sorted((one for one in found if config.zone_of(one.name) is zone), key=lambda one: one.key, reverse=True)
-    plain = _without_state(config)
-    availability = _all_up(here, plain)
-    known = dict[SharedSettings, RecordSet | None]()
-    sets: list[tuple[bytes, RecordSet]] = []
-    for domain in here:
-        if domain.settings not in known:
-            lines = (DEFAULT,) if DEFAULT in configured_lines(domain, plain) else ()
-            choice = choose(domain, lines, plain, availability)
-            known[domain.settings] = _record_set(domain, choice) if choice else None
-        if records := known[domain.settings]:
-            sets.append((text_to_wire(domain.name), records))
-    yield from sorted(sets, key=lambda one: one[1].type == RdataType.CNAME)
+    """The record sets of all access domains in the zone. CNAME sets come last, because they replace all other records
+    of their name. If both types of a name give a CNAME, that for A comes last."""
+    domains = [domain for domain in config.access_domains.values() if domain.enabled and _is_in(domain, zone, config)]
+    domains.sort(key=lambda domain: domain.key, reverse=True)
+    stateless = _without_state(config)
+    availability = _all_up(domains, stateless)
+    by_settings: dict[SharedSettings, RecordSet | None] = {}
+    aliases = []
+    for domain in domains:
+        if domain.settings not in by_settings:
+            lines = (DEFAULT,) if DEFAULT in configured_lines(domain, stateless) else ()
+            choice = choose(domain, lines, stateless, availability)
+            by_settings[domain.settings] = _record_set(domain, choice) if choice else None
+        record_set = by_settings[domain.settings]
+        if record_set and record_set.type == RdataType.CNAME:
+            aliases.append((text_to_wire(domain.name), record_set))
+        elif record_set:
+            yield text_to_wire(domain.name), record_set
+    yield from aliases
+
+
+def _is_in(domain: AccessDomain, zone: Zone, config: Config) -> bool:
+    return domain.name.endswith(zone.name) and config.zone_of(domain.name) is zone
 
 
 def _without_state(config: Config) -> Config:
@@ -105,7 +110,7 @@ def _without_state(config: Config) -> Config:
 
 def _all_up(domains: Iterable[AccessDomain], config: Config) -> Availability:
     """The status of their pools and addresses without any health check."""
-    pools = {ref.pool: config.pools[ref.pool] for one in domains for ref in one.pools}
+    pools = {ref.pool: config.pools[ref.pool] for domain in domains for ref in domain.pools}
     names = {ref.address for pool in pools.values() for ref in pool.addresses}
     addresses = {name: address_status(config.addresses[name], config, {}) for name in names}
     return Availability(addresses, {name: pool_status(pool, config, addresses) for name, pool in pools.items()})
@@ -117,11 +122,11 @@ def _record_set(domain: AccessDomain, choice: Choice) -> RecordSet | None:
         return None
     pool = _heaviest(choice.pools) if choice.draw is Draw.WEIGHT else choice.pools[0]
     if endpoint_type(pool.addresses[0].endpoint) == "domain":
-        one = _heaviest(pool.addresses) if pool.draw is Draw.WEIGHT else pool.addresses[0]
-        return RecordSet(int(RdataType.CNAME), domain.ttl, (endpoint_to_wire(one.endpoint),))
-    endpoints = [one for one in choice.endpoints if endpoint_type(one) != "domain"]
+        address = _heaviest(pool.addresses) if pool.draw is Draw.WEIGHT else pool.addresses[0]
+        return RecordSet(int(RdataType.CNAME), domain.ttl, (endpoint_to_wire(address.endpoint),))
+    endpoints = [endpoint for endpoint in choice.endpoints if endpoint_type(endpoint) != "domain"]
     return RecordSet(int(RdataType[domain.type]), domain.ttl, tuple(map(endpoint_to_wire, endpoints)))
 
 
 def _heaviest(members: Iterable[Weighted]) -> Weighted:
-    return max(members, key=lambda one: one.weight)
+    return max(members, key=lambda member: member.weight)

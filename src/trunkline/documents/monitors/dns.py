@@ -25,24 +25,24 @@ UDP_SIZE = 1232
 """Bytes of a response that pass nearly every network without fragmentation."""
 
 
-def _name(value: str) -> str:
+def _normalize_name(value: str) -> str:
     try:
         return dns.name.from_text(value).to_text()
     except (dns.exception.DNSException, UnicodeError) as error:
         raise ValueError(Reason("not_a_domain_name", given=repr(value), cause=text(str(error)))) from None
 
 
-def _type(value: str) -> str:
+def _normalize_type(value: str) -> str:
     try:
-        found = dns.rdatatype.from_text(value)
+        type_ = dns.rdatatype.from_text(value)
     except dns.rdatatype.UnknownRdatatype:
         raise ValueError(Reason("not_a_record_type", given=repr(value))) from None
-    if dns.rdatatype.is_metatype(found):
+    if dns.rdatatype.is_metatype(type_):
         raise ValueError(Reason("not_a_queried_type", given=value))
-    return dns.rdatatype.to_text(found)
+    return dns.rdatatype.to_text(type_)
 
 
-def _rcode(value: str) -> str:
+def _normalize_rcode(value: str) -> str:
     try:
         return dns.rcode.to_text(dns.rcode.from_text(value))
     except (dns.rcode.UnknownRcode, ValueError):
@@ -55,9 +55,9 @@ class DnsMonitor(PortMonitor):
     default_port: ClassVar[int | None] = 53
 
     protocol: Literal["dns"] = Field(description="how to check")
-    query_name: Annotated[str, AfterValidator(_name)] = Field(description="domain name of the query")
-    query_type: Annotated[str, AfterValidator(_type)] = Field("A", description="record type of the query")
-    rcode: Annotated[str, AfterValidator(_rcode)] = Field("NOERROR", description="expected response code")
+    query_name: Annotated[str, AfterValidator(_normalize_name)] = Field(description="domain name of the query")
+    query_type: Annotated[str, AfterValidator(_normalize_type)] = Field("A", description="record type of the query")
+    rcode: Annotated[str, AfterValidator(_normalize_rcode)] = Field("NOERROR", description="expected response code")
     answer: Annotated[str | None, CONTENT] = Field(
         None,
         min_length=1,
@@ -87,14 +87,18 @@ class DnsMonitor(PortMonitor):
         if code != self.rcode:
             return CheckResult(False, Reason("dns_rcode", rcode=code, expected=self.rcode))
         type_ = dns.rdatatype.from_text(self.query_type)
-        found = [data for records in answer.answer if records.rdtype == type_ for data in records]
-        if (expected := self._expected) is not None and record_data.comparable_data(expected) not in map(
-            record_data.comparable_data, found
-        ):
+        records = [rdata for record_set in answer.answer if record_set.rdtype == type_ for rdata in record_set]
+        if not self._has_expected(records):
             truncated = "TC" if answer.flags & dns.flags.TC else None
-            reason = Reason("dns_answer", rcode=code, count=len(found), expected=self.answer, truncated=truncated)
+            reason = Reason("dns_answer", rcode=code, count=len(records), expected=self.answer, truncated=truncated)
             return CheckResult(False, reason)
         return CheckResult(True, Reason("dns_ok", rcode=code, milliseconds=round_milliseconds(reply.latency)))
+
+    def _has_expected(self, records: list[dns.rdata.Rdata]) -> bool:
+        expected = self._expected
+        if expected is None:
+            return True
+        return record_data.comparable_data(expected) in map(record_data.comparable_data, records)
 
     @property
     def _expected(self) -> dns.rdata.Rdata | None:

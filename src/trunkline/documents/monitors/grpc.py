@@ -11,18 +11,18 @@ from trunkline.documents.field_problem import FieldProblems
 from trunkline.documents.monitors.host import Host, host_problems
 from trunkline.documents.monitors.monitor import PortMonitor
 from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, TlsOptions, round_milliseconds
-from trunkline.documents.reading.text_length import SHORT
+from trunkline.documents.reading.text_length import SHORT_TEXT
 from trunkline.reasons.reason import Reason
 
-CHECK = "/grpc.health.v1.Health/Check"
+CHECK_PATH = "/grpc.health.v1.Health/Check"
 HEADERS = {"content-type": "application/grpc", "te": "trailers"}
 STATES = ("UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN")
 SERVING = 1
 
-_FRAME = 5
+_HEADER_SIZE = 5
 """Bytes before a message: a compression flag, and the length in four bytes."""
 
-_KNOWN = {"5": "grpc_no_service", "12": "grpc_no_health"}
+_REASON_OF_STATUS = {"5": "grpc_no_service", "12": "grpc_no_health"}
 """The meaning of NOT_FOUND and UNIMPLEMENTED in this protocol."""
 
 
@@ -33,7 +33,7 @@ class GrpcMonitor(PortMonitor):
 
     protocol: Literal["grpc"] = Field(description="how to check")
     service: str = Field("", max_length=1024, description="the service to check; empty: the server as a whole")
-    host: Annotated[Host | None, SHORT] = Field(
+    host: Annotated[Host | None, SHORT_TEXT] = Field(
         None,
         description="the :authority header and the TLS server name; default: the endpoint; at most 500 characters",
     )
@@ -52,7 +52,7 @@ class GrpcMonitor(PortMonitor):
         message = b"\x0a" + _varint(len(service)) + service if service else b""
         return HttpRequest(
             self.judge,
-            CHECK,
+            CHECK_PATH,
             method="POST",
             host=self.host,
             headers=HEADERS,
@@ -77,30 +77,31 @@ class GrpcMonitor(PortMonitor):
         state = _state(reply.body)
         if state == SERVING:
             return CheckResult(True, Reason("grpc_ok", milliseconds=round_milliseconds(reply.latency)))
-        known = 0 <= state < len(STATES)
-        return CheckResult(False, Reason("grpc_state", state=STATES[state]) if known else Reason("not_grpc_health"))
+        if 0 <= state < len(STATES):
+            return CheckResult(False, Reason("grpc_state", state=STATES[state]))
+        return CheckResult(False, Reason("not_grpc_health"))
 
 
 def _refusal(status: str) -> Reason:
     if not re.fullmatch("[0-9]{1,3}", status):
         return Reason("not_grpc")
-    return Reason(_KNOWN.get(status, "grpc_status"), status=status)
+    return Reason(_REASON_OF_STATUS.get(status, "grpc_status"), status=status)
 
 
 def _varint(number: int) -> bytes:
     """A Protocol Buffers varint: seven bits per byte, the lowest first."""
-    found = b""
+    encoded = b""
     while number > 0x7F:
-        found += bytes([number & 0x7F | 0x80])
+        encoded += bytes([number & 0x7F | 0x80])
         number >>= 7
-    return found + bytes([number])
+    return encoded + bytes([number])
 
 
 def _state(body: bytes) -> int:
     """Field 1 of HealthCheckResponse, which is omitted if it is 0; -1 for any other message."""
-    length = int.from_bytes(body[1:_FRAME])
-    message = body[_FRAME : _FRAME + length]
-    if len(body) < _FRAME or body[0] or len(message) != length:
+    length = int.from_bytes(body[1:_HEADER_SIZE])
+    message = body[_HEADER_SIZE : _HEADER_SIZE + length]
+    if len(body) < _HEADER_SIZE or body[0] or len(message) != length:
         return -1
     if not message:
         return 0

@@ -15,17 +15,18 @@ from trunkline.documents.ip_text import is_address, unmap_ipv4
 from trunkline.reasons.reason import Reason
 
 _NAME = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*")
-"""Host names (RFC 1123 section 2.1), and those with _, which are in use too."""
+"""Host names (RFC 1123 section 2.1). Underscores are allowed too, because they are in use."""
 
 
 def _normal_host(value: str) -> str:
     """Refuses text that cannot be the host of a URL. An invalid host name is returned unchanged, because stored
     documents may contain one and must stay readable; `host_problems` reports it in new and changed documents."""
-    name, port = _split(f"[{value}]" if ":" in value and is_address(value) else value)
+    is_bare_ipv6 = ":" in value and is_address(value)
+    name, port = _split(f"[{value}]" if is_bare_ipv6 else value)
     spelling = normal_host_name(name)
     if not spelling.isascii():
         raise ValueError(Reason("not_a_host", given=repr(value), cause=_why_invalid(spelling)))
-    return (f"[{spelling}]" if ":" in spelling else spelling) + port
+    return f"[{spelling}]{port}" if ":" in spelling else f"{spelling}{port}"
 
 
 Host = Annotated[str, AfterValidator(_normal_host)]
@@ -44,17 +45,19 @@ def normal_host_name(name: str) -> str:
 
 def host_problems(host: str | None) -> FieldProblems:
     """The problem of an invalid host name."""
-    name = _split(host)[0] if host else "localhost"
-    if why := _why_invalid(name):
-        yield FieldProblem("host", Reason("invalid_host", given=host, cause=why))
+    if not host:
+        return
+    name, _ = _split(host)
+    if cause := _why_invalid(name):
+        yield FieldProblem("host", Reason("invalid_host", given=host, cause=cause))
 
 
 def _split(value: str) -> tuple[str, str]:
     """The name, and the port with its colon, if there is one."""
     try:
         split = urlsplit(f"//{value}")
-        plain = value.isprintable() and " " not in value and split.netloc == value and split.username is None
-        if plain and split.hostname and split.port != 0:
+        is_plain = value.isprintable() and " " not in value and split.netloc == value and split.username is None
+        if is_plain and split.hostname and split.port != 0:
             port = "" if split.port is None else f":{split.port}"
             return split.hostname, port
     except ValueError:  # brackets, or a port beyond 65535

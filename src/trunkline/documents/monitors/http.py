@@ -14,7 +14,7 @@ from trunkline.documents.monitors.host import Host, host_problems
 from trunkline.documents.monitors.monitor import PortMonitor
 from trunkline.documents.monitors.page_text import contains
 from trunkline.documents.monitors.requests import CheckResult, HttpReply, HttpRequest, TlsOptions, round_milliseconds
-from trunkline.documents.reading.text_length import ADDRESS, CONTENT, SHORT
+from trunkline.documents.reading.text_length import ADDRESS, CONTENT, SHORT_TEXT
 from trunkline.reasons.reason import Reason, several
 
 MAX_REDIRECTS = 5
@@ -58,13 +58,13 @@ def _header_variable(value: str) -> str:
     return value
 
 
-HeaderVariable = Annotated[str, SHORT, AfterValidator(_header_variable)]
+HeaderVariable = Annotated[str, SHORT_TEXT, AfterValidator(_header_variable)]
 
 
 class WebMonitor(PortMonitor):
     """The common part of http and https: one request, evaluated by its status code and by text in the body."""
 
-    host: Annotated[Host | None, SHORT] = Field(
+    host: Annotated[Host | None, SHORT_TEXT] = Field(
         None, description="the Host header; default: the address's endpoint; at most 500 characters"
     )
     path: Annotated[str, ADDRESS] = Field(
@@ -172,12 +172,13 @@ class HttpsMonitor(WebMonitor):
     certificate_fails: bool = Field(False, description="true: the check fails in that case")
 
     def judge(self, reply: HttpReply) -> CheckResult:
-        """As for http, and then by the remaining validity of the certificate."""
-        finding = super().judge(reply)
-        left = reply.certificate_left
-        if self.certificate_days is None or left is None or left >= self.certificate_days * DAY:
-            return finding
-        return CheckResult(finding.ok and not self.certificate_fails, several([finding.reason, _certificate_end(left)]))
+        """Evaluates the reply as for http, and then by the remaining validity of the certificate."""
+        result = super().judge(reply)
+        seconds_left = reply.certificate_left
+        if self.certificate_days is None or seconds_left is None or seconds_left >= self.certificate_days * DAY:
+            return result
+        reason = several([result.reason, _certificate_expiry(seconds_left)])
+        return CheckResult(result.ok and not self.certificate_fails, reason)
 
     def _tls(self) -> TlsOptions:
         return TlsOptions(sni=self.sni, verify=self.verify, read_expiry=self.certificate_days is not None)
@@ -193,13 +194,14 @@ class HttpsMonitor(WebMonitor):
 
 def _require_unique(headers: Iterable[str]) -> None:
     """Header names are the same in upper and lower case."""
-    names = [name.lower() for name in headers]
-    if twice := next((name for index, name in enumerate(names) if name in names[:index]), None):
-        raise ValueError(Reason("header_twice", name=twice))
+    seen = set()
+    for name in map(str.lower, headers):
+        if name in seen:
+            raise ValueError(Reason("header_twice", name=name))
+        seen.add(name)
 
 
-def _certificate_end(left: float) -> Reason:
-    """That it ends in so many seconds."""
-    if left < DAY:
-        return Reason("certificate_expired" if left <= 0 else "certificate_expires_today")
-    return Reason("certificate_expires", days=int(left // DAY))
+def _certificate_expiry(seconds_left: float) -> Reason:
+    if seconds_left < DAY:
+        return Reason("certificate_expired" if seconds_left <= 0 else "certificate_expires_today")
+    return Reason("certificate_expires", days=int(seconds_left // DAY))

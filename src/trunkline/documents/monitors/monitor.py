@@ -21,7 +21,7 @@ from pydantic_core.core_schema import tagged_union_schema
 from trunkline.documents.document import Document, LineReference, Name
 from trunkline.documents.field_problem import FieldProblems
 from trunkline.documents.monitors.requests import Request
-from trunkline.documents.reading.text_length import SHORT
+from trunkline.documents.reading.text_length import SHORT_TEXT
 from trunkline.reasons.reason import Reason
 
 Port = Annotated[int, Field(strict=True, ge=1, le=65535)]
@@ -75,8 +75,8 @@ class Monitor(Document):
         intervals and locations."""
         return self.model_dump_json(exclude=_SCHEDULING_FIELDS, exclude_defaults=True)
 
-    def port_for(self, given: int | None) -> int | None:
-        """The port to check if the address gives the port `given`; None if the protocol has no ports."""
+    def port_for(self, address_port: int | None) -> int | None:
+        """The port to check for an address that names this port; None if the protocol has no ports."""
         return None
 
     def problems(self) -> FieldProblems:
@@ -102,15 +102,15 @@ class Monitor(Document):
 
     @classmethod
     def lacks_field(cls, field: str) -> Reason | None:
-        """Names the protocols that have it."""
-        found = sorted(name for name, model in PROTOCOLS.items() if field in model.model_fields)
-        if not found:
+        """Names the protocols that have the field."""
+        protocols = sorted(name for name, model in PROTOCOLS.items() if field in model.model_fields)
+        if not protocols:
             return None
-        own = next((name for name, model in PROTOCOLS.items() if model is cls), "it")
-        *others, last = found
+        protocol = next((name for name, model in PROTOCOLS.items() if model is cls), "it")
+        *others, last = protocols
         if others:
-            return Reason("field_of_other_protocols", protocol=own, field=field, others=tuple(others), other=last)
-        return Reason("field_of_other_protocol", protocol=own, field=field, other=last)
+            return Reason("field_of_other_protocols", protocol=protocol, field=field, others=tuple(others), other=last)
+        return Reason("field_of_other_protocol", protocol=protocol, field=field, other=last)
 
     @model_validator(mode="wrap")
     @classmethod
@@ -148,9 +148,9 @@ class PortMonitor(Monitor):
 
     port: Port | None = Field(None, description="port to check, unless the address names one")
 
-    def port_for(self, given: int | None) -> int | None:
+    def port_for(self, address_port: int | None) -> int | None:
         """The port of the address, the monitor or the protocol, in this order; None if none is set."""
-        return given or self.port or self.default_port
+        return address_port or self.port or self.default_port
 
 
 class Location(Document):
@@ -158,8 +158,8 @@ class Location(Document):
 
     kind: ClassVar[str] = "place"
 
-    city: Annotated[str, SHORT] = Field("", description="a comment; at most 500 characters")
-    carrier: Annotated[str, SHORT] = Field("", description="a comment; at most 500 characters")
+    city: Annotated[str, SHORT_TEXT] = Field("", description="a comment; at most 500 characters")
+    carrier: Annotated[str, SHORT_TEXT] = Field("", description="a comment; at most 500 characters")
     lines: Annotated[tuple[LineReference, ...], Field(max_length=100)] = Field(
         (), description="the lines whose clients it stands for, with all wider ones; default: those of its own address"
     )

@@ -13,7 +13,7 @@ from itertools import chain
 _DECLARATION = re.compile(rb"""(?:charset|encoding)[\s=]*["']?\s*([\w.:-]+)""", re.IGNORECASE)
 """In the header Content-Type, in `<meta charset=…>` or `<meta http-equiv=…>`, in an XML declaration, and in CSS."""
 
-SEARCHED = 8192
+DECLARATION_BYTES = 8192
 """Bytes at the beginning of a page that are searched for declarations. Browsers search 1,024, or the whole head."""
 
 _MARKS = {b"\xff\xfe": "utf-16-le", b"\xfe\xff": "utf-16-be", b"<\0": "utf-16-le", b"\0<": "utf-16-be"}
@@ -32,16 +32,16 @@ _AS_BROWSERS = {
 _NOT_OF_PAGES = ("punycode", "idna")
 """Python knows these as charsets too. They take very long for long texts."""
 
-_USUAL = ("utf-8", "gb18030", "cp1252")
-"""The charsets of pages that declare none or a wrong one. The second one includes GB 2312 and GBK."""
+_USUAL_CHARSETS = ("utf-8", "gb18030", "cp1252")
+"""The charsets of pages that declare none or a wrong one. GB 18030 includes GB 2312 and GBK."""
 
 _ESCAPES: tuple[Callable[[str], str], ...] = (
-    lambda one: json.dumps(one)[1:-1],
-    lambda one: json.dumps(one)[1:-1].upper().replace("U", "u"),
-    lambda one: f"&#{ord(one)};",
-    lambda one: f"&#x{ord(one):x};",
-    lambda one: f"&#x{ord(one):X};",
-    lambda one: f"&{codepoint2name.get(ord(one), f'#{ord(one)}')};",
+    lambda character: json.dumps(character)[1:-1],
+    lambda character: json.dumps(character)[1:-1].upper().replace("U", "u"),
+    lambda character: f"&#{ord(character)};",
+    lambda character: f"&#x{ord(character):x};",
+    lambda character: f"&#x{ord(character):X};",
+    lambda character: f"&{codepoint2name.get(ord(character), f'#{ord(character)}')};",
 )
 """How JSON and HTML write a character that is not ASCII."""
 
@@ -51,16 +51,17 @@ _SHIFTS = re.compile(rb"^\x1b\$[@B]|\x1b\([BJ]$")
 
 def contains(body: bytes, content_type: str, text: str) -> bool:
     """Whether the page has this text. `content_type` is the value of that header."""
-    charsets = chain(_USUAL, _declared(body, content_type))
-    return any(encoded in body for charset in charsets if (encoded := _encode(text, charset))) or any(
-        escaped in body for escaped in _escaped(text)
-    )
+    for charset in chain(_USUAL_CHARSETS, _declared(body, content_type)):
+        encoded = _encode(text, charset)
+        if encoded and encoded in body:
+            return True
+    return any(escaped in body for escaped in _escaped(text))
 
 
 def _declared(body: bytes, content_type: str) -> Iterator[str]:
     if mark := _MARKS.get(body[:2]):
         yield mark
-    for source in (content_type.encode("latin-1", "replace"), body[:SEARCHED]):
+    for source in (content_type.encode("latin-1", "replace"), body[:DECLARATION_BYTES]):
         for label in dict.fromkeys(_DECLARATION.findall(source)):
             name = label.decode("latin-1").lower().removeprefix("x-")
             yield "cp932" if name == "windows-31j" else name.replace("windows-", "cp")
@@ -69,8 +70,13 @@ def _declared(body: bytes, content_type: str) -> Iterator[str]:
 @lru_cache(1024)
 def _escaped(text: str) -> tuple[bytes, ...]:
     """The text as programs write it that send only ASCII."""
-    forms = () if text.isascii() else _ESCAPES
-    return tuple("".join(one if one.isascii() else form(one) for one in text).encode() for form in forms)
+    if text.isascii():
+        return ()
+    forms = []
+    for escape in _ESCAPES:
+        characters = [character if character.isascii() else escape(character) for character in text]
+        forms.append("".join(characters).encode())
+    return tuple(forms)
 
 
 @lru_cache(1024)

@@ -27,10 +27,11 @@ class PingMonitor(Monitor):
     def judge(self, reply: PingReply) -> CheckResult:
         """The check fails if the loss reaches `loss_rate`."""
         sent = self.packets
-        back = len(reply.round_trips)
+        received = len(reply.round_trips)
+        lost = sent - received
         if reply.latency is None:
             return CheckResult(False, Reason("no_packet", seconds=self.timeout, cause=reply.error))
-        if (sent - back) * 100 < self.loss_rate * sent:
+        if lost * 100 < self.loss_rate * sent:
             average = round_milliseconds(reply.latency)
-            return CheckResult(True, Reason("packets_back", received=back, sent=sent, milliseconds=average))
-        return CheckResult(False, Reason("packets_lost", lost=sent - back, sent=sent, per_cent=self.loss_rate))
+            return CheckResult(True, Reason("packets_back", received=received, sent=sent, milliseconds=average))
+        return CheckResult(False, Reason("packets_lost", lost=lost, sent=sent, per_cent=self.loss_rate))

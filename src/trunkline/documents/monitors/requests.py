@@ -38,7 +38,7 @@ class PingReply:
 
     @property
     def latency(self) -> float | None:
-        """The average."""
+        """The average round-trip time."""
         return sum(self.round_trips) / len(self.round_trips) if self.round_trips else None
 
 
@@ -125,6 +125,6 @@ class HttpRequest(Request[HttpReply]):
 
 
 def round_milliseconds(seconds: float) -> float:
-    """As precise as people want it: 0.0012 is 1.2, 0.25 is 250."""
+    """Milliseconds, rounded for display: 0.0012 is 1.2, 0.25 is 250."""
     value = seconds * 1000
     return round(value, 1) if value < 10 else round(value)

@@ -28,6 +28,7 @@ _MARKS = (
 )
 _INNER_MARK = re.compile("(?<=[^\r\n\ufeff])\ufeff")
 _SAMPLE = 4096
+_NON_ASCII = re.compile("[^\x00-\x7f]")
 _CHINESE_WORD = re.compile("[\u4e00-\u9fff]{2}")
 _END_OF_FILE = "\x1a"
 """Ctrl-Z, which marked the end of text in DOS; some editors still write it."""
@@ -61,10 +62,10 @@ def encoding_of(head: bytes) -> str:
     sample = head[:_SAMPLE]
     if len(sample) % 2:  # UTF-16 has two bytes for each character, or four
         return "utf-8"
-    even = sample[::2].count(0)
-    odd = sample[1::2].count(0)
-    if max(even, odd) * 10 > len(sample) and min(even, odd) * 10 <= max(even, odd):
-        return "utf-16-le" if odd > even else "utf-16-be"
+    even_zeros = sample[::2].count(0)
+    odd_zeros = sample[1::2].count(0)
+    if max(even_zeros, odd_zeros) * 10 > len(sample) and min(even_zeros, odd_zeros) * 10 <= max(even_zeros, odd_zeros):
+        return "utf-16-le" if odd_zeros > even_zeros else "utf-16-be"
     return "utf-8"
 
 
@@ -86,8 +87,9 @@ def decode(data: bytes, *, keep_bytes: bool = False) -> Decoded:
 
 
 def _decoded(text: str, encoding: str) -> Decoded:
-    found = _INNER_MARK.search(text) if "\ufeff" in text else None
-    return Decoded(normalize_lines(text), encoding, text.count("\n", 0, found.start()) + 1 if found else 0)
+    inner_mark = _INNER_MARK.search(text) if "\ufeff" in text else None
+    line = text.count("\n", 0, inner_mark.start()) + 1 if inner_mark else 0
+    return Decoded(normalize_lines(text), encoding, line)
 
 
 def decode_text(data: bytes, *, keep_bytes: bool = False) -> str:
@@ -97,8 +99,12 @@ def decode_text(data: bytes, *, keep_bytes: bool = False) -> str:
 
 def guess_warning(decoded: Decoded, location: str) -> list[Problem]:
     """Warnings if the encoding was guessed, or a byte-order mark was removed from a value."""
-    guessed = [Problem(location, "", Reason("read_as", encoding=GUESSED))] if decoded.encoding == GUESSED else []
-    return [*guessed, *([Problem(f"{location}:{decoded.mark}", "", Reason("mark_ignored"))] if decoded.mark else [])]
+    warnings = []
+    if decoded.encoding == GUESSED:
+        warnings.append(Problem(location, "", Reason("read_as", encoding=GUESSED)))
+    if decoded.mark:
+        warnings.append(Problem(f"{location}:{decoded.mark}", "", Reason("mark_ignored")))
+    return warnings
 
 
 def normalize_lines(text: str) -> str:
@@ -110,20 +116,21 @@ def normalize_lines(text: str) -> str:
 
 def undecoded_problem(text: str, location: str) -> Problem | None:
     """The problem of the first undecodable byte in `text`, if there is one."""
-    if text.isascii() or not (found := SURROGATE.search(text)):
+    surrogate = None if text.isascii() else SURROGATE.search(text)
+    if surrogate is None:
         return None
-    line = text.count("\n", 0, found.start()) + 1
+    line = text.count("\n", 0, surrogate.start()) + 1
     problem = undecoded_byte_problem(text, f"{location}:{line}")
     return replace(problem, reason=without_text(problem.reason)) if is_near_secret(text, line) else problem
 
 
 def undecoded_byte_problem(text: str, location: str, field: str = "") -> Problem:
     """The problem of the first undecodable byte; `text` must contain one."""
-    found = SURROGATE.search(text)
-    assert found
-    near = text[max(0, found.start() - 10) : found.end() + 10].strip().partition("\n")[0]
+    surrogate = SURROGATE.search(text)
+    assert surrogate
+    near = text[max(0, surrogate.start() - 10) : surrogate.end() + 10].strip().partition("\n")[0]
     shown = SURROGATE.sub("\ufffd", near)
-    byte = ord(found[0]) - 0xDC00
+    byte = ord(surrogate[0]) - 0xDC00
     return Problem(location, field, Reason("not_utf8", byte=f"{byte:#04x}", given=repr(shown)))
 
 
@@ -133,12 +140,14 @@ def _as_chinese(data: bytes, text: str) -> str:
     `text` is the same data decoded as UTF-8. If most non-ASCII characters are valid UTF-8, it is damaged UTF-8. Text in
     a European encoding gives rare Chinese characters, or is invalid in GB 18030.
     """
-    if sum(letter > "\x7f" for letter in SURROGATE.sub("", text)) > len(SURROGATE.findall(text)):
+    valid_characters = _NON_ASCII.findall(SURROGATE.sub("", text))
+    if len(valid_characters) > len(SURROGATE.findall(text)):
         return ""
     try:
         chinese = data.decode("gb18030")
     except UnicodeDecodeError:
         return ""
-    letters = [letter for letter in chinese if letter > "\x7f"]
-    common = len("".join(letters).encode("gb2312", "ignore")) // 2
-    return chinese if common * 5 >= len(letters) * 4 and _CHINESE_WORD.search(chinese) else ""
+    letters = _NON_ASCII.findall(chinese)
+    common_letters = len("".join(letters).encode("gb2312", "ignore")) // 2
+    is_mostly_common = common_letters * 5 >= len(letters) * 4
+    return chinese if is_mostly_common and _CHINESE_WORD.search(chinese) else ""

@@ -1,4 +1,4 @@
-"""What people write in YAML and JSON although it is not allowed there.
+"""What users write in YAML and JSON although it is not allowed.
 
 Mistakes in JSON are explained, because the YAML reader would name another cause. Punctuation from Chinese input methods
 and web pages, and surrogate escapes of JSON, are corrected.
@@ -12,27 +12,28 @@ import re
 from trunkline.reasons.reason import Reason
 
 _COMMENT = re.compile(r'"(?:[^"\\]|\\.)*"|(?<![^\s,{}\[\]"\d])(//|/\*)')
-"""Matches strings too, so that what looks like a comment inside them is none."""
+"""Matches strings too, in order to skip what looks like a comment inside them."""
 
 
 def json_mistake(text: str, *, is_strict: bool = False) -> tuple[int, Reason] | None:
-    """The line, counted from 1, and the reason; None if the text is no JSON, or has no such mistake.
+    """The line, counted from 1, and the reason; None if the text is not JSON, or has no such mistake.
 
     `is_strict` includes commas after the last element, which the YAML reader accepts.
     """
     if not text.lstrip().startswith(("{", "[", "//", "/*")):
         return None
-    if comment := next((found for found in _COMMENT.finditer(text) if found[1]), None):
-        return _line(text, comment.start()), Reason("json_comment")
+    for match in _COMMENT.finditer(text):
+        if match[1]:
+            return _line(text, match.start()), Reason("json_comment")
     try:
         json.loads(text)
     except json.JSONDecodeError as error:
-        found = text[error.pos : error.pos + 1]
-        if error.msg == "Extra data" and found in ("{", "["):
+        character = text[error.pos : error.pos + 1]
+        if error.msg == "Extra data" and character in ("{", "["):
             return _line(text, error.pos), Reason("json_several")
-        if error.msg.startswith("Expecting ',' delimiter") and found not in ("", "#", ":"):
-            return _line(text, error.pos), Reason("json_comma", character=found)
-        if is_strict and found in ("]", "}", ",") and text[: error.pos + 1].rstrip("]} \t\n").endswith(","):
+        if error.msg.startswith("Expecting ',' delimiter") and character not in ("", "#", ":"):
+            return _line(text, error.pos), Reason("json_comma", character=character)
+        if is_strict and character in ("]", "}", ",") and text[: error.pos + 1].rstrip("]} \t\n").endswith(","):
             return _line(text, error.pos), Reason("json_last_comma")
     except (ValueError, RecursionError):
         pass
@@ -72,24 +73,24 @@ def ascii_punctuation(text: str) -> str:
 
     Use it only for text that cannot be parsed: an unquoted value may contain such characters on purpose.
     """
-    text = _PAIR.sub(_joined, text) if _PAIR.search(text) else text
+    text = _PAIR.sub(_joined, text)
     return _PARTS.sub(_replaced, text) if TYPED.search(text) else text
 
 
-def _joined(found: re.Match[str]) -> str:
-    if found[1] is None:
-        return found[0]
-    return bytes.fromhex(found[1] + found[2]).decode("utf-16-be")
+def _joined(escape: re.Match[str]) -> str:
+    if escape[1] is None:
+        return escape[0]
+    return bytes.fromhex(escape[1] + escape[2]).decode("utf-16-be")
 
 
-def _replaced(found: re.Match[str]) -> str:
-    match found.lastgroup:
+def _replaced(part: re.Match[str]) -> str:
+    match part.lastgroup:
         case "quoted" | "single" as quoted:
-            return f'"{found[quoted]}"'
+            return f'"{part[quoted]}"'
         case "space":
-            return "  " if found["space"] == "\u3000" else " "  # an ideographic space is as wide as two
+            return "  " if part["space"] == "\u3000" else " "  # an ideographic space is as wide as two
         case "colon":
             return ": "
         case "comma":
             return ", "
-    return found[0]
+    return part[0]

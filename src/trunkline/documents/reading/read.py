@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, TypeVar
 from pydantic import ValidationError
 
 from trunkline.documents.access_domain import AccessDomain
-from trunkline.documents.document import Document, Part
+from trunkline.documents.document import Document, Part, parts_in
 from trunkline.documents.field_problem import problems_of
 from trunkline.documents.kinds import SECTIONS
 from trunkline.documents.reading.decode import SURROGATE
@@ -74,9 +74,12 @@ def read_texts(
 
 
 def _in_json(texts: Sequence[tuple[str, str]]) -> DocumentError | None:
-    """The mistakes that only JSON has: they cause other errors, which would mislead."""
-    found = [(source, json_mistake(text)) for source, text in texts]
-    problems = [Problem(f"{source}:{mistake[0]}", "", mistake[1]) for source, mistake in found if mistake]
+    """The mistakes that only JSON has. The errors that they cause in the YAML reader would mislead."""
+    problems = []
+    for source, text in texts:
+        if mistake := json_mistake(text):
+            line, reason = mistake
+            problems.append(Problem(f"{source}:{line}", "", reason))
     return DocumentError(problems) if problems else None
 
 
@@ -99,32 +102,32 @@ def read_data(data: Any, source: str = "body") -> tuple[ParsedDocument, ...]:
     return read_raw(_raw_from_sections(data, lambda path: ".".join(map(str, (source, *path)))))
 
 
-def read_raw(raw: Iterable[RawDocument], problems: Sequence[Problem] = ()) -> tuple[ParsedDocument, ...]:
+def read_raw(raw_documents: Iterable[RawDocument], problems: Sequence[Problem] = ()) -> tuple[ParsedDocument, ...]:
     """Validates each document, and refuses two of the same kind and name.
 
-    `problems` are those of reading `raw`: they are reported first, and may be added while it is read.
+    `problems` are those of the source texts. They are reported first, and may grow while `raw_documents` are read.
     """
-    parsed: dict[tuple[str, str], ParsedDocument] = {}
-    found: list[Problem] = []
-    for one in raw:
+    by_key: dict[tuple[str, str], ParsedDocument] = {}
+    document_problems: list[Problem] = []
+    for raw in raw_documents:
         try:
-            one_parsed = _read_one(one)
+            parsed = _parse(raw)
         except Exception as error:
-            found.extend(problems_of(error, one.locate(())))
+            document_problems.extend(problems_of(error, raw.locate(())))
             continue
-        document = one_parsed.document
-        first = parsed.setdefault((document.kind, document.key), one_parsed)
-        if first is not one_parsed:
-            found.append(duplicate(document, one.locate(()), first))
-    if found := [*problems, *found]:
-        raise DocumentError(found)
-    return tuple(parsed.values())
+        document = parsed.document
+        first = by_key.setdefault((document.kind, document.key), parsed)
+        if first is not parsed:
+            document_problems.append(duplicate(document, raw.locate(()), first))
+    if problems or document_problems:
+        raise DocumentError([*problems, *document_problems])
+    return tuple(by_key.values())
 
 
-def _read_one(raw: RawDocument) -> ParsedDocument:
+def _parse(raw: RawDocument) -> ParsedDocument:
     model = SECTIONS[raw.section]
-    if model is AccessDomain and (similar := domain_in_data(raw.data)):
-        return ParsedDocument(similar, raw.locate)
+    if model is AccessDomain and (domain := domain_in_data(raw.data)):
+        return ParsedDocument(domain, raw.locate)
     document = read_document(model, raw.data, raw.locate)
     return ParsedDocument(document, raw.locate, coerced_booleans(document, raw.data, raw.locate))
 
@@ -140,15 +143,15 @@ def read_document(model: type[P], data: Any, locate: Callable[[Path], str]) -> P
     """Validates a document or a part of one; raises DocumentError with a problem for each invalid field."""
     if not isinstance(data, (dict, Mapping)):  # the test for dict is much faster
         reason = Reason("not_a_document", given=short_repr(data))
-        is_hidden = is_secret((f"{getattr(model, 'kind', '')}s",))
-        raise DocumentError([Problem(locate(()), "", hidden(reason) if is_hidden else reason)])
-    actual = model.model_for(data) if issubclass(model, Document) else model
-    if long := values_too_long(actual, data):
-        raise DocumentError([Problem(locate(path), shown_path(path), reason) for path, reason in long])
+        section = f"{getattr(model, 'kind', '')}s"
+        raise DocumentError([Problem(locate(()), "", hidden(reason) if is_secret((section,)) else reason)])
+    concrete_model = model.model_for(data) if issubclass(model, Document) else model
+    if long_values := values_too_long(concrete_model, data):
+        raise DocumentError([Problem(locate(path), shown_path(path), reason) for path, reason in long_values])
     try:
         return model.model_validate(data).compact()
     except ValidationError as error:
-        raise DocumentError([*_problems(actual, error.errors(), locate)]) from None
+        raise DocumentError([*_problems(concrete_model, error.errors(), locate)]) from None
 
 
 def _problems(model: type[Part], errors: Sequence[Any], locate: Callable[[Path], str]) -> Iterator[Problem]:
@@ -160,14 +163,17 @@ def _problems(model: type[Part], errors: Sequence[Any], locate: Callable[[Path],
 
 def _is_consequence(error: Any, errors: Sequence[Any]) -> bool:
     """Whether a list is too short only because entries are invalid. These have errors of their own."""
+    if error["type"] != "too_short":
+        return False
     path = error["loc"]
-    return error["type"] == "too_short" and any(one["loc"][: len(path)] == path != one["loc"] for one in errors)
+    return any(other["loc"] != path and other["loc"][: len(path)] == path for other in errors)
 
 
 def _reason(model: type[Part], error: Any, path: Path) -> Reason:
     if error["type"] == "extra_forbidden":
-        if issubclass(model, Document) and (elsewhere := model.lacks_field(".".join(map(str, path)))):
-            return elsewhere
+        of_other_model = model.lacks_field(".".join(map(str, path))) if issubclass(model, Document) else None
+        if of_other_model:
+            return of_other_model
         known = tuple(_part_at(model, path[:-1]).model_fields)
         return Reason("unknown_field", remedy=nearest(str(path[-1]), known))
     reason = value_error(error)
@@ -182,9 +188,7 @@ def _part_at(model: type[Any], path: Path) -> type[Any]:
     """The class of the part at a path: Pool, ("addresses", 2) → AddressReference."""
     for step in path:
         if isinstance(step, str):
-            annotation = model.model_fields[step].annotation
-            found = (annotation, *getattr(annotation, "__args__", ()))
-            model = next((one for one in found if hasattr(one, "model_fields")), model)
+            model = next(parts_in(model.model_fields[step].annotation), model)
     return model
 
 

@@ -19,7 +19,7 @@ _SECRETS = frozenset(
 """Fields whose values are never shown, with everything in them."""
 
 _WITH_SECRETS = frozenset({"channels", "updates", "contact_groups"})
-"""Fields that contain such fields. Their own value is not shown, but that of others in them."""
+"""Fields that contain secret fields. Their value as a whole is hidden, but their other inner fields are shown."""
 
 _PLAIN_NAME = re.compile(r"[\w.-]{0,40}|.{0,8}")
 """Names of fields and headers, also misspelt ones: a longer text with other characters may be the whole header."""
@@ -41,21 +41,32 @@ _CITED = ("word", "found", "given", "tag", "name")
 def is_secret(path: Sequence[str | int]) -> bool:
     """Whether the value at this path is a secret, or may contain one."""
     names = [step for step in path if isinstance(step, str)]
-    if names[-1:] == ["[key]"]:  # the name of a header, which is no secret unless the whole header was written there
+    if not names:
+        return False
+    if names[-1] == "[key]":  # the name of a header, which is not secret unless the whole header was written in it
         return _PLAIN_NAME.fullmatch(names[-2]) is None
-    return not _SECRETS.isdisjoint(names) or (names != [] and names[-1] in _WITH_SECRETS)
+    return not _SECRETS.isdisjoint(names) or names[-1] in _WITH_SECRETS
 
 
 def shown_path(path: Sequence[str | int]) -> str:
     """The path for a message, without secrets that were written in place of a name."""
-    steps = [str(step) for step in path]
-    first = next((place for place, step in enumerate(steps) if step in _SECRETS | _WITH_SECRETS), len(steps))
-    return ".".join(_shown_step(step, HIDDEN if place > first else "") for place, step in enumerate(steps))
+    steps = []
+    is_inside_secret = False
+    for step in map(str, path):
+        if _PLAIN_NAME.fullmatch(step):
+            steps.append(step)
+        elif is_inside_secret:
+            steps.append(HIDDEN)
+        else:
+            steps.append(f"{_first_word(step)[:40]}…")
+        if step in _SECRETS or step in _WITH_SECRETS:
+            is_inside_secret = True
+    return ".".join(steps)
 
 
-def _shown_step(step: str, otherwise: str) -> str:
-    """A name of a field; of a longer text only the first word, or `otherwise`."""
-    return step if _PLAIN_NAME.fullmatch(step) else otherwise or f"{step.split()[0][:40] if step.strip() else ''}…"
+def _first_word(text: str) -> str:
+    words = text.split()
+    return words[0] if words else ""
 
 
 def shown_value(data: Any, text: str) -> str:
@@ -70,14 +81,18 @@ def shown_value(data: Any, text: str) -> str:
 def without_credentials(text: str) -> str:
     """The text without what may be secret in its URLs: everything but the host of a web page, or the scheme. Of a part
     of a URL, user names, passwords and queries are removed."""
-    text = _URL.sub(_without_secret, text) if "://" in text else text
-    return _QUERY.sub(rf"\1{HIDDEN}", _LOGIN.sub(rf"\1{HIDDEN}@", text))
+    if "://" in text:
+        text = _URL.sub(_without_secret, text)
+    text = _LOGIN.sub(rf"\1{HIDDEN}@", text)
+    return _QUERY.sub(rf"\1{HIDDEN}", text)
 
 
 def hidden(reason: Reason) -> Reason:
     """The reason without the value that it is about."""
     parameters = {name: hidden(value) if isinstance(value, Reason) else value for name, value in reason.parameters}
-    return Reason(reason.code, **{**parameters, **({"given": HIDDEN} if "given" in parameters else {})})
+    if "given" in parameters:
+        parameters["given"] = HIDDEN
+    return Reason(reason.code, **parameters)
 
 
 def without_text(reason: Reason) -> Reason:
@@ -89,14 +104,14 @@ def is_near_secret(text: str, line: int) -> bool:
     """Whether a text may have a secret in this line, counted from 1: by the names in it, before it and around it."""
     lines = text.split("\n")[:line]
     indent = len(lines[-1]) - len(lines[-1].lstrip()) if lines else 0
-    for distance, one in enumerate(reversed(lines)):
-        depth = len(one) - len(one.lstrip())
-        if (distance < _LINES_BEFORE or depth < indent) and _NEAR_SECRET.search(one):
+    for distance, content in enumerate(reversed(lines)):
+        depth = len(content) - len(content.lstrip())
+        if (distance < _LINES_BEFORE or depth < indent) and _NEAR_SECRET.search(content):
             return True
-        indent = min(indent, depth) if one.strip() else indent
+        indent = min(indent, depth) if content.strip() else indent
     return False
 
 
-def _without_secret(found: re.Match[str]) -> str:
-    is_public = found[1].lower() in ("http", "https") and _PUBLIC_URL.fullmatch(found[2])
-    return found[0] if is_public else f"{found[1]}://{HIDDEN}"
+def _without_secret(url: re.Match[str]) -> str:
+    is_public = url[1].lower() in ("http", "https") and _PUBLIC_URL.fullmatch(url[2])
+    return url[0] if is_public else f"{url[1]}://{HIDDEN}"

@@ -17,7 +17,7 @@ class MaxText:
 
 REMARK = MaxText(10_000)
 REASON = MaxText(4_000)
-SHORT = MaxText(500)
+SHORT_TEXT = MaxText(500)
 """For titles and names."""
 ADDRESS = MaxText(16_000)
 """For URLs and paths."""

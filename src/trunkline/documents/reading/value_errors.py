@@ -40,27 +40,30 @@ def value_error(error: Any) -> Reason:
 
 
 def _reason_of(error: Any) -> Reason:
-    given = error["input"]
+    value = error["input"]
     limits = error.get("ctx", {})
-    if isinstance(raised := limits.get("error"), Exception):
+    raised = limits.get("error")
+    if isinstance(raised, Exception):
         return _shortened(reason_of(raised))
     code = _SAME.get(error["type"], error["type"])
-    if given is None and code not in ("missing", "extra_forbidden"):
+    if value is None and code not in ("missing", "extra_forbidden"):
         return Reason("no_value")
     code = REASONS_OF_PATTERNS.get(limits.get("pattern"), code)
     if code not in PROBLEMS:
         message = re.sub("^Input ", "", error["msg"])
-        return _shortened(Reason("invalid_value", error=message[:1].lower() + message[1:], given=short_repr(given)))
-    count = len(given) if hasattr(given, "__len__") else limits.get("actual_length")
-    known = {"given": short_repr(given), "count": count, **{name: _whole(value) for name, value in limits.items()}}
-    if found := _NOT_PRINTABLE.search(str(given)):
-        known |= {"character": f"U+{ord(found[0]):04X}", "position": found.start() + 1}
-    reason = Reason(code, **{name: value for name, value in known.items() if name in names_in(PROBLEMS[code])})
-    return _with_guess(reason, str(given), limits["expected"]) if code == "literal_error" else reason
+        error_text = message[:1].lower() + message[1:]
+        return _shortened(Reason("invalid_value", error=error_text, given=short_repr(value)))
+    count = len(value) if hasattr(value, "__len__") else limits.get("actual_length")
+    known = {"given": short_repr(value), "count": count}
+    known |= {name: _whole(limit) for name, limit in limits.items()}
+    if unprintable := _NOT_PRINTABLE.search(str(value)):
+        known |= {"character": f"U+{ord(unprintable[0]):04X}", "position": unprintable.start() + 1}
+    reason = Reason(code, **{name: known[name] for name in known if name in names_in(PROBLEMS[code])})
+    return _with_guess(reason, str(value), limits["expected"]) if code == "literal_error" else reason
 
 
-def _with_guess(reason: Reason, given: str, expected: str) -> Reason:
-    close = get_close_matches(given[:64], re.findall("'(.*?)'", expected), n=1)
+def _with_guess(reason: Reason, value: str, expected: str) -> Reason:
+    close = get_close_matches(value[:64], re.findall("'(.*?)'", expected), n=1)
     return reason.with_remedy(Reason("did_you_mean", name=close[0])) if close else reason
 
 

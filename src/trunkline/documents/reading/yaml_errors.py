@@ -23,13 +23,13 @@ def explain(text: str, error: yaml.YAMLError) -> tuple[int | None, Reason]:
     if not isinstance(error, yaml.MarkedYAMLError) or not (mark := error.problem_mark or error.context_mark):
         return None, Reason("yaml_invalid", error=str(error))
     lines = [*text.split("\n"), ""]
-    start = _place(lines, error.context_mark or mark)
-    stop = _place(lines, mark)
+    start = _position(lines, error.context_mark or mark)
+    stop = _position(lines, mark)
     line, reason = _cause(error.context or "", error.problem or "", start, stop)
     return line, without_text(reason) if is_near_secret(text, stop.line) else reason
 
 
-class _Place(NamedTuple):
+class _Position(NamedTuple):
     """The number of a line, and its text before and after a position."""
 
     line: int
@@ -37,12 +37,12 @@ class _Place(NamedTuple):
     rest: str
 
 
-def _place(lines: Sequence[str], mark: Any) -> _Place:
+def _position(lines: Sequence[str], mark: Any) -> _Position:
     written = lines[min(mark.line, len(lines) - 1)]
-    return _Place(mark.line + 1, written[: mark.column].rstrip(), written[mark.column :])
+    return _Position(mark.line + 1, written[: mark.column].rstrip(), written[mark.column :])
 
 
-def _cause(context: str, problem: str, start: _Place, stop: _Place) -> tuple[int, Reason]:
+def _cause(context: str, problem: str, start: _Position, stop: _Position) -> tuple[int, Reason]:
     """The first mistake that fits the message. libyaml stopped at `stop`, in the part that began at `start`."""
     if stop.rest.startswith("\t") or "tab character" in problem:
         return stop.line, Reason("yaml_tab")
@@ -50,7 +50,8 @@ def _cause(context: str, problem: str, start: _Place, stop: _Place) -> tuple[int
         if rest.startswith("```"):
             return line, Reason("yaml_markdown")
     for line, _, rest in (start, stop):
-        if (word := _WITH_MEANING.match(rest)) and "expected key" not in problem:
+        word = _WITH_MEANING.match(rest)
+        if word and "expected key" not in problem:
             return line, Reason("yaml_special_character", character=rest[0], word=word[0])
     if "unknown escape" in problem:
         return stop.line, Reason("yaml_escape", given=stop.rest[:2])

@@ -1,5 +1,5 @@
-"""DNSSEC records in zone documents: those that are not served, and the DS records that connect a signed zone with its
-keys to the parent zone."""
+"""DNSSEC records in zone documents: signatures and keys, which are not served, and the DS records that connect a signed
+zone to its parent."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ _PARENT_SIGNALS = (RdataType.CDS, RdataType.CDNSKEY)
 
 
 def dnssec_problems(contents: Contents, *, signed: bool) -> FieldProblems:
-    """One problem for all DNSSEC records. In a zone that is not `signed` here, validating resolvers answer SERVFAIL if
-    signatures are missing; in one that is signed, they are replaced."""
-    found = dict(_found(contents))
-    if found:
-        types = tuple(type_.name for type_ in (*DNSSEC_TYPES, RdataType.DS) if type_ in found)
+    """One problem for all DNSSEC records. If the node does not sign the zone, validating resolvers answer SERVFAIL for
+    missing signatures. If it does, it replaces the records."""
+    fields = dict(_dnssec_fields(contents))
+    if fields:
+        types = tuple(type_.name for type_ in (*DNSSEC_TYPES, RdataType.DS) if type_ in fields)
         reason = Reason("dnssec_records_replaced" if signed else "dnssec_records", types=types)
-        yield FieldProblem(min(found.values(), key=_number), reason)
+        yield FieldProblem(min(fields.values(), key=_position), reason)
 
 
 def replaced_types(contents: Contents) -> frozenset[int]:
     """The types in the document that a signed zone is served without, because the node makes these records itself. DS
-    is one only at the apex."""
-    return frozenset(int(type_) for type_, _ in _found(contents))
+    counts only at the apex."""
+    return frozenset(int(type_) for type_, _ in _dnssec_fields(contents))
 
 
 def asks_for_removal(contents: Contents) -> bool:
@@ -40,24 +40,27 @@ def asks_for_removal(contents: Contents) -> bool:
     return any(_is_removal(contents, type_) for type_ in _PARENT_SIGNALS)
 
 
-def _found(contents: Contents) -> Iterator[tuple[RdataType, str]]:
-    """These types in a document, each with the last of its fields."""
-    for types in () if contents.types.isdisjoint(DNSSEC_TYPES) else contents.sets.values():
-        yield from (
-            (type_, types[type_].field) for type_ in DNSSEC_TYPES if type_ in types and not _is_removal(contents, type_)
-        )
-    if own := contents.sets.get(contents.origin, {}).get(RdataType.DS):  # it belongs into the parent zone
-        yield RdataType.DS, own.field
+def _dnssec_fields(contents: Contents) -> Iterator[tuple[RdataType, str]]:
+    """Type and field of each record set that signing would replace."""
+    if not contents.types.isdisjoint(DNSSEC_TYPES):
+        for types in contents.sets.values():
+            for type_ in DNSSEC_TYPES:
+                if type_ in types and not _is_removal(contents, type_):
+                    yield type_, types[type_].field
+    if apex_ds := contents.sets.get(contents.origin, {}).get(RdataType.DS):  # it belongs in the parent zone
+        yield RdataType.DS, apex_ds.field
 
 
 def _is_removal(contents: Contents, type_: RdataType) -> bool:
     """CDS and CDNSKEY with algorithm 0 ask the parent to delete the DS record (RFC 8078 section 4), as intended."""
     apex = contents.sets.get(contents.origin, {})
-    return type_ in _PARENT_SIGNALS and type_ in apex and all(one.algorithm == 0 for one in apex[type_].rdatas)  # type: ignore[attr-defined]
+    if type_ not in _PARENT_SIGNALS or type_ not in apex:
+        return False
+    return all(rdata.algorithm == 0 for rdata in apex[type_].rdatas)  # type: ignore[attr-defined]
 
 
-def _number(field: str) -> int:
-    """The position in the document; those from dynamic updates have none."""
+def _position(field: str) -> int:
+    """The position of a record set in the document; 0 for sets from dynamic updates."""
     position = field.rpartition(".")[2]
     return int(position) if position.isdigit() else 0
 
@@ -73,7 +76,7 @@ def signing_problems(zone: Zone, parent: Zone | None, config: Config) -> FieldPr
 
 
 def fits(keys: ZoneKeys, record: dns.rdata.Rdata) -> bool:
-    """Whether a DS record is that of one of these keys."""
+    """Whether a DS record belongs to one of these keys."""
     origin = to_wire(parse_name(keys.name))
     data = record.to_wire() or b""
     return any(key.ds(origin, record.digest_type) == data for key in keys.keys)  # type: ignore[attr-defined]
@@ -82,24 +85,28 @@ def fits(keys: ZoneKeys, record: dns.rdata.Rdata) -> bool:
 def _of_delegations(zone: Zone) -> FieldProblems:
     """DS records that have no effect."""
     contents = zone.contents
-    found = [
-        (name, types) for name, types in contents.sets.items() if RdataType.DS in types and name != contents.origin
-    ]
-    for name, types in found:
-        if RdataType.NS not in types:
-            yield FieldProblem(types[RdataType.DS].field, Reason("ds_without_ns", name=to_text(name)))
-    if found and not zone.dnssec:
-        yield FieldProblem(found[0][1][RdataType.DS].field, Reason("ds_in_unsigned_zone", zone=zone.name))
+    ds_fields = []
+    for name, types in contents.sets.items():
+        if RdataType.DS in types and name != contents.origin:
+            field = types[RdataType.DS].field
+            ds_fields.append(field)
+            if RdataType.NS not in types:
+                yield FieldProblem(field, Reason("ds_without_ns", name=to_text(name)))
+    if ds_fields and not zone.dnssec:
+        yield FieldProblem(ds_fields[0], Reason("ds_in_unsigned_zone", zone=zone.name))
 
 
 def _in_parent(zone: Zone, parent: Zone, keys: ZoneKeys | None) -> FieldProblems:
     """Whether the signed parent zone has the DS record of this zone, and no others."""
-    found = parent.contents.sets.get(parse_name(zone.name), {}).get(RdataType.DS)
-    if found and not zone.dnssec:
+    ds_set = parent.contents.sets.get(parse_name(zone.name), {}).get(RdataType.DS)
+    ds_records = ds_set.rdatas if ds_set else ()
+    if ds_records and not zone.dnssec:
         yield FieldProblem("dnssec", Reason("parent_zone_with_ds", name=zone.name, parent=parent.name))
-    if not zone.dnssec or keys is None or any(fits(keys, one) for one in (found.rdatas if found else ())):
+    if not zone.dnssec or keys is None or any(fits(keys, record) for record in ds_records):
         return
-    if found or keys.announced:
-        ds = ds_text((keys.announced or keys.newest).ds(to_wire(parse_name(zone.name))) or b"")
-        code = "parent_zone_with_other_ds" if found else "parent_zone_without_ds"
+    if ds_records or keys.announced:
+        key = keys.announced or keys.newest
+        origin = to_wire(parse_name(zone.name))
+        ds = ds_text(key.ds(origin) or b"")
+        code = "parent_zone_with_other_ds" if ds_records else "parent_zone_without_ds"
         yield FieldProblem("dnssec", Reason(code, name=zone.name, parent=parent.name, ds=ds))

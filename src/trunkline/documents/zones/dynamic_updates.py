@@ -56,7 +56,7 @@ class UpdatePermission(Part):
 
     def covers(self, name: dns.name.Name, origin: dns.name.Name) -> bool:
         """Whether the holder may change records of this name in the zone `origin`."""
-        return not self.names or any(_covers(one, name, origin) for one in self.names)
+        return not self.names or any(_covers(pattern, name, origin) for pattern in self.names)
 
     def allows(self, type_: RdataType) -> bool:
         """Whether the holder may change records of this type."""
@@ -69,12 +69,12 @@ def permission_problems(permissions: Sequence[UpdatePermission], tsig: TsigKey |
     """Names outside the zone, and different keys with the same name."""
     origin = dns.name.from_text(zone)
     keys = {tsig.name: tsig} if tsig else {}
-    for index, one in enumerate(permissions):
-        for number, name in enumerate(one.names):
+    for index, permission in enumerate(permissions):
+        for number, name in enumerate(permission.names):
             if problem := name_problem(origin, _fixed_part(name) or "@", f"updates.{index}.names.{number}"):
                 yield problem
-        if keys.setdefault(one.key.name, one.key) != one.key:
-            yield FieldProblem(f"updates.{index}.key", Reason("key_differs", name=one.key.name))
+        if keys.setdefault(permission.key.name, permission.key) != permission.key:
+            yield FieldProblem(f"updates.{index}.key", Reason("key_differs", name=permission.key.name))
 
 
 def may_change(
@@ -86,19 +86,25 @@ def may_change(
     """
     if name == origin and type_ == RdataType.NS:
         return False
-    return any(one.covers(name, origin) and (type_ is None or one.allows(type_)) for one in permissions)
+    return any(
+        permission.covers(name, origin) and (type_ is None or permission.allows(type_)) for permission in permissions
+    )
 
 
 def parts_of_names(permissions: Iterable[UpdatePermission], origin: dns.name.Name) -> Sequence[bytes]:
     """Each name that these permissions cover has one of these parts in its wire format: a quick test for many names."""
-    written = (_fixed_part(name) or "@" for one in permissions for name in one.names or ("@",))
-    names = (dns.name.from_text(one, origin).relativize(origin).canonicalize() for one in written)
-    return [b"".join(bytes([len(label)]) + label for label in name.labels) for name in names]
+    parts = []
+    for permission in permissions:
+        for pattern in permission.names or ("@",):
+            name = dns.name.from_text(_fixed_part(pattern) or "@", origin)
+            labels = name.relativize(origin).canonicalize().labels
+            parts.append(b"".join(bytes([len(label)]) + label for label in labels))
+    return parts
 
 
 def keys_of(permissions: Iterable[UpdatePermission]) -> list[TsigKey]:
     """The keys of these permissions."""
-    return [one.key for one in permissions]
+    return [permission.key for permission in permissions]
 
 
 def _fixed_part(pattern: str) -> str:
@@ -115,4 +121,4 @@ def _covers(written: str, name: dns.name.Name, origin: dns.name.Name) -> bool:
         return name.is_subdomain(dns.name.from_text(written, origin))
     wanted = dns.name.from_text(_fixed_part(written) or "@", None).canonicalize().labels
     labels = name.relativize(origin).canonicalize().labels
-    return any(labels[at : at + len(wanted)] == wanted for at in range(len(labels) - len(wanted) + 1))
+    return any(labels[start : start + len(wanted)] == wanted for start in range(len(labels) - len(wanted) + 1))

@@ -12,9 +12,13 @@ from pydantic import ConfigDict, Field, StringConstraints
 from trunkline.documents.dns_name import DomainName
 from trunkline.documents.document import Document, Part
 
-FLAGS, PROTOCOL, ALGORITHM = 257, 3, 13
-"""A key that signs the whole zone and may have a DS record (RFC 4034 section 2.1), with ECDSA P-256 and SHA-256 (RFC
-6605)."""
+FLAGS = 257
+"""A key that signs the whole zone and may have a DS record (RFC 4034 section 2.1)."""
+
+PROTOCOL = 3
+
+ALGORITHM = 13
+"""ECDSA P-256 with SHA-256 (RFC 6605)."""
 
 SHA256 = 2
 """The digest type of the DS records that are shown (RFC 4509)."""
@@ -47,14 +51,14 @@ class SigningKey(Part):
 
     @property
     def dnskey_text(self) -> str:
-        """The same in zone file notation."""
+        """The data of its DNSKEY record in zone file notation."""
         return f"{FLAGS} {PROTOCOL} {ALGORITHM} {b64encode(bytes.fromhex(self.public)).decode()}"
 
     @property
     def tag(self) -> int:
         """The key tag (RFC 4034 appendix B)."""
         data = self.dnskey
-        total = sum(int.from_bytes(data[at : at + 2]) for at in range(0, len(data), 2))
+        total = sum(int.from_bytes(data[offset : offset + 2]) for offset in range(0, len(data), 2))
         return (total + (total >> 16)) & 0xFFFF
 
     def ds(self, origin: bytes, digest_type: int = SHA256) -> bytes | None:
@@ -93,10 +97,10 @@ class ZoneKeys(Document):
         return next((key for key in reversed(self.keys) if key.announced), None)
 
     def rolled(self, key: SigningKey) -> ZoneKeys:
-        """With a new key. The others stay until they are retired."""
+        """A copy with a new key. The other keys stay until they are retired."""
         return self.model_copy(update={"keys": (*self.keys, key)})
 
     def retired(self, at: float) -> ZoneKeys:
-        """All keys but the newest are to be deleted at that time."""
-        old = tuple(key if key.ends else key.model_copy(update={"ends": at}) for key in self.keys[:-1])
-        return self.model_copy(update={"keys": (*old, self.newest)})
+        """A copy in which all keys but the newest are to be deleted at that time."""
+        old_keys = [key if key.ends else key.model_copy(update={"ends": at}) for key in self.keys[:-1]]
+        return self.model_copy(update={"keys": (*old_keys, self.newest)})

@@ -1,7 +1,7 @@
 """Splits a zone file into entries and words (RFC 1035 section 5.1). Parentheses join several lines to one entry.
 
-$GENERATE is expanded as BIND does: `$GENERATE 1-9/2 host${0,3,d} 60 IN A 192.0.2.$`. Notations that only the exporting
-server understands so are converted to those of RFC 1035.
+$GENERATE is expanded as BIND does: `$GENERATE 1-9/2 host${0,3,d} 60 IN A 192.0.2.$`. The private notations of some
+exporting servers are converted to those of RFC 1035.
 """
 
 from __future__ import annotations
@@ -52,13 +52,13 @@ def not_closed(character: str) -> Reason:
 
 def read_entries(text: str) -> Iterator[Entry]:
     """All entries except empty ones; raises LexerError."""
-    began = 0
+    first_line = 0
     words: list[str] = []
     depth = 0
     indented = False
     for number, line in enumerate(text.split("\n"), start=1):
         if not depth:
-            began = number
+            first_line = number
             words = []
             indented = line[:1].isspace()
         if not depth and not _SPECIAL.search(line) and line.isascii():
@@ -66,9 +66,9 @@ def read_entries(text: str) -> Iterator[Entry]:
         else:
             depth = _read_line(line, number, words, depth)
         if words and not depth:
-            yield Entry(began, indented, words, line)
+            yield Entry(first_line, indented, words, line)
     if depth:
-        raise LexerError(began, Reason("record_not_closed"))
+        raise LexerError(first_line, Reason("record_not_closed"))
 
 
 def split_words(text: str) -> list[str]:
@@ -88,16 +88,16 @@ def _read_line(line: str, number: int, words: list[str], depth: int) -> int:
     """Adds the words of one line, and returns how many parentheses are open at its end."""
     if not line.isascii() and '"' not in line:
         line = line.translate(_TYPED)
-    for found in _TOKEN.finditer(line):
-        match found.lastgroup:
+    for token in _TOKEN.finditer(line):
+        match token.lastgroup:
             case "quoted" | "word":
-                words.append(found[0])
+                words.append(token[0])
             case "parenthesis":
-                depth += 1 if found[0] == "(" else -1
+                depth += 1 if token[0] == "(" else -1
                 if depth < 0:
                     raise LexerError(number, Reason("parenthesis_not_opened"))
             case "broken":
-                raise LexerError(number, not_closed(found[0]))
+                raise LexerError(number, not_closed(token[0]))
     return depth
 
 
@@ -114,7 +114,7 @@ _APEX_LABEL = re.compile(r"(?<!\\)\.@(?:\.?$|(?=\.))|^@\.(?=.)")
 
 
 class OctalEscape(NamedTuple):
-    """The first escape that shows that those of a file are octal: its line, and the word that it is in, converted."""
+    """The first escape that shows that a file uses octal escapes: its line, and the decoded word that contains it."""
 
     line: int
     word: str
@@ -122,16 +122,24 @@ class OctalEscape(NamedTuple):
 
 def to_decimal_escapes(text: str) -> tuple[str, OctalEscape | None]:
     """Converts the escapes of a file by Route 53, which writes them in octal. Other files stay as they are."""
-    codes = [found for found in _ESCAPE.finditer(text) if found[1]] if "\\" in text else []
-    if not all(_OCTAL.fullmatch(found[1]) for found in codes):
+    if "\\" not in text:
         return text, None
-    first = next((found for found in codes if _is_octal(found, text)), None)
+    numeric_escapes = [escape for escape in _ESCAPE.finditer(text) if escape[1]]
+    if not all(_OCTAL.fullmatch(escape[1]) for escape in numeric_escapes):
+        return text, None
+    first = next((escape for escape in numeric_escapes if _is_octal(escape, text)), None)
     if first is None:
         return text, None
-    begin = _BEFORE_IN_WORD.search(text, max(0, first.start() - 255), first.start())
-    word = _REST_OF_WORD.match(text, begin.start() if begin else first.start())
-    octal = OctalEscape(text.count("\n", 0, first.start()) + 1, _readable(word[0] if word else ""))
+    line = text.count("\n", 0, first.start()) + 1
+    octal = OctalEscape(line, _readable(_word_at(text, first.start())))
     return _ESCAPE.sub(_to_decimal, text), octal
+
+
+def _word_at(text: str, position: int) -> str:
+    prefix = _BEFORE_IN_WORD.search(text, max(0, position - 255), position)
+    start = prefix.start() if prefix else position
+    word = _REST_OF_WORD.match(text, start)
+    return word[0] if word else ""
 
 
 def without_apex_label(name: str) -> str:
@@ -161,7 +169,7 @@ def _to_decimal(escape: re.Match[str]) -> str:
 
 def _readable(word: str) -> str:
     """The characters of a word with octal escapes."""
-    data = _ESCAPE.sub(lambda found: chr(int(found[1], 8)) if found[1] else found[0], word)
+    data = _ESCAPE.sub(lambda escape: chr(int(escape[1], 8)) if escape[1] else escape[0], word)
     try:
         return data.encode("latin-1").decode()
     except UnicodeError:
@@ -187,8 +195,10 @@ def record_counts(text: str) -> Iterator[tuple[int, int]]:
 def _generated_numbers(words: Sequence[str]) -> range:
     if len(words) < 4:
         raise ValueError(Reason("generate_incomplete"))
-    found = _RANGE.fullmatch(words[0])
-    start, stop, step = (int(part or 1) for part in found.groups()) if found else (1, 0, 1)
+    match = _RANGE.fullmatch(words[0])
+    if match is None:
+        raise ValueError(Reason("not_a_range", given=words[0]))
+    start, stop, step = map(int, match.groups(default="1"))
     if start > stop or step < 1:
         raise ValueError(Reason("not_a_range", given=words[0]))
     return range(start, stop + 1, step)
@@ -198,25 +208,26 @@ def generated_words(words: Sequence[str]) -> Iterator[list[str]]:
     """The words of each record; `words` are those after $GENERATE. Raises ValueError for invalid syntax."""
     numbers = _generated_numbers(words)
     name, *middle, data = words[1:]
-    data = data[1:-1].replace('\\"', '"') if data.startswith('"') else data  # escaped quotes are those of the record
+    if data.startswith('"'):
+        data = data[1:-1].replace('\\"', '"')  # escaped quotes belong to the record
     for number in numbers:
         yield [_expand(name, number), *middle, *split_words(_expand(data, number))]
 
 
 def _expand(text: str, number: int) -> str:
-    return _PLACEHOLDER.sub(lambda found: _format_number(found, number), text)
+    return _PLACEHOLDER.sub(lambda placeholder: _format_number(placeholder, number), text)
 
 
-def _format_number(found: re.Match[str], number: int) -> str:
-    if found[0].startswith("\\"):
-        return found[0]
-    if found[0] == "$$":
+def _format_number(placeholder: re.Match[str], number: int) -> str:
+    if placeholder[0].startswith("\\"):
+        return placeholder[0]
+    if placeholder[0] == "$$":
         return "$"
-    if found[1] is None:
+    if placeholder[1] is None:
         return str(number)
-    modifier = _MODIFIER.fullmatch(found[1])
+    modifier = _MODIFIER.fullmatch(placeholder[1])
     if modifier is None:
-        raise ValueError(Reason("not_a_modifier", given=found[0]))
+        raise ValueError(Reason("not_a_modifier", given=placeholder[0]))
     value = number + int(modifier[1])
     width = int(modifier[2] or 0)
     base = modifier[3] or "d"
@@ -225,9 +236,10 @@ def _format_number(found: re.Match[str], number: int) -> str:
 
 def _nibbles(value: int, width: int, base: str) -> str:
     """Hexadecimal digits as labels in reverse order, as below ip6.arpa; `width` includes the dots."""
+    digit_format = "x" if base == "n" else "X"
     text = ""
     while not text or value or len(text) < width:
-        text += f"{value & 15:{'x' if base == 'n' else 'X'}}"
+        text += format(value & 15, digit_format)
         value >>= 4
         if value or len(text) < width:
             text += "."

@@ -14,7 +14,7 @@ from trunkline.documents.document import Part
 from trunkline.documents.endpoint import normalize_endpoint
 from trunkline.documents.ip_text import join_host_port, read_address
 from trunkline.documents.reading.secret_values import HIDDEN
-from trunkline.documents.reading.text_length import SHORT
+from trunkline.documents.reading.text_length import SHORT_TEXT
 from trunkline.reasons.reason import Reason
 
 DNS_PORT = 53
@@ -24,8 +24,8 @@ _WITH_PORT = re.compile(r"(\[[^\]]*\]|[^:]*):([^:]*)")
 
 def read_primary(text: str) -> tuple[str, int]:
     """IP address and port of a server, such as 192.0.2.1, 192.0.2.1:5353 or [2001:db8::1]:5353. Raises ValueError."""
-    found = _WITH_PORT.fullmatch(text.strip())
-    host, port = (found[1], found[2]) if found else (text, str(DNS_PORT))
+    with_port = _WITH_PORT.fullmatch(text.strip())
+    host, port = with_port.groups() if with_port else (text, str(DNS_PORT))
     address = normalize_endpoint(str(read_address(host)))
     if not (port.isascii() and port.isdigit() and 0 < int(port) < 65_536):
         raise ValueError(Reason("invalid_port", given=text))
@@ -60,6 +60,6 @@ class TsigKey(Part):
     algorithm: Literal["hmac-sha256", "hmac-sha384", "hmac-sha512", "hmac-sha224", "hmac-sha1", "hmac-md5"] = Field(
         "hmac-sha256", description="its algorithm, the same at both ends"
     )
-    secret: Annotated[str, SHORT, AfterValidator(_check_secret)] = Field(
+    secret: Annotated[str, SHORT_TEXT, AfterValidator(_check_secret)] = Field(
         description="the secret in Base64; at most 500 characters, hidden from viewers"
     )

@@ -103,21 +103,23 @@ class ZoneReader:
             raise DocumentError([Problem(name_servers.location, "", reason)])
 
     def record_sets(self) -> tuple[RecordSet, ...]:
-        """In the order of their first records."""
+        """The record sets in the order of their first records."""
         return tuple(
-            RecordSet(name=name.to_text(), type=type_.name, ttl=one.ttl, data=tuple(one.texts))
-            for (name, type_), one in self._sets.items()
+            RecordSet(name=name.to_text(), type=type_.name, ttl=partial_set.ttl, data=tuple(partial_set.texts))
+            for (name, type_), partial_set in self._sets.items()
         )
 
     def warnings(self) -> tuple[Problem, ...]:
         """The first warnings, and the number of further ones."""
+        warnings = self._warnings[:MAX_WARNINGS]
         more = len(self._warnings) - MAX_WARNINGS
-        last = [Problem(self._location, "", Reason("more_warnings", count=more))] if more > 0 else []
-        return (*self._warnings[:MAX_WARNINGS], *last)
+        if more > 0:
+            warnings.append(Problem(self._location, "", Reason("more_warnings", count=more)))
+        return tuple(warnings)
 
     def locations(self) -> tuple[str, ...]:
         """File and line of each record set."""
-        return tuple(one.location for one in self._sets.values())
+        return tuple(partial_set.location for partial_set in self._sets.values())
 
     def _count_records(self, text: str, file: str) -> None:
         """Refuses too many records before they are parsed, which would take a minute. Skipped records count too."""
@@ -133,7 +135,7 @@ class ZoneReader:
             self._location = f"{file}:{octal.line}"
             self._warn(Reason("octal_escapes", name=octal.word))
         if SURROGATE.search(text):  # undecodable bytes are served unchanged
-            text = SURROGATE.sub(lambda found: f"\\{ord(found[0]) - 0xDC00:03}", text)
+            text = SURROGATE.sub(lambda byte: f"\\{ord(byte[0]) - 0xDC00:03}", text)
         try:
             for entry in lexer.read_entries(text):
                 self._location = f"{file}:{entry.line}"
@@ -151,9 +153,8 @@ class ZoneReader:
                 self._read_record(self._state.owner, words, self._state.ttls)
             else:
                 owner = self._name(words[0])
-                if (
-                    owner.labels != self._state.owner.labels
-                ):  # a name in another spelling starts a new record set, as in BIND
+                # A name in another spelling starts a new record set, as in BIND.
+                if owner.labels != self._state.owner.labels:
                     self._state = self._state._replace(owner=owner, ttls={})
                 self._read_record(owner, words[1:], self._state.ttls)
         except (dns.exception.DNSException, ValueError) as error:
@@ -210,14 +211,15 @@ class ZoneReader:
         if type_ == RdataType.SOA and owner != self._zone:
             self._note_other_zone(owner)
         if not owner.is_subdomain(self._zone):
-            self._last_ttl = self._last_ttl if head.ttl is None else self._limited(head.ttl)
+            if head.ttl is not None:
+                self._last_ttl = self._limited(head.ttl)
             reason = Reason("outside_zone_skipped", name=to_text(owner), zone=to_text(self._zone))
             self._skip(to_text(owner), reason)
             return
         self._warn_of_lost_settings(owner, type_)
         rdata = self._data(type_, data)
-        ttl = self._ttl(head.ttl, rdata)
-        self._last_ttl = ttl = ttls.setdefault(type_, ttl)
+        ttl = ttls.setdefault(type_, self._ttl(head.ttl, rdata))
+        self._last_ttl = ttl
         self._add(owner, ttl, rdata)
 
     def _warn_of_lost_settings(self, owner: dns.name.Name, type_: RdataType) -> None:
@@ -237,7 +239,7 @@ class ZoneReader:
         self._skip(f"comment of {to_text(owner)} {type_.name}", reason)
 
     def _note_other_zone(self, apex: dns.name.Name) -> None:
-        """Keeps the reason for which there will be no records, unless the file has name servers of this zone."""
+        """Remembers the error to report if the file turns out to have no name servers for this zone."""
         name = to_text(apex.relativize(self._zone))  # without a final dot the name was read as one below the zone
         if "." in name and self._other_zone is None:
             reason = Reason("file_of_other_zone", name=name, zone=to_text(self._zone))
@@ -263,7 +265,7 @@ class ZoneReader:
             self._skip(self._location, reason.with_remedy(Reason("quote_twice")) if is_generated else reason)
 
     def _ttl(self, written: int | None, rdata: dns.rdata.Rdata) -> int:
-        """The TTL of the record; else that of $TTL (RFC 2308), the previous record (RFC 1035) or the SOA minimum."""
+        """The record's own TTL, or else $TTL (RFC 2308), the previous record's TTL (RFC 1035), or the SOA minimum."""
         if written is not None:
             return self._limited(written)
         if self._default_ttl is not None:
@@ -284,16 +286,18 @@ class ZoneReader:
         return 0
 
     def _add(self, name: dns.name.Name, ttl: int, rdata: dns.rdata.Rdata) -> None:
-        found = self._sets.get((name, rdata.rdtype))
-        if found is None:
-            found = self._sets[name, rdata.rdtype] = _PartialSet(self._location)
-        found.ttl = ttl
-        found.texts[data_text(rdata)] = None
+        key = name, rdata.rdtype
+        partial_set = self._sets.get(key)
+        if partial_set is None:
+            partial_set = _PartialSet(self._location)
+            self._sets[key] = partial_set
+        partial_set.ttl = ttl
+        partial_set.texts[data_text(rdata)] = None
 
-    def _skip(self, what: str, reason: Reason) -> None:
+    def _skip(self, subject: str, reason: Reason) -> None:
         """Warns once per name or line, however many records it has."""
-        if what not in self._skipped:
-            self._skipped.add(what)
+        if subject not in self._skipped:
+            self._skipped.add(subject)
             self._warn(reason)
 
     def _warn(self, reason: Reason) -> None:
@@ -335,7 +339,8 @@ def _strings(word: str) -> list[str]:
     """The strings in a word, without quotes. A quoted value after a key is a separate string in BIND."""
     if word[0] == '"':
         return [word[1:-1]]
-    return word[:-1].split('"', 1) if word[-1] == '"' and not word.endswith('\\"') else [word]
+    has_quoted_value = word.endswith('"') and not word.endswith('\\"')
+    return word[:-1].split('"', 1) if has_quoted_value else [word]
 
 
 def _reason(error: Exception, entry: lexer.Entry) -> Reason:

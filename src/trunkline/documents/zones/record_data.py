@@ -25,7 +25,8 @@ MALFORMED = dns.exception.SyntaxError.__doc__
 _PART = re.compile(r'"((?:[^"\\]|\\.)*)"|((?:[^"\\]|\\.)+)|(.)', re.DOTALL)
 _ESCAPE = re.compile(rb"\\([0-9]{3}|.)", re.DOTALL)
 _ESCAPED_TEXT = re.compile(r"((?:\\(?:12[89]|1[3-9]\d|2\d\d))+)|\\.")
-"""Matches escaped bytes that are not ASCII, and other escapes, so that \\\\ before digits is not one of these bytes."""
+"""Matches escaped bytes that are not ASCII. It also matches other escapes, to skip an escaped backslash before
+digits."""
 
 
 EXAMPLES = {
@@ -80,7 +81,7 @@ def text_record(type_: RdataType, strings: Iterable[str]) -> dns.rdata.Rdata:
 
 
 def why_invalid(error: Exception) -> Reason:
-    """The reason for an error of `read_record_data`; that of dnspython for malformed text has no details."""
+    """The reason for an error of `read_record_data`. dnspython's message for malformed text has no details."""
     if str(error).startswith("expected EOL"):
         return Reason("comment_with_hash" if '"#' in str(error) else "text_after_data")
     return Reason("record_malformed") if str(error) == MALFORMED else reason_of(error)
@@ -104,12 +105,13 @@ def data_text(rdata: dns.rdata.Rdata) -> str:
     return _ESCAPED_TEXT.sub(_readable, text) if "\\" in text and isinstance(rdata, TXTBase) else text
 
 
-def _readable(found: re.Match[str]) -> str:
-    """The characters of these bytes. Those that cannot be seen, and bytes that are not UTF-8, stay escaped."""
-    if not found[1]:
-        return found[0]
-    characters = bytes(map(int, found[1][1:].split("\\"))).decode(errors="surrogateescape")
-    return "".join(one if one.isprintable() else _escape(one) for one in characters)
+def _readable(escapes: re.Match[str]) -> str:
+    """The characters of escaped bytes. Invisible characters and invalid UTF-8 stay escaped."""
+    if not escapes[1]:
+        return escapes[0]
+    numbers = escapes[1].removeprefix("\\").split("\\")
+    text = bytes(map(int, numbers)).decode(errors="surrogateescape")
+    return "".join(character if character.isprintable() else _escape(character) for character in text)
 
 
 def _escape(character: str) -> str:
@@ -122,8 +124,8 @@ def comparable_data(rdata: dns.rdata.Rdata) -> dns.rdata.Rdata | bytes:
 
 
 def _class_of(type_: RdataType) -> type[dns.rdata.Rdata]:
-    found: type[dns.rdata.Rdata] = dns.rdata.get_rdata_class(dns.rdataclass.IN, type_)  # type: ignore[no-untyped-call]
-    return found
+    rdata_class: type[dns.rdata.Rdata] = dns.rdata.get_rdata_class(dns.rdataclass.IN, type_)  # type: ignore[no-untyped-call]
+    return rdata_class
 
 
 def _typed_strings(text: str) -> Iterator[str]:
@@ -141,18 +143,19 @@ def _typed_strings(text: str) -> Iterator[str]:
             continue
         if quoted_before and words.startswith(";"):
             raise UnquotedSemicolon
-        if words and not (words in ("(", ")") and '"' in text):  # parentheses only group, as in a zone file
+        is_grouping = words in ("(", ")") and '"' in text  # as in a zone file
+        if words and not is_grouping:
             yield words
 
 
 def _unescape(text: str) -> bytes:
     """The bytes of a text with escapes: \\065 is a byte in decimal, other escaped characters stand for themselves."""
     data = text.encode()
-    return _ESCAPE.sub(_escaped, data) if b"\\" in data else data
+    return _ESCAPE.sub(_unescaped_byte, data) if b"\\" in data else data
 
 
-def _escaped(found: re.Match[bytes]) -> bytes:
-    code = found[1]
+def _unescaped_byte(escape: re.Match[bytes]) -> bytes:
+    code = escape[1]
     if len(code) == 1:
         return code
     if int(code) > 255:

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from itertools import takewhile
-from operator import eq
 from typing import NamedTuple
 
 import dns.rdatatype
@@ -32,13 +30,13 @@ _UNSUPPORTED: Mapping[str, tuple[str, str]] = {
     ),
     **dict.fromkeys(("MXE", "MAILFW", "MBOXFW"), ("extension", "write_mx")),
 }  # fmt: skip
-"""Entries that other servers export and that are no DNS records: codes of the reason, and of what to write instead."""
+"""Entries that other servers export and that are not DNS records, with the codes of the cause and of the remedy."""
 
 _UNKNOWN = ("unknown_entry", "correct_type")
-"""The same for other entries that look like that."""
+"""The codes of cause and remedy for unknown types that look like such entries."""
 
 _PROVIDERS = ("AWS", "AZURE")
-"""These words precede ALIAS in exports of Route 53 and Azure."""
+"""Words that precede ALIAS in exports of Route 53 and Azure."""
 
 _TYPE = re.compile(r"[^\W\d_][\w-]+")
 _COMMON = ("A", "AAAA", "CAA", "CNAME", "DNAME", "DS", "HTTPS", "MX", "NAPTR", "NS", "PTR", "SOA", "SRV", "SVCB", "TXT")
@@ -65,7 +63,7 @@ def read_head(words: Sequence[str]) -> Head:
     """Parses a record without its owner name; raises UnsupportedRecord, or ValueError with the reason."""
     ttl: int | None = None
     has_class = False
-    for at, word in enumerate(words):
+    for index, word in enumerate(words):
         if ttl is None and _TTL.fullmatch(word):
             ttl = read_ttl(word)
         elif not has_class and word.upper() in _INTERNET:
@@ -73,7 +71,7 @@ def read_head(words: Sequence[str]) -> Head:
         elif word.upper() in _PROVIDERS:
             raise UnsupportedRecord("ALIAS")
         elif not word.startswith("[AGE:"):  # the time stamp of dynamic records in Windows exports
-            data = words[at + 1 :]
+            data = words[index + 1 :]
             return Head(ttl, _type_of(word, data, may_skip=ttl is not None or has_class), data)
     raise ValueError(Reason("record_type_missing"))
 
@@ -120,9 +118,14 @@ def _unknown_type(word: str, data: Sequence[str], *, may_skip: bool) -> Exceptio
 
 
 def _is_mistyped(word: str, meant: str) -> bool:
-    """Whether one character is missing, added or another one, or two are in the wrong order."""
-    same = sum(1 for _ in takewhile(bool, map(eq, word, meant)))
-    found = word[same:]
-    right = meant[same:]
-    is_swapped = found[:2] == right[:2][::-1] and found[2:] == right[2:]
-    return found[1:] == right or found == right[1:] or found[1:] == right[1:] or is_swapped
+    """Whether one character is missing, added or replaced, or two are swapped."""
+    same = 0
+    while word[same:] and word[same : same + 1] == meant[same : same + 1]:
+        same += 1
+    typed = word[same:]
+    correct = meant[same:]
+    is_added = typed[1:] == correct
+    is_missing = typed == correct[1:]
+    is_replaced = typed[1:] == correct[1:]
+    is_swapped = typed[:2] == correct[:2][::-1] and typed[2:] == correct[2:]
+    return is_added or is_missing or is_replaced or is_swapped

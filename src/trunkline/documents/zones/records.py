@@ -27,9 +27,9 @@ T = TypeVar("T")
 
 def cached_per_object(method: Callable[[Any], T]) -> cached_property[T]:
     """In Python 3.11, a cached property has one lock for all objects: each zone would wait for a large one."""
-    found = cached_property(method)
-    vars(found)["lock"] = nullcontext()
-    return found
+    descriptor = cached_property(method)
+    vars(descriptor)["lock"] = nullcontext()
+    return descriptor
 
 
 class RecordSetText(Protocol):
@@ -84,14 +84,18 @@ class Contents:
 
     @cached_per_object
     def existing(self) -> Mapping[dns.name.Name, dns.name.Name]:
-        """All names with records and those above them, which exist too (RFC 4592 section 2.2.2), each with a name at or
-        below it that has records."""
-        found = {self.origin: self.origin, **{name: name for name in self.sets}}
+        """All names with records and their parents, which exist too (RFC 4592 section 2.2.2). The value is a name with
+        records at or below the key."""
+        existing = {self.origin: self.origin}
+        existing.update({name: name for name in self.sets})
         for name in self.sets:
-            above = name
-            while above != self.origin and found.setdefault(above := above.parent(), name) is name:
-                pass
-        return found
+            ancestor = name
+            while ancestor != self.origin:
+                ancestor = ancestor.parent()
+                if ancestor in existing:
+                    break
+                existing[ancestor] = name
+        return existing
 
     @cached_per_object
     def dnames(self) -> frozenset[dns.name.Name]:
@@ -161,7 +165,7 @@ ALLOWED_WITH_CNAME = frozenset({RdataType.CNAME, RdataType.RRSIG, RdataType.NSEC
 def read_records(origin: str, ttl: int, written: Sequence[RecordSetText], known: Contents | None = None) -> Contents:
     """Parses all sets. Invalid ones are not in `sets`, but reported in `problems`.
 
-    Sets that are in `known` too are not parsed again. These are the contents of a zone with the same name and TTL.
+    `known` are the contents of a zone with the same name and TTL. Sets that it has too are not parsed again.
     """
     zone = dns.name.from_text(origin)
     sets, problems = _read_sets(zone, ttl, written, "records", known)
@@ -172,45 +176,49 @@ def read_records(origin: str, ttl: int, written: Sequence[RecordSetText], known:
 def read_dynamic_records(
     origin: str, ttl: int, written: Sequence[RecordSetText], known: Contents | None = None
 ) -> Contents:
-    """The same for the sets from dynamic updates alone."""
+    """Parses the sets from dynamic updates, as `read_records` does, but without the rules for a whole zone."""
     zone = dns.name.from_text(origin)
     sets, problems = _read_sets(zone, ttl, written, DYNAMIC, known)
     return Contents(zone, sets, tuple(problems))
 
 
 def read_dynamic_set(contents: Contents, ttl: int, written: RecordSetText) -> ParsedRecordSet:
-    """Parses one of them. Raises InvalidRecord."""
-    _, _, found = _read_set(contents.origin, ttl, written, DYNAMIC, DYNAMIC)
-    return found
+    """Parses one set from a dynamic update. Raises InvalidRecord."""
+    _, _, record_set = _read_set(contents.origin, ttl, written, DYNAMIC, DYNAMIC)
+    return record_set
 
 
-def with_dynamic_records(own: Contents, dynamic: Contents) -> Contents:
+def with_dynamic_records(static: Contents, dynamic: Contents) -> Contents:
     """All records of a zone. Those of the same name and type become one set with the lower TTL."""
-    sets, problems = _with_names(own.sets, own, dynamic, dynamic.sets)
-    return Contents(own.origin, sets, (*own.problems, *dynamic.problems, *problems))
+    sets, problems = _with_names(static.sets, static, dynamic, dynamic.sets)
+    return Contents(static.origin, sets, (*static.problems, *dynamic.problems, *problems))
 
 
-def with_changed_names(before: Contents, own: Contents, dynamic: Contents, names: Iterable[dns.name.Name]) -> Contents:
-    """The same after a change of the dynamic records of some names. `before` has no problems."""
-    sets, problems = _with_names(before.sets, own, dynamic, names)
-    found = Contents(own.origin, sets, tuple(problems))
-    found.__dict__["types"] = before.types.union(*(sets.get(name, {}) for name in names))
-    return found
+def with_changed_names(
+    before: Contents, static: Contents, dynamic: Contents, names: Iterable[dns.name.Name]
+) -> Contents:
+    """All records of a zone after the dynamic records of some names have changed. `before` has no problems."""
+    sets, problems = _with_names(before.sets, static, dynamic, names)
+    contents = Contents(static.origin, sets, tuple(problems))
+    contents.__dict__["types"] = before.types.union(*(sets.get(name, {}) for name in names))
+    return contents
 
 
 def _with_names(
-    sets: NamedSets, own: Contents, dynamic: Contents, names: Iterable[dns.name.Name]
+    sets: NamedSets, static: Contents, dynamic: Contents, names: Iterable[dns.name.Name]
 ) -> tuple[NamedSets, list[FieldProblem]]:
-    """The sets with these names anew, and the problems that dynamic records cause there."""
+    """The sets with new entries for these names, and the problems that dynamic records cause at these names."""
     changed: dict[dns.name.Name, Mapping[RdataType, ParsedRecordSet]] = {}
     problems: list[FieldProblem] = []
     for name in names:
-        present = own.sets.get(name, {})
-        added = {type_: _joined(present.get(type_), one) for type_, one in dynamic.sets.get(name, {}).items()}
-        changed[name] = {**present, **added}
-        found = (one for one in _problems_at(own.origin, name, changed[name]) if one not in own.problems)
-        remedy = Reason("delete_dynamic_records", name=to_text(name))
-        problems += (FieldProblem(one.field, one.reason.with_remedy(remedy)) for one in found)
+        present = static.sets.get(name, {})
+        changed[name] = dict(present) | {
+            type_: _joined(present.get(type_), added) for type_, added in dynamic.sets.get(name, {}).items()
+        }
+        for problem in _problems_at(static.origin, name, changed[name]):
+            if problem not in static.problems:
+                remedy = Reason("delete_dynamic_records", name=to_text(name))
+                problems.append(FieldProblem(problem.field, problem.reason.with_remedy(remedy)))
     put = {name: types for name, types in changed.items() if types}
     return with_changes(sets, put, changed.keys() - put.keys()), problems
 
@@ -222,9 +230,9 @@ def _joined(present: ParsedRecordSet | None, added: ParsedRecordSet) -> ParsedRe
     return ParsedRecordSet(min(present.ttl, added.ttl), rdatas, present.field)
 
 
-def text_of(one: RecordSetText) -> Hashable:
-    """All its fields. These are compared and hashed much faster than the object."""
-    return one.name, one.type, one.ttl, one.data
+def text_of(record_set: RecordSetText) -> Hashable:
+    """All fields of a record set. A tuple is compared and hashed much faster than the object."""
+    return record_set.name, record_set.type, record_set.ttl, record_set.data
 
 
 def _read_sets(
@@ -234,22 +242,22 @@ def _read_sets(
     section: str,
     known: Contents | None,
 ) -> tuple[dict[dns.name.Name, dict[RdataType, ParsedRecordSet]], list[FieldProblem]]:
-    """The sets in a field of a document, and the problems of the others."""
+    """The valid sets in a field of a document, and the problems of the invalid ones."""
     sets: dict[dns.name.Name, dict[RdataType, ParsedRecordSet]] = {}
     problems: list[FieldProblem] = []
     parsed = {
-        text_of(one.source): (name, type_, one)
+        text_of(record_set.source): (name, type_, record_set)
         for name, types in (known.sets.items() if known else ())
-        for type_, one in types.items()
-        if one.source
+        for type_, record_set in types.items()
+        if record_set.source
     }
     for index, item in enumerate(written):
         field = f"{section}.{index}"
-        place = DYNAMIC if section == DYNAMIC else field
+        set_field = DYNAMIC if section == DYNAMIC else field
         try:
-            name, type_, found = parsed.get(text_of(item)) or _read_set(zone, ttl, item, field, place)
-            if found.source is not item or found.field != place:
-                found = ParsedRecordSet(found.ttl, found.rdatas, place, item)
+            name, type_, record_set = parsed.get(text_of(item)) or _read_set(zone, ttl, item, field, set_field)
+            if record_set.source is not item or record_set.field != set_field:
+                record_set = ParsedRecordSet(record_set.ttl, record_set.rdatas, set_field, item)
         except InvalidRecord as error:
             problems.append(error.problem)
             continue
@@ -257,7 +265,7 @@ def _read_sets(
             reason = Reason("record_set_twice", name=to_text(name), type=type_.name, field=earlier.field)
             problems.append(FieldProblem(field, reason))
             continue
-        sets[name][type_] = found
+        sets[name][type_] = record_set
     return sets, problems
 
 
@@ -284,15 +292,15 @@ class InvalidRecord(Exception):
 
 
 def _read_set(
-    zone: dns.name.Name, ttl: int, item: RecordSetText, field: str, place: str
+    zone: dns.name.Name, ttl: int, item: RecordSetText, field: str, set_field: str
 ) -> tuple[dns.name.Name, RdataType, ParsedRecordSet]:
-    """`field` is where its problems are, `place` the field of a valid set."""
+    """`field` is the path for problems, `set_field` the path that a valid set gets."""
     name = _read_name(zone, item.name, f"{field}.name")
     _refuse_missing_dot(zone, item.name, f"{field}.name")
     type_ = _read_type(item.type, f"{field}.type")
     rdatas = dict(_read_rdata(zone, type_, text, f"{field}.data.{index}") for index, text in enumerate(item.data))
     _refuse_too_large(rdatas.values(), name, type_, f"{field}.data")
-    return name, type_, ParsedRecordSet(ttl if item.ttl is None else item.ttl, tuple(rdatas), place, item)
+    return name, type_, ParsedRecordSet(ttl if item.ttl is None else item.ttl, tuple(rdatas), set_field, item)
 
 
 def _refuse_too_large(sizes: Collection[int], name: dns.name.Name, type_: RdataType, field: str) -> None:
@@ -347,9 +355,9 @@ def _read_rdata(zone: dns.name.Name, type_: RdataType, text: str, field: str) ->
 
 def _refuse_missing_dot(zone: dns.name.Name, text: str, field: str) -> None:
     """Refuses www.example.com in the zone example.com: without a final dot it means www.example.com.example.com."""
-    tail = to_text(zone)
-    if f".{text}".lower().endswith((f".{tail}", f" {tail}")):
-        raise InvalidRecord(field, Reason("final_dot_missing", given=text, zone=tail))
+    suffix = to_text(zone)
+    if f".{text}".lower().endswith((f".{suffix}", f" {suffix}")):
+        raise InvalidRecord(field, Reason("final_dot_missing", given=text, zone=suffix))
 
 
 ENDS_WITH_NAME = frozenset({RdataType.CNAME, RdataType.DNAME, RdataType.MX, RdataType.NS, RdataType.PTR, RdataType.SRV})
@@ -373,15 +381,17 @@ def _problems_at(zone: dns.name.Name, name: dns.name.Name, types: Mapping[RdataT
             yield FieldProblem(cname.field, Reason("apex_is_cname", name=to_text(name), target=target))
         elif others:
             yield FieldProblem(cname.field, Reason("cname_with_others", name=to_text(name), types=others))
-        if (count := len(cname.rdatas)) > 1:
-            yield FieldProblem(f"{cname.field}.data", Reason("several_cnames", name=to_text(name), count=count))
+        if len(cname.rdatas) > 1:
+            reason = Reason("several_cnames", name=to_text(name), count=len(cname.rdatas))
+            yield FieldProblem(f"{cname.field}.data", reason)
     if dname := types.get(RdataType.DNAME):
         if name != zone and RdataType.NS in types:
             yield FieldProblem(dname.field, Reason("dname_with_ns", name=to_text(name)))
-        if (count := len(dname.rdatas)) > 1:
-            yield FieldProblem(f"{dname.field}.data", Reason("several_dnames", name=to_text(name), count=count))
+        if len(dname.rdatas) > 1:
+            reason = Reason("several_dnames", name=to_text(name), count=len(dname.rdatas))
+            yield FieldProblem(f"{dname.field}.data", reason)
     if soa := types.get(RdataType.SOA):
         if name != zone:
             yield FieldProblem(soa.field, Reason("soa_below_apex", name=to_text(name), zone=to_text(zone)))
-        if (count := len(soa.rdatas)) > 1:
-            yield FieldProblem(f"{soa.field}.data", Reason("several_soas", count=count))
+        if len(soa.rdatas) > 1:
+            yield FieldProblem(f"{soa.field}.data", Reason("several_soas", count=len(soa.rdatas)))

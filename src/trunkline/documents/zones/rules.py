@@ -105,6 +105,7 @@ def _next_names(config: Config, type_: str, name: str) -> Iterator[str]:
     keys = (f"{name}/CNAME", f"{name}/{type_}")
     for domain in (config.access_domains[key] for key in keys if key in config.access_domains):
         yield from (target for target, _ in cname_targets(domain, config))
-    if zone := config.zone_of(name):
-        found = zone.contents.sets.get(parse_name(name), {}).get(RdataType.CNAME)
-        yield from (to_text(rdata.target) for rdata in found.rdatas) if found else ()  # type: ignore[attr-defined]
+    zone = config.zone_of(name)
+    types = zone.contents.sets.get(parse_name(name), {}) if zone else {}
+    if cname := types.get(RdataType.CNAME):
+        yield from (to_text(rdata.target) for rdata in cname.rdatas)  # type: ignore[attr-defined]

@@ -1,7 +1,7 @@
 """Records that come from elsewhere than documents: from primary servers, dynamic updates or zone files.
 
-A document of a stored zone keeps them as they are stored, so that a file that does not know them can be applied again.
-Those in a document are only used while none are stored, so that a backup restores them.
+Applying a document of a stored zone keeps these records, so that a file that does not know them can be applied again.
+The records in the document are used only while none are stored, so that a backup restores them.
 """
 
 from __future__ import annotations
@@ -48,9 +48,9 @@ def has_only_settings(zone: Zone) -> bool:
 
 
 def _listed_twice(field: str, noun: str, servers: Sequence[str]) -> FieldProblems:
-    for index, one in enumerate(servers):
-        if one in servers[:index]:
-            yield FieldProblem(f"{field}.{index}", Reason("listed_twice", noun=noun, name=one))
+    for index, server in enumerate(servers):
+        if server in servers[:index]:
+            yield FieldProblem(f"{field}.{index}", Reason("listed_twice", noun=noun, name=server))
 
 
 def can_affect_others(before: Zone | None, after: Zone) -> bool:
@@ -59,7 +59,7 @@ def can_affect_others(before: Zone | None, after: Zone) -> bool:
     others = Zone.model_fields.keys() - {"dynamic_records"}
     if before is None or any(getattr(before, name) != getattr(after, name) for name in others):
         return True
-    types = {one.type for one in changed_records(before.dynamic_records, after.dynamic_records)[1]}
+    types = {record_set.type for record_set in changed_records(before.dynamic_records, after.dynamic_records)[1]}
     return not AFFECT_OTHERS.isdisjoint(map(dns.rdatatype.from_text, types))
 
 
@@ -70,17 +70,19 @@ def with_records(zone: Zone, records: Sequence[RecordSet], field: str = "records
 
 def with_stored_records(documents: Iterable[Document], stored: Config) -> list[Document]:
     """The documents, with the stored records that documents do not change."""
-    return [_with_stored_records(one, stored) if isinstance(one, Zone) else one for one in documents]
+    return [
+        _with_stored_records(document, stored) if isinstance(document, Zone) else document for document in documents
+    ]
 
 
 def unused_records(documents: Iterable[Document], stored: Config) -> tuple[Problem, ...]:
     """A warning for each field of a zone whose document has other such records than are stored."""
     return tuple(
-        Problem(f"{one.kind} {one.key}", field, _why_unused(one, field))
-        for one in documents
-        if isinstance(one, Zone)
-        for field in _other_records(one, stored)
-        if getattr(one, field)
+        Problem(f"{zone.kind} {zone.key}", field, _why_unused(zone, field))
+        for zone in documents
+        if isinstance(zone, Zone)
+        for field in _other_records(zone, stored)
+        if getattr(zone, field)
     )
 
 
@@ -101,10 +103,10 @@ def _other_records(zone: Zone, stored: Config) -> Mapping[str, Sequence[RecordSe
     present = stored.zones.get(zone.name)
     if present is None:
         return {}
-    found = {"dynamic_records": () if zone.primaries else present.dynamic_records}
+    stored_records = {"dynamic_records": () if zone.primaries else present.dynamic_records}
     if (zone.primaries or (has_only_settings(zone) and not present.primaries)) and present.records:
-        found["records"] = present.records
-    return {field: records for field, records in found.items() if records != getattr(zone, field)}
+        stored_records["records"] = present.records
+    return {field: records for field, records in stored_records.items() if records != getattr(zone, field)}
 
 
 def with_dynamic_sets(zone: Zone, changed: NamedSets) -> Zone:
@@ -113,11 +115,11 @@ def with_dynamic_sets(zone: Zone, changed: NamedSets) -> Zone:
     put = {name: types for name, types in changed.items() if types}
     dynamic = Contents(before.origin, with_changes(before.sets, put, changed.keys() - put.keys()), before.problems)
     after = zone.model_copy(update={"dynamic_records": _records_after(zone, changed)})
-    own = zone.own_contents
+    static = zone.own_contents
     contents = zone.contents
-    after.__dict__.update(own_contents=own, dynamic_contents=dynamic)
+    after.__dict__.update(own_contents=static, dynamic_contents=dynamic)
     if not contents.problems:
-        after.__dict__["contents"] = with_changed_names(contents, own, dynamic, changed)
+        after.__dict__["contents"] = with_changed_names(contents, static, dynamic, changed)
     return after
 
 
@@ -126,13 +128,15 @@ def _records_after(zone: Zone, changed: NamedSets) -> tuple[RecordSet, ...]:
     origin = zone.dynamic_contents.origin
     present = zone.dynamic_contents.sets
     # By name, not by identity: the records may have been parsed for another zone that has equal ones.
-    replaced = {one.source.name for name in changed for one in present.get(name, {}).values() if one.source}
-    records = [one for one in zone.dynamic_records if one.name not in replaced]
+    replaced = {
+        record_set.source.name for name in changed for record_set in present.get(name, {}).values() if record_set.source
+    }
+    records = [record_set for record_set in zone.dynamic_records if record_set.name not in replaced]
 
-    def place(record: RecordSet) -> tuple[dns.name.Name, RdataType]:
+    def canonical_order(record: RecordSet) -> tuple[dns.name.Name, RdataType]:
         return dns.name.from_text(record.name, origin).canonicalize(), dns.rdatatype.from_text(record.type)
 
-    for source in (one.source for types in changed.values() for one in types.values()):
+    for source in (record_set.source for types in changed.values() for record_set in types.values()):
         assert isinstance(source, RecordSet)
-        records.insert(bisect(records, place(source), key=place), source)
+        records.insert(bisect(records, canonical_order(source), key=canonical_order), source)
     return tuple(records)

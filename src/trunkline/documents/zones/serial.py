@@ -35,13 +35,12 @@ def is_newer(serial: int, present: int) -> bool:
 def published_serial(config: Config, zone: Zone, copied: int = 0) -> int:
     """The serial that is answered. `copied` is the newest revision that its copies at other name servers depend on, see
     `copied_revisions`."""
-    return _serial_at(
-        zone, max(copied + config.serial_skip.skipped, _revision(config, zone)), config.kept_serials.get(zone.name)
-    )
+    revision = max(copied + config.serial_skip.skipped, _revision(config, zone))
+    return _serial_at(zone, revision, config.kept_serials.get(zone.name))
 
 
 def _revision(config: Config, zone: Zone) -> int:
-    """The newest revision of the zone, with the skipped ones. There may be very many zones."""
+    """The newest revision of the zone and its keys, plus the skipped serials."""
     name = zone.name
     revisions = config.revisions
     revision = revisions[Zone.kind, name]
@@ -52,21 +51,21 @@ def _revision(config: Config, zone: Zone) -> int:
     return revision + config.serial_skip.skipped
 
 
-def _serial_at(zone: Zone, revision: int, kept: KeptSerial | None) -> int:
+def _serial_at(zone: Zone, revision: int, kept_serial: KeptSerial | None) -> int:
     """A zone without a SOA record has the revision as serial.
 
     If other name servers keep copies, the revision is added to the zone's own serial: the answers of access domains are
     part of the copies, so that the serial has to increase with them. The same applies to dynamic updates (RFC 2136
     section 3.6).
     """
-    own = zone.soa_serial
-    if own is not None and _is_only_a_copy(zone):
-        return own
-    if kept:
-        return (kept.serial + revision - kept.after) % SERIALS
-    if own is None:
+    soa_serial = zone.soa_serial
+    if soa_serial is not None and _is_only_a_copy(zone):
+        return soa_serial
+    if kept_serial:
+        return (kept_serial.serial + revision - kept_serial.after) % SERIALS
+    if soa_serial is None:
         return revision % SERIALS
-    return (own + revision) % SERIALS if _has_copies(zone) else own
+    return (soa_serial + revision) % SERIALS if _has_copies(zone) else soa_serial
 
 
 def has_raised_serials(config: Config) -> bool:
@@ -79,27 +78,27 @@ def has_raised_serials(config: Config) -> bool:
 
 
 def _is_only_a_copy(zone: Zone) -> bool:
-    """Whether it has the serial of its primary servers, whatever it had before."""
+    """Whether the zone has the serial of its primary servers, whatever it had before."""
     return bool(zone.primaries) and not zone.secondaries
 
 
 def _has_copies(zone: Zone) -> bool:
-    """Whether others may transfer it."""
+    """Whether other servers may transfer the zone."""
     return bool(zone.secondaries or zone.updates)
 
 
 @dataclass(frozen=True, slots=True)
-class _Last:
-    """The lowest and the highest serial that others may have of a zone. `is_free`: nobody could transfer the zone, so
-    the same one may be used again."""
+class _UsedSerials:
+    """The lowest and the highest serial that other servers may have of a zone. `is_reusable`: no server could transfer
+    the zone, so its serial may be used again."""
 
     lowest: int
     highest: int
-    is_free: bool = False
+    is_reusable: bool = False
 
     def precedes(self, serial: int) -> bool:
         """Whether the zone may have this serial next: servers that have any of these then transfer it."""
-        if self.is_free and serial == self.highest:
+        if self.is_reusable and serial == self.highest:
             return True
         return is_newer(serial, self.lowest) and is_newer(serial, self.highest)
 
@@ -113,40 +112,45 @@ def kept_serials(before: Config, after: Config, *, is_written: bool = False) -> 
     deleted: list[Key] = []
     skipped = after.serial_skip.skipped
     for name in sorted({name for _, name in differences(before, after, (Zone.kind, KeptSerial.kind))}):
-        last = _last_serials(before, name)
-        kept = after.kept_serials.get(name)
-        zone = after.zones.get(name)
-        if last is None:
+        used = _used_serials(before, name)
+        if used is None:
             continue
-        is_answered = zone is not None and not zone.awaits_transfer
-        if zone and is_answered:
+        kept_serial = after.kept_serials.get(name)
+        zone = after.zones.get(name)
+        answered_zone = zone if zone and not zone.awaits_transfer else None
+        if answered_zone:
             revision = after.revisions[Zone.kind, name] if is_written else after.revision + 1
-            if last.precedes(_serial_at(zone, revision + skipped, None)):
-                deleted += [(KeptSerial.kind, name)] if kept else []
+            if used.precedes(_serial_at(answered_zone, revision + skipped, None)):
+                if kept_serial:
+                    deleted.append((KeptSerial.kind, name))
                 continue
-        serial = (last.highest - last.is_free) % SERIALS
-        if zone and is_answered and not _is_only_a_copy(zone):
+        step_back = 1 if used.is_reusable else 0
+        serial = (used.highest - step_back) % SERIALS
+        if answered_zone and not _is_only_a_copy(answered_zone):
             revision = max(revision, after.revisions.get((KeptSerial.kind, name), 0))
-            is_needed = kept is None or not last.precedes(_serial_at(zone, revision + skipped, kept))
-        else:  # it continues when the zone has a serial of its own again
-            is_needed = is_newer(serial, kept.serial) if kept else not _has_only_revisions(before.zones.get(name))
+            next_serial = _serial_at(answered_zone, revision + skipped, kept_serial)
+            is_needed = kept_serial is None or not used.precedes(next_serial)
+        elif kept_serial:  # the zone continues from it when it has a serial of its own again
+            is_needed = is_newer(serial, kept_serial.serial)
+        else:
+            is_needed = not _has_only_revisions(before.zones.get(name))
         if is_needed:
-            put.append(KeptSerial(name=name, serial=serial, after=after.revision + skipped - last.is_free))
+            put.append(KeptSerial(name=name, serial=serial, after=after.revision + skipped - step_back))
     return put, deleted
 
 
-def _last_serials(config: Config, name: str) -> _Last | None:
+def _used_serials(config: Config, name: str) -> _UsedSerials | None:
     """None if the zone is new."""
     zone = config.zones.get(name)
-    kept = config.kept_serials.get(name)
-    if zone is None or zone.awaits_transfer or (kept and _is_only_a_copy(zone)):
-        return _Last(kept.serial, kept.serial) if kept else None
-    own = zone.soa_serial
-    if own is not None and (_is_only_a_copy(zone) or not (kept or _has_copies(zone))):
-        return _Last(own, own, is_free=True)
+    kept_serial = config.kept_serials.get(name)
+    if zone is None or zone.awaits_transfer or (kept_serial and _is_only_a_copy(zone)):
+        return _UsedSerials(kept_serial.serial, kept_serial.serial) if kept_serial else None
+    follows_soa_record = _is_only_a_copy(zone) or not (kept_serial or _has_copies(zone))
+    if zone.soa_serial is not None and follows_soa_record:
+        return _UsedSerials(zone.soa_serial, zone.soa_serial, is_reusable=True)
     revision = _revision(config, zone)
     newest = config.revision + config.serial_skip.skipped if zone.secondaries else revision
-    return _Last(_serial_at(zone, revision, kept), _serial_at(zone, newest, kept))
+    return _UsedSerials(_serial_at(zone, revision, kept_serial), _serial_at(zone, newest, kept_serial))
 
 
 def _has_only_revisions(zone: Zone | None) -> bool:
@@ -162,8 +166,8 @@ def corrections(before: Config, after: Config) -> tuple[Sequence[Document], Sequ
 
 
 def _raised_skip(before: Config, after: Config) -> SerialSkip | None:
-    """If writes may have been lost and no node has taken this into account: one of an older release was promoted, or
-    two nodes at the same time, or a shared store was restored."""
+    """A higher skip if writes may have been lost and no node has taken this into account. That happens if a node of an
+    older release was promoted, two nodes were promoted at the same time, or a shared store was restored."""
     key = Promotion.kind, "primary"
     known = before.serial_skip
     skip = after.serial_skip
@@ -171,9 +175,8 @@ def _raised_skip(before: Config, after: Config) -> SerialSkip | None:
     may_lack_writes = after.revision < before.revision or promotion != before.documents.get(key)
     if not may_lack_writes or (skip.skipped, skip.term) > (known.skipped, known.term):
         return None
-    return max(known, skip, key=lambda one: one.skipped).raised(
-        promotion.term if isinstance(promotion, Promotion) else 0
-    )
+    highest = skip if skip.skipped > known.skipped else known
+    return highest.raised(promotion.term if isinstance(promotion, Promotion) else 0)
 
 
 def copied_revisions(
@@ -186,48 +189,51 @@ def copied_revisions(
     domains in it.
     """
     revisions = config.revisions
-    found = {
+    newest_by_zone = {
         name: max(before.get(name, 0), revisions[Zone.kind, name], revisions.get((ZoneDeletion.kind, name), 0))
         for name, zone in config.zones.items()
         if zone.secondaries
     }
-    if not found:
-        return found
+    if not newest_by_zone:
+        return newest_by_zone
 
     @cache
     def of_pool(name: str) -> int:
         addresses = [revisions[Address.kind, ref.address] for ref in config.pools[name].addresses]
         return max([revisions[Pool.kind, name], *addresses])
 
-    for key in changed if found.keys() <= before.keys() else config.access_domains:
+    are_zones_known = newest_by_zone.keys() <= before.keys()
+    domain_keys = changed if are_zones_known else config.access_domains
+    for key in domain_keys:
         domain = config.access_domains.get(key)
-        if domain and (above := _copied_above(domain.name, found)):
-            pools = (of_pool(ref.pool) for ref in domain.pools if domain.enabled)
-            newest = max([revisions[AccessDomain.kind, key], *pools])
-            found.update({name: newest for name in above if newest > found[name]})
+        if domain is None:
+            continue
+        for name in _copied_above(domain.name, newest_by_zone):
+            pool_revisions = [of_pool(ref.pool) for ref in domain.pools] if domain.enabled else []
+            newest_by_zone[name] = max(newest_by_zone[name], revisions[AccessDomain.kind, key], *pool_revisions)
     for zone in config.zones:
-        found.update({name: max(found[name], revisions[Zone.kind, zone]) for name in _copied_above(zone, found)})
-    return found
+        for name in _copied_above(zone, newest_by_zone):
+            newest_by_zone[name] = max(newest_by_zone[name], revisions[Zone.kind, zone])
+    return newest_by_zone
 
 
 def have_same_zones(before: Config, after: Config) -> bool:
     """Whether all zones have the same records, keys and serials."""
-    same = (
-        after.zones is before.zones,
-        after.zone_keys is before.zone_keys,
-        after.kept_serials is before.kept_serials,
-        after.serial_skip == before.serial_skip,
+    has_same_zones = (
+        after.zones is before.zones
+        and after.zone_keys is before.zone_keys
+        and after.kept_serials is before.kept_serials
+        and after.serial_skip == before.serial_skip
     )
-    if not all(same):
+    if not has_same_zones:
         return False
-    is_copied = any(zone.secondaries for zone in after.zones.values())
-    return not is_copied or all(
-        (
-            after.access_domains is before.access_domains,
-            after.pools is before.pools,
-            after.addresses is before.addresses,
-            after.zone_deletions is before.zone_deletions,
-        )
+    if not any(zone.secondaries for zone in after.zones.values()):
+        return True
+    return (
+        after.access_domains is before.access_domains
+        and after.pools is before.pools
+        and after.addresses is before.addresses
+        and after.zone_deletions is before.zone_deletions
     )
 
 

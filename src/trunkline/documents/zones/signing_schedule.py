@@ -1,4 +1,4 @@
-"""When the keys of a zone may be announced, retired and deleted: not before caches have no older answers."""
+"""When the keys of a zone may be announced, retired and deleted: only after older answers have expired from caches."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from trunkline.documents.zones.keys import ZoneKeys
 from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
 
-LONGEST_CACHED = 604_800
+MAX_CACHE_SECONDS = 604_800
 """Resolvers keep no answer for longer than a week, whatever its TTL."""
 
-KEPT = 7 * 86_400.0
+KEY_RETENTION_SECONDS = 7 * 86_400.0
 """Seconds that keys are kept after signing ended. If it begins again, the DS record at the parent still fits."""
 
 
@@ -37,15 +37,21 @@ class Schedule(NamedTuple):
 def schedule(config: Config, now: float) -> Schedule:
     """What is due for all zones."""
     signed = {name: zone for name, zone in config.zones.items() if zone.dnssec}
-    ttls = _steered_ttls(config) if any(not keys.newest.announced for keys in config.zone_keys.values()) else {}
+    has_unannounced_key = any(not keys.newest.announced for keys in config.zone_keys.values())
+    ttls = _steered_ttls(config) if has_unannounced_key else {}
     put: list[Document] = []
     deleted: list[str] = []
     later: list[float] = []
-    failures = dict[str, Reason]()
+    failures: dict[str, Reason] = {}
     for name, keys in config.zone_keys.items():
         try:
-            usable = _ds_from(keys, signed[name], config, ttls) if name in signed else now
-            after = _updated(keys, usable, now) if name in signed else _ended(keys, now)
+            after: ZoneKeys | None
+            if name in signed:
+                ds_time = _ds_from(keys, signed[name], config, ttls)
+                after = _updated(keys, ds_time, now)
+            else:
+                ds_time = now
+                after = _ended(keys, now)
         except Exception as error:
             failures[name] = internal_error(error)
             continue
@@ -54,7 +60,7 @@ def schedule(config: Config, now: float) -> Schedule:
             continue
         if after != keys:
             put.append(after)
-        later += _times(after, usable)
+        later += _times(after, ds_time)
     without_keys = tuple(name for name in signed if name not in config.zone_keys)
     next_due = min((at for at in later if at > now), default=None)
     return Schedule(without_keys, tuple(put), tuple(deleted), next_due, failures)
@@ -73,50 +79,50 @@ def longest_ttl(zone: Zone, config: Config) -> int:
 
 def dnskey_ttl(zone: Zone) -> int:
     """The TTL of the DNSKEY, CDS and CDNSKEY records."""
-    return min(zone.ttl, LONGEST_CACHED)
+    return min(zone.ttl, MAX_CACHE_SECONDS)
 
 
 def _ds_from(keys: ZoneKeys, zone: Zone, config: Config, steered_ttls: Mapping[str, int]) -> float:
     rollout = config.settings.rollout
-    everywhere = keys.since + (rollout.wait if rollout.first else 0)
-    return max(everywhere + _longest_ttl(zone, steered_ttls), keys.newest.made + dnskey_ttl(zone))
+    signed_at_all_nodes = keys.since + (rollout.wait if rollout.first else 0)
+    return max(signed_at_all_nodes + _longest_ttl(zone, steered_ttls), keys.newest.made + dnskey_ttl(zone))
 
 
 def _longest_ttl(zone: Zone, steered_ttls: Mapping[str, int]) -> int:
-    own = (found.ttl for types in zone.contents.sets.values() for found in types.values())
-    return min(max((zone.ttl, steered_ttls.get(zone.name, 0), *own)), LONGEST_CACHED)
+    record_ttls = (record_set.ttl for types in zone.contents.sets.values() for record_set in types.values())
+    return min(max((zone.ttl, steered_ttls.get(zone.name, 0), *record_ttls)), MAX_CACHE_SECONDS)
 
 
 def _steered_ttls(config: Config) -> Mapping[str, int]:
     """Zone → the longest TTL of its access domains."""
-    found: dict[str, int] = {}
+    ttls: dict[str, int] = {}
     for domain in config.access_domains.values():
         if zone := config.zone_of(domain.name):
-            found[zone.name] = max(found.get(zone.name, 0), domain.ttl)
-    return found
+            ttls[zone.name] = max(ttls.get(zone.name, 0), domain.ttl)
+    return ttls
 
 
-def _updated(keys: ZoneKeys, usable: float, now: float) -> ZoneKeys:
-    """The keys of a signed zone. `usable` is when the parent may have the DS record of the newest one."""
+def _updated(keys: ZoneKeys, ds_time: float, now: float) -> ZoneKeys:
+    """The keys of a signed zone. `ds_time` is when the parent may have the DS record of the newest key."""
     if keys.ended is not None:  # signing begins again
-        again = tuple(key.model_copy(update={"announced": False}) for key in keys.keys)
-        return keys.model_copy(update={"keys": again, "since": now, "ended": None})
-    kept = tuple(key for key in keys.keys if key.ends is None or key.ends > now)
-    if not keys.newest.announced and usable <= now:
-        kept = (*kept[:-1], keys.newest.model_copy(update={"announced": True}))
-    return keys.model_copy(update={"keys": kept}) if kept != keys.keys else keys
+        unannounced = tuple(key.model_copy(update={"announced": False}) for key in keys.keys)
+        return keys.model_copy(update={"keys": unannounced, "since": now, "ended": None})
+    remaining = tuple(key for key in keys.keys if key.ends is None or key.ends > now)
+    if not keys.newest.announced and ds_time <= now:
+        remaining = (*remaining[:-1], keys.newest.model_copy(update={"announced": True}))
+    return keys.model_copy(update={"keys": remaining}) if remaining != keys.keys else keys
 
 
 def _ended(keys: ZoneKeys, now: float) -> ZoneKeys | None:
     """The keys of a zone that is not signed any more; None when they are to be deleted."""
     if keys.ended is None:
         return keys.model_copy(update={"ended": now})
-    return keys if keys.ended + KEPT > now else None
+    return keys if keys.ended + KEY_RETENTION_SECONDS > now else None
 
 
-def _times(keys: ZoneKeys, usable: float) -> Iterator[float]:
+def _times(keys: ZoneKeys, ds_time: float) -> Iterator[float]:
     if keys.ended is not None:
-        yield keys.ended + KEPT
+        yield keys.ended + KEY_RETENTION_SECONDS
     yield from (key.ends for key in keys.keys if key.ends is not None)
     if not keys.newest.announced:
-        yield usable
+        yield ds_time

@@ -57,7 +57,7 @@ class Targets:
             return Target.MISSING
         if RdataType.CNAME in types:
             return Target.CNAME
-        return Target.ADDRESS if any(one in types for one in _ADDRESSES) else Target.OTHER
+        return Target.ADDRESS if any(type_ in types for type_ in _ADDRESSES) else Target.OTHER
 
     def records(self, name: dns.name.Name) -> Mapping[RdataType, ParsedRecordSet]:
         """The record sets that answer for `name`, including those of a wildcard; none if another zone or a DNAME record
@@ -89,12 +89,13 @@ def nameserver_problems(contents: Contents, is_steered: Callable[[str], bool] = 
 
     `is_steered` returns whether an access domain answers for a name.
     """
-    if not (found := contents.sets.get(contents.origin, {}).get(RdataType.NS)):
+    name_servers = contents.sets.get(contents.origin, {}).get(RdataType.NS)
+    if name_servers is None:
         return
     targets = Targets(contents)
-    for number, rdata in enumerate(found.rdatas):
+    for number, rdata in enumerate(name_servers.rdatas):
         name = rdata.target  # type: ignore[attr-defined]
-        field = f"{found.field}.data.{number}"
+        field = f"{name_servers.field}.data.{number}"
         match targets.find(name):
             case Target.CNAME:
                 yield FieldProblem(field, Reason("nameserver_is_cname", name=to_text(name)))
@@ -128,14 +129,14 @@ def cname_loops(contents: Contents, is_steered: Callable[[str], bool]) -> FieldP
     targets = Targets(contents)
     seen: set[dns.name.Name] = set()
     for name in [name for name, types in contents.sets.items() if RdataType.CNAME in types]:
-        path = list[dns.name.Name]()
-        found = targets.records(name).get(RdataType.CNAME)
-        while found and name not in seen:
+        path: list[dns.name.Name] = []
+        cname = targets.records(name).get(RdataType.CNAME)
+        while cname and name not in seen:
             seen.add(name)
             path.append(name)
-            name = found.rdatas[0].target  # type: ignore[attr-defined]
-            found = targets.records(name).get(RdataType.CNAME)
-        loop = [to_text(one) for one in path[path.index(name) :]] if name in path else []
+            name = cname.rdatas[0].target  # type: ignore[attr-defined]
+            cname = targets.records(name).get(RdataType.CNAME)
+        loop = [to_text(member) for member in path[path.index(name) :]] if name in path else []
         if loop and not any(map(is_steered, loop)):
             field = f"{targets.records(name)[RdataType.CNAME].field}.data.0"
             yield FieldProblem(field, Reason("cname_loop", name=loop[0], through=tuple(loop[1:]) or None))

@@ -22,6 +22,7 @@ from trunkline.documents.zones.dnssec_records import dnssec_problems, signing_pr
 from trunkline.documents.zones.host_warnings import static_aliases
 from trunkline.documents.zones.lexer import without_apex_label, without_apex_labels
 from trunkline.documents.zones.record_data import is_text_type
+from trunkline.documents.zones.records import ParsedRecordSet
 from trunkline.documents.zones.targets import cname_loops, missing_glue, missing_targets, nameserver_problems
 from trunkline.documents.zones.zone import Zone
 from trunkline.reasons.reason import Reason
@@ -42,8 +43,8 @@ _PRINTABLE = re.compile(rb"[ -~]*")
 _ONE_BYTE = re.compile(rb"(?:[\0-\x7f]|[\x80-\xff](?![\x80-\xff]))*")
 """Text that is not UTF-8 and has no two such bytes in a row: probably from Windows, where one is a character."""
 
-_SHOWN_BEFORE = 20
-"""Characters before it that a message shows."""
+_CONTEXT_LENGTH = 20
+"""Characters before an odd one that a message shows."""
 
 
 def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
@@ -69,14 +70,19 @@ def zone_warnings(zone: Zone, config: Config) -> FieldProblems:
     if zone.dynamic_records and not zone.updates:
         first = to_text(dns.name.from_text(zone.dynamic_records[0].name, origin))
         yield FieldProblem("dynamic_records", Reason("dynamic_records_without_key", name=first))
-    if (kept := config.kept_serials.get(zone.name)) and zone.soa_serial is not None and not zone.primaries:
+    kept_serial = config.kept_serials.get(zone.name)
+    if kept_serial and zone.soa_serial is not None and not zone.primaries:
         field = zone.contents.sets[origin][RdataType.SOA].field
-        yield FieldProblem(field, Reason("serial_not_higher", serial=zone.soa_serial, highest=kept.serial))
-    dnames = zone.contents.dnames
-    for name, types in zone.contents.sets.items() if dnames else ():
-        if above := above_in(name, dnames):
-            field = next(iter(types.values())).field
-            yield FieldProblem(field, Reason("below_dname", name=to_text(name), above=above))
+        yield FieldProblem(field, Reason("serial_not_higher", serial=zone.soa_serial, highest=kept_serial.serial))
+    if zone.contents.dnames:
+        yield from _records_below_dnames(zone)
+
+
+def _records_below_dnames(zone: Zone) -> FieldProblems:
+    for name, types in zone.contents.sets.items():
+        if above := above_in(name, zone.contents.dnames):
+            first_set = next(iter(types.values()))
+            yield FieldProblem(first_set.field, Reason("below_dname", name=to_text(name), above=above))
 
 
 def _reverse_zone(name: str) -> str:
@@ -88,23 +94,26 @@ def _reverse_zone(name: str) -> str:
 def _is_steered(config: Config, name: str) -> bool:
     """Whether an access domain answers for the name, directly or by a wildcard."""
     names = (name, *(f"*.{above}" for above in with_parents(name)[1:]))
-    return any(f"{one}/{type_}" in config.access_domains for one in names for type_ in ANSWERS_WITH)
+    return any(f"{owner}/{type_}" in config.access_domains for owner in names for type_ in ANSWERS_WITH)
 
 
 def above_in(name: dns.name.Name, dnames: frozenset[dns.name.Name]) -> str | None:
     """The highest of these names that encloses this one: its DNAME answers."""
     parents = (dns.name.Name(name.labels[depth:]) for depth in range(len(name.labels) - 1, 0, -1))
-    return next((to_text(one) for one in parents if one in dnames), None)
+    return next((to_text(parent) for parent in parents if parent in dnames), None)
 
 
 def odd_character(text: str) -> Reason | None:
-    """The first odd character, with its place; None if there is none."""
-    for place, character in enumerate(text):
-        if not " " <= character <= "~" and _is_odd(character, text[:place][-1:], text[place + 1 :][:1]):
-            before = text[max(0, place - _SHOWN_BEFORE) : place]
+    """The first odd character, with its position; None if there is none."""
+    for index, character in enumerate(text):
+        if " " <= character <= "~":
+            continue
+        before = text[max(0, index - _CONTEXT_LENGTH) : index]
+        neighbours = before[-1:] + text[index + 1 : index + 2]
+        if _is_odd(character, neighbours):
             title = unicodedata.name(character, "control character").lower()
             code = f"U+{ord(character):04X}"
-            return Reason("odd_character", character=code, title=title, position=place + 1, before=before or None)
+            return Reason("odd_character", character=code, title=title, position=index + 1, before=before or None)
     return None
 
 
@@ -113,25 +122,36 @@ def _odd_characters(zone: Zone) -> FieldProblems:
     for index, written in enumerate(zone.records):
         is_text = written.type.upper() in ("TXT", "SPF", "CAA")
         texts = (written.name,) if is_text else (written.name, *written.data)
-        if not "".join(texts).isascii() and (found := next(filter(None, map(odd_character, texts)), None)):
-            yield FieldProblem(f"records.{index}", found)
+        if "".join(texts).isascii():
+            continue
+        for text in texts:
+            if reason := odd_character(text):
+                yield FieldProblem(f"records.{index}", reason)
+                break
     for types in zone.contents.sets.values():
-        for one in types.values():
-            for number, rdata in enumerate(one.rdatas if isinstance(one.rdatas[0], TXTBase | CAA) else ()):
-                data = _bytes_of(rdata)
-                if not _PRINTABLE.fullmatch(data) and (found := odd_character(_decoded(data))):
-                    yield FieldProblem(f"{one.field}.data.{number}", found)
+        for record_set in types.values():
+            if isinstance(record_set.rdatas[0], TXTBase | CAA):
+                yield from _odd_characters_in_texts(record_set)
+
+
+def _odd_characters_in_texts(record_set: ParsedRecordSet) -> FieldProblems:
+    for number, rdata in enumerate(record_set.rdatas):
+        data = _bytes_of(rdata)
+        if _PRINTABLE.fullmatch(data):
+            continue
+        if reason := odd_character(_decoded(data)):
+            yield FieldProblem(f"{record_set.field}.data.{number}", reason)
 
 
 def _apex_labels(zone: Zone) -> FieldProblems:
     """Names with @ as one of their labels, which is read as the name of the zone."""
     for index, written in enumerate(zone.records):
-        if (name := without_apex_label(written.name)) != written.name:
+        name = without_apex_label(written.name)
+        if name != written.name:
             yield FieldProblem(f"records.{index}.name", Reason("apex_label", given=written.name, name=name))
         for number, data in enumerate(written.data):
-            if "@" not in data or (meant := without_apex_labels(data)) == data:
-                continue
-            if not is_text_type(dns.rdatatype.from_text(written.type)):
+            meant = without_apex_labels(data)
+            if meant != data and not is_text_type(dns.rdatatype.from_text(written.type)):
                 yield FieldProblem(f"records.{index}.data.{number}", Reason("apex_label", given=data, name=meant))
 
 
@@ -146,10 +166,13 @@ def _decoded(data: bytes) -> str:
         return data.decode("cp1252" if _ONE_BYTE.fullmatch(data) else "utf-8", "ignore")
 
 
-def _is_odd(character: str, before: str, after: str) -> bool:
-    is_foreign = any(one > "~" and (one.isalpha() or unicodedata.category(one) == "So") for one in before + after)
+def _is_odd(character: str, neighbours: str) -> bool:
     if _TYPOGRAPHIC.match(character) or _JOINERS.match(character):
-        return not is_foreign
+        return not any(map(_is_foreign_letter_or_symbol, neighbours))
     if _LIKE_LATIN.match(character):
-        return any(one.isascii() and one.isalpha() for one in (before, after))
+        return any(neighbour.isascii() and neighbour.isalpha() for neighbour in neighbours)
     return unicodedata.category(character) in ("Cf", "Zs", "Zl", "Zp", "Cc")
+
+
+def _is_foreign_letter_or_symbol(character: str) -> bool:
+    return not character.isascii() and (character.isalpha() or unicodedata.category(character) == "So")

@@ -28,18 +28,18 @@ _ANSWERED = frozenset({RdataType.A, RdataType.AAAA, RdataType.CNAME, RdataType.N
 
 
 class Gap(NamedTuple):
-    """A name without addresses, the name at or below it because of which it exists, and the wildcard access domain that
+    """A name without addresses, the name at or below it that makes it exist, and the wildcard access domain that
     would answer otherwise."""
 
     name: str
-    because: str
+    cause: str
     wildcard: str
 
     @property
     def reason(self) -> Reason:
         """What users get, and what to do."""
-        because = self.because if self.because != self.name else None
-        return Reason("wildcard_gap", wildcard=self.wildcard, name=self.name, because=because)
+        cause = self.cause if self.cause != self.name else None
+        return Reason("wildcard_gap", wildcard=self.wildcard, name=self.name, because=cause)
 
 
 def gap_at(name: str, config: Config) -> Gap | None:
@@ -72,28 +72,29 @@ def gap_problems(domain: AccessDomain, zone: Zone, config: Config) -> FieldProbl
         yield FieldProblem("name", gap.reason)
     if not domain.name.startswith("*."):
         return
-    gaps = [Gap(*found, domain.key) for found in _gaps_below(domain.name[2:], zone, config)]
+    gaps = [Gap(name, cause, domain.key) for name, cause in _gaps_below(domain.name[2:], zone, config)]
     yield from (FieldProblem("name", gap.reason) for gap in gaps[:MAX_NAMED])
-    if (more := len(gaps) - MAX_NAMED) > 0:
+    more = len(gaps) - MAX_NAMED
+    if more > 0:
         yield FieldProblem("name", Reason("more_wildcard_gaps", wildcard=domain.key, count=more))
 
 
 def _gaps_below(parent: str, zone: Zone, config: Config) -> Iterator[tuple[str, str]]:
     """The names directly below the parent that exist because of records of the zone, but have no address."""
     above = parse_name(parent).labels
-    found: dict[bytes, dns.name.Name] = {}
+    names_by_label: dict[bytes, dns.name.Name] = {}
     for name in zone.contents.sets:
         labels = name.labels
         if len(labels) > len(above) and labels[-len(above) :] == above:
-            found.setdefault(labels[-len(above) - 1], name)
-    for label, because in sorted(found.items()):
+            names_by_label.setdefault(labels[-len(above) - 1], name)
+    for label, cause in sorted(names_by_label.items()):
         child = to_text(dns.name.Name((label, *above)))
         if not _needs_no_address(child, zone, config):
-            yield child, to_text(because)
+            yield child, to_text(cause)
 
 
 def _needs_no_address(name: str, zone: Zone, config: Config) -> bool:
-    """Whether it has one, or is no name of a host, such as _dmarc and *."""
+    """Whether the name has an address, or is not a host name, such as _dmarc and *."""
     if name[0] in "_*" or not _ANSWERED.isdisjoint(zone.contents.sets.get(parse_name(name), {})):
         return True
     keys = (f"{name}/{type_}" for type_ in ANSWERS_WITH)
@@ -104,6 +105,7 @@ def existing_name(name: str, config: Config) -> str | None:
     """A name with records or an enabled access domain at or below this one: it exists because of that. None if it does
     not exist."""
     zone = config.zone_of(name)
-    if zone and (found := zone.contents.existing.get(parse_name(name))):
-        return to_text(found)
+    with_records = zone.contents.existing.get(parse_name(name)) if zone else None
+    if with_records:
+        return to_text(with_records)
     return config.answered_names.get(name)

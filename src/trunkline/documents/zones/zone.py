@@ -100,8 +100,8 @@ class Zone(Document):
     @cached_per_object
     def contents(self) -> Contents:
         """All parsed records, with their problems."""
-        own = self.own_contents
-        return with_dynamic_records(own, self.dynamic_contents) if self.dynamic_records else own
+        static = self.own_contents
+        return with_dynamic_records(static, self.dynamic_contents) if self.dynamic_records else static
 
     @cached_per_object
     def dynamic_contents(self) -> Contents:
@@ -116,12 +116,12 @@ class Zone(Document):
 
     @cached_per_object
     def hosts_without_alias(self) -> hosts.HostRecords:
-        """Its MX, NS and SRV records by host."""
+        """The zone's MX, NS and SRV records, by host."""
         return hosts.hosts_without_alias(self.contents.sets)
 
     @cached_per_object
     def hosts_with_hints(self) -> hosts.HostRecords:
-        """Its SVCB and HTTPS records with address hints, by host."""
+        """The zone's SVCB and HTTPS records with address hints, by host."""
         has_services = not hosts.SERVICE_TYPES.isdisjoint(self.contents.types)
         return hosts.hosts_with_hints(self.contents.sets) if has_services else {}
 
@@ -131,7 +131,7 @@ class Zone(Document):
         return _parsed(read_records, self.name, self.ttl, self.records)
 
     def model_copy(self, *, update: Mapping[str, Any] | None = None, deep: bool = False) -> Self:
-        """As for other documents, but records that stay the same need not be parsed again."""
+        """A copy with other values. Records that stay the same need not be parsed again."""
         return super().model_copy(update=update, deep=deep)._with_parsed(self)
 
     def with_known_records(self, known: Zone | None) -> Zone:
@@ -141,10 +141,14 @@ class Zone(Document):
             return self
         shared = {field: _shared(getattr(self, field), getattr(known, field)) for field in RECORD_FIELDS}
         update = {field: records for field, records in shared.items() if records is not getattr(self, field)}
-        return (self.model_copy(update=update) if update else self)._with_parsed(known)
+        zone = self.model_copy(update=update) if update else self
+        return zone._with_parsed(known)
 
     def _with_parsed(self, other: Zone) -> Self:
-        for field, parsed in RECORD_FIELDS.items() if (self.name, self.ttl) == (other.name, other.ttl) else ():
+        """Takes over the parsed records of another zone, for the fields in which both have the same object."""
+        if self.name != other.name or self.ttl != other.ttl:
+            return self
+        for field, parsed in RECORD_FIELDS.items():
             if getattr(self, field) is getattr(other, field) and parsed in other.__dict__:
                 self.__dict__.setdefault(parsed, other.__dict__[parsed])
         return self
@@ -154,16 +158,19 @@ Records = tuple[RecordSet, ...]
 
 
 def changed_records(before: Records, after: Records) -> tuple[Sequence[RecordSet], Sequence[RecordSet]]:
-    """The objects that only the first has, and those that only the second has. Some may be equal."""
+    """The objects that only `before` has, and those that only `after` has. Some of them may be equal."""
     if before is after:
         return (), ()
-    first = _count_same(before, after)  # the same ends are left out, because the sets take much longer
-    last = _count_same(before[first:][::-1], after[first:][::-1])
-    before = before[first : len(before) - last]
-    after = after[first : len(after) - last]
-    old = {*map(id, before)}
-    new = {*map(id, after)}
-    return [one for one in before if id(one) not in new], [one for one in after if id(one) not in old]
+    # The common beginning and end are skipped, because comparing by sets takes much longer.
+    head = _common_prefix_length(before, after)
+    tail = _common_prefix_length(before[head:][::-1], after[head:][::-1])
+    before = before[head : len(before) - tail]
+    after = after[head : len(after) - tail]
+    old_ids = set(map(id, before))
+    new_ids = set(map(id, after))
+    removed = [record_set for record_set in before if id(record_set) not in new_ids]
+    added = [record_set for record_set in after if id(record_set) not in old_ids]
+    return removed, added
 
 
 def changed_names(before: Zone, after: Zone) -> Collection[dns.name.Name]:
@@ -172,24 +179,33 @@ def changed_names(before: Zone, after: Zone) -> Collection[dns.name.Name]:
     new = after.contents
     if is_copy(old.sets, new.sets):
         return changed_keys(old.sets, new.sets)
-    sides = [side for field in RECORD_FIELDS for side in changed_records(getattr(before, field), getattr(after, field))]
-    if before.ttl != after.ttl or old.problems or new.problems or sum(map(len, sides)) > len(new.sets):
+    changed: list[RecordSet] = []
+    for field in RECORD_FIELDS:
+        removed, added = changed_records(getattr(before, field), getattr(after, field))
+        changed += [*removed, *added]
+    if before.ttl != after.ttl or old.problems or new.problems or len(changed) > len(new.sets):
         return new.sets.keys() | old.sets.keys()
-    return {owner_name(one.name, new.origin) for side in sides for one in side}
+    return {owner_name(record_set.name, new.origin) for record_set in changed}
 
 
-def _count_same(one: Records, other: Records) -> int:
-    """How many objects are the same at the beginning."""
-    return next(compress(count(), map(is_not, one, other)), min(len(one), len(other)))
+def _common_prefix_length(first: Records, second: Records) -> int:
+    """How many objects at the beginning are identical. Iterators keep this fast for a million."""
+    differs = map(is_not, first, second)
+    differing_indexes = compress(count(), differs)
+    return next(differing_indexes, min(len(first), len(second)))
 
 
 def _shared(records: Records, known: Records) -> Records:
-    """Equal records that are the `known` objects where possible. The same tuple if none is replaced."""
+    """Equal records that are the `known` objects where possible. Returns `records` itself if none is replaced."""
     removed, added = changed_records(known, records)
-    by_text = {text_of(one): one for one in removed}
-    equal = {id(one): same for one in added if (same := by_text.get(text_of(one)))}
-    found = tuple([equal.get(id(one), one) for one in records]) if equal else records
-    return known if found and found == known else found
+    known_by_text = {text_of(record_set): record_set for record_set in removed}
+    replacements = {}
+    for record_set in added:
+        if equal := known_by_text.get(text_of(record_set)):
+            replacements[id(record_set)] = equal
+    if replacements:
+        records = tuple([replacements.get(id(record_set), record_set) for record_set in records])
+    return known if records and records == known else records
 
 
 def _parsed(
@@ -201,7 +217,8 @@ def _parsed(
     key = read, name, ttl, None if is_large else records
     known = _PARSED.get(key)
     if known is None or is_large:
-        known = _PARSED[key] = read(name, ttl, records, known)
+        known = read(name, ttl, records, known)
+        _PARSED[key] = known
     return known
 
 

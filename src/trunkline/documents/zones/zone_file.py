@@ -63,8 +63,9 @@ def read_zone_file(
     if not zone.records:  # a zone without a list of records would keep those that it has
         raise DocumentError([Problem(location, "", Reason("no_ns_records", zone=name))])
     locations = reader.locations()
-    if is_whole and (found := tuple(nameserver_problems(zone.contents))):
-        raise DocumentError([Problem(locations[_index(one.field)], "", one.reason) for one in found])
+    problems = list(nameserver_problems(zone.contents)) if is_whole else []
+    if problems:
+        raise DocumentError([Problem(locations[_index(problem.field)], "", problem.reason) for problem in problems])
     return ZoneFile(zone, locations, reader.warnings())
 
 
@@ -75,17 +76,20 @@ def write_zone_file(zone: Zone) -> str:
     """
     lines = [f"$ORIGIN {zone.own_contents.origin.to_text()}"]
     for name, types in sorted(zone.own_contents.sets.items()):
-        for type_, found in sorted(types.items(), key=lambda item: (item[0] != RdataType.SOA, item[0])):
-            lines += [f"{name.to_text()} {found.ttl} IN {type_.name} {rdata.to_text()}" for rdata in found.rdatas]
+        for type_ in sorted(types, key=lambda type_: (type_ != RdataType.SOA, type_)):
+            head = f"{name.to_text()} {types[type_].ttl} IN {type_.name}"
+            lines += [f"{head} {rdata.to_text()}" for rdata in types[type_].rdatas]
     if zone.dynamic_records:
         lines.append("; from dynamic updates:")
-    for one in zone.dynamic_records:
-        lines += [f"; {one.name} {one.ttl or zone.ttl} IN {one.type} {data}" for data in one.data]
+    for record_set in zone.dynamic_records:
+        lines += [
+            f"; {record_set.name} {record_set.ttl or zone.ttl} IN {record_set.type} {data}" for data in record_set.data
+        ]
     return "\n".join(lines) + "\n"
 
 
 def keep_fields(zone: Zone, present: Zone) -> Zone:
-    """The stored document with the records of `zone`. That is from a zone file, which has no other fields.
+    """The stored document with the records of `zone`, which is from a zone file and has no other fields.
 
     If only notation and order of the record sets differ, the result is the stored document, so nothing changes.
     """
@@ -97,21 +101,28 @@ def keep_fields(zone: Zone, present: Zone) -> Zone:
 def _has_same_records(zone: Zone, present: Zone) -> bool:
     """Whether both have the same records with the same TTLs; `zone` is from a zone file.
 
-    If the stored zone is as well, its text is in the same notation. Parsing it would take long for a large zone.
+    If the stored zone is from a file too, its text has the same notation. Parsing it would take long for a large zone.
     """
     if len(zone.records) != len(present.records):
         return False
     if {*zone.records} == {*present.records}:
         return True
-    is_from_file = all(one.ttl is not None and one.name.endswith(".") for one in present.records)
-    has_other_letters = any(not text.isascii() for one in zone.records for text in one.data)  # once stored as escapes
-    return (has_other_letters or not is_from_file) and _answers(zone) == _answers(present)
+    is_from_file = all(record_set.ttl is not None and record_set.name.endswith(".") for record_set in present.records)
+    # Older releases stored such characters as escapes.
+    has_non_ascii = any(not text.isascii() for record_set in zone.records for text in record_set.data)
+    if is_from_file and not has_non_ascii:
+        return False
+    return _answers(zone) == _answers(present)
 
 
 def _answers(zone: Zone) -> dict[tuple[dns.name.Name, RdataType], tuple[int, tuple[dns.rdata.Rdata, ...]]]:
     """TTL and data of each record set. The data are served in this order."""
     sets = zone.own_contents.sets
-    return {(name, type_): (one.ttl, one.rdatas) for name, types in sets.items() for type_, one in types.items()}
+    return {
+        (name, type_): (record_set.ttl, record_set.rdatas)
+        for name, types in sets.items()
+        for type_, record_set in types.items()
+    }
 
 
 def _index(field: str) -> int:
