@@ -17,7 +17,7 @@ from pathlib import Path
 
 from node import TRUNKLINE, Node, web_server
 
-from control_plane.measure import PARTS, Subject
+from control_plane.measure import INDEPENDENT_PARTS, PARTS, Subject
 from control_plane.workload import NAMES_PER_GROUP, write_workload
 
 MIN_NAMES = 1000
@@ -59,7 +59,7 @@ def _measure(
         write_workload(documents, names, port)
         node = Node(Path(folder) / "state", command, _environment(command))
         subject = Subject(node, documents, names, web)
-        with_node = [part for part in parts if part != "check"]
+        with_node = [part for part in parts if part not in INDEPENDENT_PARTS]
         needed = {*parts, "apply"} if with_node else {*parts}
         try:
             if with_node:

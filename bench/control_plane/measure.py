@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import statistics
 import subprocess
+import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
@@ -12,11 +13,20 @@ from pathlib import Path
 from typing import NamedTuple
 
 from dns_client import DnsClient
-from documents import CLIENTS
+from documents import CLIENTS, name_of
 from node import Node, wait_for
 
 from control_plane.pages import measure_pages
-from control_plane.workload import NAMES_PER_GROUP, OFTEN_CHECKED_GROUPS, answers, endpoint, expected, names_of
+from control_plane.workload import (
+    NAMES_PER_GROUP,
+    OFTEN_CHECKED_GROUPS,
+    answers,
+    endpoint,
+    expected,
+    names_of,
+    own_endpoint,
+    write_own_pools,
+)
 from trunkline.client import Client
 from trunkline.errors import TrunklineError
 from trunkline.results.status import AddressStatus, TaskStatus
@@ -54,8 +64,33 @@ class Subject(NamedTuple):
 def apply(subject: Subject) -> Figures:
     """Applies all documents, and checks the answer of every name on every line."""
     yield "apply, s", subject.node.run("apply", str(subject.documents))
-    wanted = answers(subject.names // NAMES_PER_GROUP)
-    with DnsClient(subject.node.dns) as client:
+    _require_answers(subject.node, answers(subject.names // NAMES_PER_GROUP))
+
+
+def own_pools(subject: Subject) -> Figures:
+    """Applies as many access domains that each have their own pool and servers, at another node."""
+    with tempfile.TemporaryDirectory() as folder:
+        documents = Path(folder) / "documents"
+        write_own_pools(documents, subject.names)
+        node = Node(Path(folder) / "state", subject.node.command, subject.node.environment)
+        try:
+            node.start()
+            node.run("show")  # returns when the API responds
+            yield "apply with own pools, s", node.run("apply", str(documents))
+            yield "memory with own pools, peak, MiB", node.memory("VmHWM")
+            wanted = {
+                (name_of(number), client): own_endpoint(line, number)
+                for number in range(subject.names)
+                for line, client in CLIENTS.items()
+            }
+            _require_answers(node, wanted)
+        finally:
+            node.stop()
+
+
+def _require_answers(node: Node, wanted: Mapping[tuple[str, str], str]) -> None:
+    """`wanted` has the answers by name and client."""
+    with DnsClient(node.dns) as client:
         received = client.query_all(wanted)
     if wrong := [question for question, answer in wanted.items() if received[question] != answer]:
         raise SystemExit(f"{len(wrong)} of {len(wanted)} answers are wrong, such as that for {wrong[0]}")
@@ -157,6 +192,7 @@ def restart(subject: Subject) -> Figures:
 
 PARTS: Mapping[str, Callable[[Subject], Figures]] = {
     "check": check,
+    "own_pools": own_pools,
     "apply": apply,
     "plan": plan,
     "change": change,
@@ -165,7 +201,10 @@ PARTS: Mapping[str, Callable[[Subject], Figures]] = {
     "pages": pages,
     "restart": restart,
 }
-"""The parts, in the order in which they run. All except `check` need `apply`."""
+"""The parts, in the order in which they run."""
+
+INDEPENDENT_PARTS = ("check", "own_pools")
+"""The parts that need no node with the shared documents. All others need `apply`."""
 
 
 def _await_answer(client: DnsClient, group: int, line: str, wanted: str) -> None:

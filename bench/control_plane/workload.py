@@ -1,8 +1,11 @@
-"""Documents in which each hundred access domains share three servers, one for each carrier."""
+"""Two configurations: in one, each hundred access domains share three servers, one for each carrier. In the other, each
+access domain has its own pool and servers, as after an import from another provider."""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
+from ipaddress import IPv4Address
 from pathlib import Path
 
 from documents import CARRIERS, CLIENTS, ZONE, name_of
@@ -57,6 +60,28 @@ def write_workload(folder: Path, names: int, port: int) -> None:
             for group in range(first, min(first + groups_per_file, groups)):
                 lines += lines_of(group)
         (folder / f"groups-{first:05}.yaml").write_text("\n".join(lines) + "\n")
+
+
+def own_endpoint(line: str, number: int) -> str:
+    """The server that only this access domain has for a line: a loopback address."""
+    first_address = IPv4Address("127.16.0.0") + (list(CLIENTS).index(line) << 20)
+    return str(first_address + number)
+
+
+def write_own_pools(folder: Path, names: int) -> None:
+    """Writes so many access domains, each with its own pool of four servers, one for each line."""
+    addresses = []
+    pools = []
+    domains = []
+    for number in range(names):
+        addresses += [{"name": f"{line}-{number}", "endpoint": own_endpoint(line, number)} for line in CLIENTS]
+        members = [{"address": f"{line}-{number}", "lines": [line]} for line in CLIENTS]
+        pools.append({"name": f"pool-{number}", "policy": "source_nearest", "addresses": members})
+        domains.append({"name": name_of(number), "enabled": True, "pools": [f"pool-{number}"]})
+    folder.mkdir()
+    (folder / "zone.yaml").write_text(ZONE)
+    sections = {"addresses": addresses, "pools": pools, "access_domains": domains}
+    (folder / "names.json").write_text(json.dumps(sections, separators=(",", ":")))
 
 
 SHARED = """\
