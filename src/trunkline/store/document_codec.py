@@ -16,7 +16,7 @@ from trunkline.documents.reading.known_domains import domain_in_data
 from trunkline.documents.zones.zone import Zone
 from trunkline.errors import StoreUnreadable
 from trunkline.store.contract import Body, Contents, Edit, StoredChange, Write
-from trunkline.store.json_object import JsonObject, encode, fields_of
+from trunkline.store.json_object import JsonObject, encode
 from trunkline.store.zone_text import zone_of, zone_text
 
 Parsed = Mapping[Key, tuple[Body, Document]]
@@ -104,12 +104,12 @@ def document_of(kind: str, key: str, body: Body, before: Config | None = None) -
 
     A large zone shares its unchanged record sets with its version in `before`.
     """
-    if kind == AccessDomain.kind and (known := domain_in_data(fields_of(body))):
-        return known
     try:
         earlier_zone = before.zones.get(key) if before and kind == Zone.kind else None
         if earlier_zone and earlier_zone.is_large:
             return zone_of(body, earlier_zone)
-        return KINDS[kind].model_validate(fields_of(body)).compact()
+        data = body.parse() if isinstance(body, JsonObject) else body
+        domain = domain_in_data(data) if kind == AccessDomain.kind else None
+        return domain or KINDS[kind].model_validate(data).compact()
     except ValidationError as error:
         raise StoreUnreadable(f"the store holds a {kind} {key} that this version cannot read: {error}") from None

@@ -36,8 +36,12 @@ class JsonObject(Mapping[str, Any]):
     def fields(self) -> dict[str, Any]:
         """The object as a dictionary."""
         if self._fields is None:
-            self._fields = decode(self.text, describe(self._source))
+            self._fields = self.parse()
         return self._fields
+
+    def parse(self) -> dict[str, Any]:
+        """The object as a new dictionary. Unlike `fields`, it is not kept in memory."""
+        return decode(self.text, describe(self._source))
 
     def __getitem__(self, name: str) -> Any:
         return self.fields[name]
