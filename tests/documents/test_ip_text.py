@@ -69,3 +69,16 @@ ENDPOINTS = {
 def test_invalid_endpoints_are_refused_with_a_suggestion(text: str) -> None:
     with pytest.raises(ValueError, match=ENDPOINTS[text]):
         normalize_endpoint(text)
+
+
+@pytest.mark.parametrize("octet", ["0", "00", "01", "1", "99", "100", "223", "224", "239", "240", "255", "256", "٣"])
+@pytest.mark.parametrize("template", ["{}.0.0.0", "192.0.2.{}", "{}.255.255.255"])
+def test_plain_ipv4_endpoints_are_judged_like_their_mapped_form(template: str, octet: str) -> None:
+    def normalized(text: str) -> str | None:
+        try:
+            return normalize_endpoint(text)
+        except ValueError:
+            return None
+
+    address = template.format(octet)
+    assert normalized(address) == normalized(f"::ffff:{address}")
