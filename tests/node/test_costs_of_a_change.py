@@ -131,7 +131,7 @@ async def test_cost_of_deleting_a_document_depends_on_its_referrers(tmp_path: Pa
 async def test_pool_members_are_listed_once_for_all_lines(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     calls: Counter[str] = Counter()
     monkeypatch.setattr(choose, "address_members", _counting_calls(choose.address_members, calls, "lists"))
-    monkeypatch.setattr(choose, "_choose_addresses", _counting_calls(choose._choose_addresses, calls, "choices"))
+    monkeypatch.setattr(choose, "_chosen_pool", _counting_calls(choose._chosen_pool, calls, "choices"))
     lines = [{"address": "a1", "lines": ["mobile"]}, {"address": "a2", "lines": ["telecom", "default"]}]
     harness = NodeHarness(tmp_path)
     await harness.put(
