@@ -22,6 +22,9 @@ from trunkline.snapshot.views import View, view_of
 from trunkline.steering.choice import Choice
 from trunkline.steering.choose import configured_lines
 
+MAX_CACHED_SETTINGS = 2000
+"""Settings whose comparison is cached. If each access domain has its own, a larger cache would only take memory."""
+
 Compilation = tuple[Compiler, Compiled]
 
 
@@ -174,6 +177,8 @@ class _Comparison:
             if has_new_ttl or old_addresses != new_addresses:
                 line = _narrowest_line(old_view, new_view)
                 switches[line, id(old), id(new)] = _Switch(line, old, new, old_addresses, new_addresses)
+        if len(self._switches_by_settings) >= MAX_CACHED_SETTINGS:
+            self._switches_by_settings.clear()
         self._switches_by_settings[settings] = list(switches.values())
         return self._switches_by_settings[settings]
 

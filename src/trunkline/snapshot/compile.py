@@ -365,7 +365,7 @@ def _each_record_once(groups: Iterable[Group]) -> list[Group]:
     return reduced
 
 
-@lru_cache(maxsize=65_536)
+@lru_cache(maxsize=4096)
 def endpoint_to_wire(endpoint: str) -> bytes:
     """The rdata of a normalized endpoint."""
     match endpoint_type(endpoint):
