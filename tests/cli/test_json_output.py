@@ -124,7 +124,9 @@ def test_token_commands_print_json(run_json: Any) -> None:
     assert run_json("token create carol --role viewer")["secret"]
     assert ("carol", "viewer") in {(one["name"], one["role"]) for one in run_json("token list")}
     assert run_json("token revoke carol") == {"revoked": "carol"}
-    assert run_json("token whoami") == {"name": "local", "role": "admin", "expires": None, "place": None}
+    token = run_json("token whoami")
+    assert "DELETE /tokens/{name}" in token.pop("permissions")["routes"]
+    assert token == {"name": "local", "role": "admin", "expires": None, "place": None}
 
 
 def test_every_command_is_covered(cli: typer.Typer) -> None:
