@@ -165,7 +165,7 @@ async def test_a_restarted_agent_continues_from_the_last_reports() -> None:
     node.assign("127.0.0.1", recovery_count=2)
     async with running_agent(node, prober):
         [report] = await asyncio.wait_for(node.reports.get(), 10)
-        assert (report["state"], report["detail"]) == ("alert", "answers again: 1 of 2 good checks")
+        assert (report["state"], report["detail"]) == ("alert", "responding again: 1 of 2 successful checks")
         assert report["ago"] >= 60
 
 

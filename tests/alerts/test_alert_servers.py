@@ -70,7 +70,7 @@ async def reason(url: str, limit: float = 20) -> str:
 
 async def test_errors_of_webhooks_are_explained() -> None:
     async with Webhook(503).serving() as refusing, Webhook(None).serving() as slow:
-        assert await reason(refusing.url) == "it answered 503"
+        assert await reason(refusing.url) == "the service returned HTTP 503"
         assert await reason(slow.url.replace("rto=20", "rto=0.1")) == "no answer in time"
         assert await reason(slow.url, limit=0.1) == "no answer within 0.1 s"
     assert await reason(refusing.url) == "connection refused"
@@ -87,7 +87,7 @@ async def test_an_unresolvable_host_name_is_explained(monkeypatch: pytest.Monkey
 
 async def test_errors_of_mail_servers_are_explained() -> None:
     async with MailServer("554 5.7.1 no such luck").serving() as server:
-        assert await reason(server.url) == "the mail server answered 554"
+        assert await reason(server.url) == "the mail server returned 554"
         assert await reason(server.url.replace("mailto", "mailtos")) == "the mail server ended the session"
     assert await reason(server.url) == "connection refused"
 
@@ -121,7 +121,7 @@ async def test_a_test_message_reports_every_channel_in_order() -> None:
         assert hook.got.get_nowait()["title"] == "trunkline: a test"
     unset = "the environment variable TRUNKLINE_TEST_UNSET is not set"
     assert [(outcome.channel, outcome.ok, outcome.tries, outcome.detail) for outcome in outcomes] == [
-        ("json", False, 1, "it answered 500"),
+        ("json", False, 1, "the service returned HTTP 500"),
         ("hook", True, 1, "sent"),
         ("TRUNKLINE_TEST_UNSET", False, 0, unset),
     ]

@@ -54,7 +54,7 @@ def test_many_alerts_are_sent_as_titles() -> None:
 
 def test_alerts_that_do_not_fit_are_counted() -> None:
     lines = message_of_all([alert(number) for number in range(500)], WECOM).body.splitlines()
-    assert lines[-1] == f"and {500 - len(lines) + 1} more, which the alert log has"
+    assert lines[-1] == f"and {500 - len(lines) + 1} more in the alert log"
     assert len(lines) > 30
 
 
@@ -82,7 +82,7 @@ def test_problems_come_before_recoveries_and_outdated_alerts() -> None:
 def test_an_sms_has_the_event_its_reason_and_the_number_of_omitted_lines() -> None:
     title = "web-1 is down"
     why = "It is not available: 2 of 2 locations see it down"
-    message = message_of_all([alert(1, title=title, body=f"{why}\nPools that hold it: {'Mobile, ' * 30}")], SMS)
+    message = message_of_all([alert(1, title=title, body=f"{why}\nPools that contain it: {'Mobile, ' * 30}")], SMS)
     assert message.title == f"trunkline: {title}"
     assert message.body == f"{why}\nWarning, 2026-01-02 03:04:06 UTC\n(1 more line)"
     assert sms_size(f"{message.title}\r\n{message.body}") <= 160

@@ -28,11 +28,14 @@ TAKEN = {
 }
 
 REFUSED = {
-    f"dingtlk://{SECRET}": ("dingtlk:// is no scheme that Apprise knows", "did you mean dingtalk://?"),
-    f"zzzzzzzz://{SECRET}": ("zzzzzzzz:// is no scheme that Apprise knows", "docs/alerts.md shows the usual ones"),
+    f"dingtlk://{SECRET}": ("dingtlk:// is not a scheme that Apprise supports", "did you mean dingtalk://?"),
+    f"zzzzzzzz://{SECRET}": (
+        "zzzzzzzz:// is not a scheme that Apprise supports",
+        "docs/alerts.md shows the usual ones",
+    ),
     SECRET: ("has no scheme", "it begins like mailto:// or dingtalk://; docs/alerts.md shows the usual ones"),
-    f"slack://{SECRET}": ("is not a whole slack:// URL", "write slack://TOKEN_A/TOKEN_B/TOKEN_C"),
-    "mailtos://": ("is not a whole mailtos:// URL", f"write {FORMS['mailto']}"),
+    f"slack://{SECRET}": ("is not a complete slack:// URL", "write slack://TOKEN_A/TOKEN_B/TOKEN_C"),
+    "mailtos://": ("is not a complete mailtos:// URL", f"write {FORMS['mailto']}"),
     f"https://oapi.dingtalk.com/robot/send?access_token={SECRET}": (
         "is the address of a web page or webhook, not an Apprise URL",
         f"write {FORMS['dingtalk']}",

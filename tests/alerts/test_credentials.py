@@ -90,4 +90,6 @@ def test_a_semicolon_does_not_cut_off_recipients_or_tokens(url: str) -> None:
 
 
 def test_a_mail_server_is_required() -> None:
-    assert str(url_problem("mailto://?from=gtm%40example.com&to=ops%40example.com")).startswith("is not a whole mailto")
+    assert str(url_problem("mailto://?from=gtm%40example.com&to=ops%40example.com")).startswith(
+        "is not a complete mailto"
+    )

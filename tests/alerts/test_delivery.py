@@ -34,7 +34,7 @@ class Post:
     def __call__(self, url: str, write: Write, good: bool | None) -> str | None:
         self.sent.append((url, write(ROOMY), good))
         self.failures -= 1
-        return "it answered 500" if self.failures >= 0 else None
+        return "the service returned HTTP 500" if self.failures >= 0 else None
 
     @property
     def titles(self) -> Sequence[str]:
@@ -100,7 +100,7 @@ async def test_a_failing_channel_is_retried_at_growing_intervals_and_then_given_
         for gap in RETRY_DELAYS:
             assert await clock.sleeping() == gap
             clock.wake()
-        assert await results.next() == [DeliveryResult(1, "ops", "0", False, 5, "it answered 500")]
+        assert await results.next() == [DeliveryResult(1, "ops", "0", False, 5, "the service returned HTTP 500")]
     assert post.titles == ["alert 1"] * 5
 
 

@@ -88,4 +88,4 @@ async def test_a_large_incident_is_one_short_message(overflow: str, monkeypatch:
     (text,) = got
     assert len(text) <= (1600 if overflow == "upstream" else 160)
     assert text.startswith("trunkline: web-0 is down (+199 more)")
-    assert "more, which the alert log has" in text
+    assert "more in the alert log" in text

@@ -27,7 +27,7 @@ def test_a_patch_changes_and_removes_headers(gtm: Client) -> None:
 def test_a_field_of_another_protocol_is_refused(http: httpx.Client) -> None:
     refused = http.put("/v1/monitors/a", json={"name": "a", "protocol": "tcp", "path": "/"})
     assert refused.status_code == 422
-    assert "tcp has no path; http and https have" in refused.text
+    assert "tcp has no path; only http and https have it" in refused.text
 
 
 def test_openapi_describes_each_protocol() -> None:

@@ -47,8 +47,8 @@ def test_invalid_renamings_are_refused(gtm: Client) -> None:
     gtm.put(address("taken", "127.9.0.2"))
     for kind, key, new, error, message in [
         ("address", "none", "b", NotFound, "there is no address none"),
-        ("address", "a", "taken", DocumentError, "there is already the address taken"),
-        ("address", "a", "a", DocumentError, "there is already the address a"),
+        ("address", "a", "taken", DocumentError, "the address taken already exists"),
+        ("address", "a", "a", DocumentError, "the address a already exists"),
         ("address", "a", "b/c", DocumentError, "no slash"),
         ("zone", "example.com", "example.net", DocumentError, "a zone cannot be renamed"),
     ]:

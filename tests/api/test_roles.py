@@ -138,7 +138,7 @@ def test_every_route_refuses_all_other_roles(clients: Mapping[Role, httpx.Client
     closed = [route.split() for route, may in roles_by_route().items() if role not in may]
     found = [clients[role].request(method, f"{PREFIX}{path}", content="{").json() for method, path in closed]
     assert {body["error"] for body in found} <= {"Forbidden"}
-    assert all(body["message"].startswith(f"the token {role} is a") for body in found)
+    assert all(body["message"].startswith(f"the token {role} has the role {role}: ") for body in found)
 
 
 PARAMETERS: Mapping[str, dict[str, str]] = {
@@ -182,13 +182,13 @@ def test_channel_urls_are_only_visible_to_admins(gtm: Client, clients: Mapping[R
 def test_advice_fits_the_role(viewer: Client, operator: Client) -> None:
     with pytest.raises(Forbidden) as refused:
         operator.promote_node()
-    assert str(refused.value).endswith("this takes an admin's; ask an admin to do it")
+    assert str(refused.value).endswith("this requires the role admin; ask an admin to do it")
     with pytest.raises(Forbidden) as refused:
         viewer.put(address("a"))
-    assert str(refused.value).endswith("--role operator`, run by an admin, makes one that may")
+    assert str(refused.value).endswith("`trunkline token create NAME --role operator`")
     with pytest.raises(Forbidden) as refused:
         operator.json("GET", "/v1/assignments")
-    assert str(refused.value).endswith("--role agent`, run by an admin, makes one that may")
+    assert str(refused.value).endswith("`trunkline token create NAME --role agent`")
 
 
 def test_operators_can_apply_unchanged_settings_and_contact_groups(gtm: Client, operator: Client) -> None:
@@ -203,7 +203,8 @@ def test_operators_can_apply_unchanged_settings_and_contact_groups(gtm: Client, 
     with pytest.raises(Forbidden) as refused:
         operator.apply(changed)
     assert str(refused.value) == (
-        "the token operator is an operator's: to change contact_group on-call, settings global takes an admin's; "
+        "the token operator has the role operator: "
+        "changing contact_group on-call, settings global requires the role admin; "
         "ask an admin to do it"
     )
     with pytest.raises(Forbidden, match="contact_group on-call, settings global"):
@@ -242,7 +243,7 @@ def test_an_export_without_secrets_can_be_applied(gtm: Client, node: NodeProcess
     assert gtm.get("monitor", "web").body["headers"]["Authorization"] == SECRET
     gtm.delete("monitor", "web")
     for write in (gtm.plan, gtm.apply):
-        with pytest.raises(DocumentError, match="this node has none stored"):
+        with pytest.raises(DocumentError, match="this node has no stored secret"):
             write(documents)
 
 
@@ -258,7 +259,7 @@ def test_a_plan_hides_the_changes_of_contact_groups(gtm: Client, viewer: Client)
 
 def test_a_viewer_can_preview_but_not_create_a_scenario(gtm: Client, viewer: Client) -> None:
     assert viewer.set_up("active_standby", {}, dry_run=True).documents["pools"]
-    with pytest.raises(Forbidden, match="viewer's: it may read, not change; `trunkline token create NAME --role oper"):
+    with pytest.raises(Forbidden, match=r"viewer: it is read-only; an admin can create .* --role operator"):
         viewer.set_up("active_standby", {})
     assert gtm.list("pool").body == []
 

@@ -64,7 +64,7 @@ def test_a_dry_run_returns_the_documents_to_apply(gtm: Client, name: str) -> Non
 def test_existing_documents_are_an_error(gtm: Client) -> None:
     gtm.apply([zone(), pool("www Backup-DC")])
     before = gtm.documents()
-    with pytest.raises(DocumentError, match="prefix: there is already the pool www Backup-DC") as refused:
+    with pytest.raises(DocumentError, match="prefix: the pool www Backup-DC already exists") as refused:
         gtm.set_up("active_standby", WWW)
     assert len(refused.value.problems) == 1
     assert gtm.documents() == before
@@ -73,7 +73,7 @@ def test_existing_documents_are_an_error(gtm: Client) -> None:
 
 def test_an_existing_pool_name_is_refused(gtm: Client) -> None:
     gtm.put(pool("Mobile"))
-    with pytest.raises(DocumentError, match="pool_names: there is already the pool Mobile"):
+    with pytest.raises(DocumentError, match="pool_names: the pool Mobile already exists"):
         gtm.set_up("active_standby", {**WWW, "pool_names": ["Mobile", "B"]})
 
 
@@ -82,7 +82,7 @@ def test_a_second_setup_names_every_document_but_the_zone(gtm: Client) -> None:
     with pytest.raises(DocumentError) as refused:
         gtm.set_up("active_standby", WWW)
     assert [problem.field for problem in refused.value.problems] == ["prefix"] * 5 + ["name"]
-    assert "there is already the access domain www.example.com/A" in str(refused.value)
+    assert "the access domain www.example.com/A already exists" in str(refused.value)
 
 
 def test_a_and_aaaa_of_one_name_can_coexist(gtm: Client) -> None:
@@ -105,7 +105,7 @@ def test_an_existing_zone_is_used_unchanged(gtm: Client) -> None:
 
 
 def test_a_missing_zone_has_a_remedy(gtm: Client) -> None:
-    with pytest.raises(DocumentError, match=r"www\.example\.com is in no hosted zone .*--zone example\.com"):
+    with pytest.raises(DocumentError, match=r"www\.example\.com is not in a hosted zone .*--zone example\.com"):
         gtm.set_up("active_standby", {name: value for name, value in WWW.items() if name != "zone"})
 
 

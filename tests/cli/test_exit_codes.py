@@ -57,7 +57,7 @@ CASES: list[tuple[int, str | list[str], str]] = [
     (4, "history zone exmple.com", "and never was: did you mean example.com?"),
     (4, "log answers --key gtn.example.com", "did you mean gtm.example.com/A?"),
     (5, "delete pool Mobile", "gtm.example.com/A"),
-    (5, "token create local", "there is a token local already, and a token cannot be changed: choose another name, or"),
+    (5, "token create local", "the token local already exists, and a token cannot be changed: choose another name, or"),
     (6, "show --token wrong", "token"),
     (6, "show --state .", "no token in token: give --state or --token, or set TRUNKLINE_STATE or TRUNKLINE_TOKEN"),
     (6, "apply broken.yaml --state .", "no token in token: give --state or --token"),  # before files are read
@@ -88,7 +88,7 @@ def test_a_remote_node_needs_a_token(run: Run, monkeypatch: pytest.MonkeyPatch) 
 
 
 REFUSED = {
-    "broken YAML": ("pools: [}", "gtm.yaml:1: broken YAML"),
+    "invalid YAML": ("pools: [}", "gtm.yaml:1: invalid YAML"),
     "an unknown field": ("pools:\n- name: P\n  adresses: []\n", "gtm.yaml:3: adresses: unknown field"),
     "a reference to nothing": (
         "pools:\n- name: P\n  addresses:\n  - nothing\n",
@@ -156,7 +156,7 @@ def test_a_missing_permission_is_reported(run: Run, gtm: Client) -> None:
     gtm.revoke_token("reader")
     assert (ended.exit_code, ended.stderr.partition(";")[0]) == (
         12,
-        "the token reader is a viewer's: it may read, not change",
+        "the token reader has the role viewer: it is read-only",
     )
 
 

@@ -25,7 +25,7 @@ def test_a_file_above_the_limit_is_refused(tmp_path: Path, name: str) -> None:
     with pytest.raises(DocumentError) as refused:
         read_paths([file])
     assert str(refused.value) == (
-        f"{file}: has more than 64 MiB (divide it into several files, and apply one after the other)"
+        f"{file}: has more than 64 MiB (split it into several files, and apply one after the other)"
     )
 
 

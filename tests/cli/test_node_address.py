@@ -149,7 +149,7 @@ TOKEN_FILES = {
     "missing": (None, "cannot be read: No such file"),
     "empty": (b"\n", "is empty"),
     "several lines": (b"first\nsecond\n", "has several lines"),
-    "binary": (b"\xff\xfe", "contains characters that no token has"),
+    "binary": (b"\xff\xfe", "contains characters that are not valid in a token"),
 }
 
 

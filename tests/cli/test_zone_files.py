@@ -57,7 +57,7 @@ def test_included_files_lie_in_the_folder_of_the_zone_file(tmp_path: Path) -> No
     (tmp_path / "zones" / "parts" / "www").write_text("www A 192.0.2.1\nwww A x\n")
     file = tmp_path / "zones" / "example.org.zone"
     for name, expected in {
-        "parts/www": "zones/parts/www:2: 'x' is not A data",
+        "parts/www": "zones/parts/www:2: 'x' is not valid A data",
         "../secret": "$INCLUDE ../secret is outside the folder of the zone file",
         str(tmp_path / "secret"): "is outside the folder of the zone file",
         "nothing": "$INCLUDE nothing cannot be read: No such file",

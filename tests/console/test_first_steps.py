@@ -60,7 +60,7 @@ def test_the_first_setup_by_mouse_gives_every_carrier_its_answer(newcomer: tuple
     fill_in(page, port)
     page.get_by_label("Zone").fill("")
     page.get_by_role("button", name="Preview").click()
-    expect(page.get_by_role("alert").filter(has_text=f"{NAME} is in no hosted zone")).to_contain_text(
+    expect(page.get_by_role("alert").filter(has_text=f"{NAME} is not in a hosted zone")).to_contain_text(
         "enter example.com as the zone to create it"
     )
     page.get_by_label("Zone").fill("example.com")

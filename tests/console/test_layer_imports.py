@@ -98,7 +98,7 @@ def test_a_layer_is_imported_rolled_back_and_removed(open_page: Open, console: T
     with console.tutorial.node.client() as somebody_else:
         somebody_else.json("POST", "/v1/line_table/rollback", {"why": "they did not"})
         back.get_by_role("button", name="Apply").click()
-        expect(back.get_by_role("alert")).to_contain_text("another line table is in use by now")
+        expect(back.get_by_role("alert")).to_contain_text("the line table has changed in the meantime")
         back.get_by_role("button", name="Cancel").click()
         expect(layer.get_by_role("row", name=re.compile("^moved"))).to_have_count(0)
         somebody_else.json("POST", "/v1/line_table/rollback", {"why": "they did"})

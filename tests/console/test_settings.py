@@ -97,7 +97,7 @@ def test_a_token_created_by_keyboard_is_valid_until_it_is_revoked(open_page: Ope
     expect(page.get_by_label("Name")).to_be_focused()
     page.keyboard.type("local")
     page.keyboard.press("Enter")
-    expect(page.get_by_role("alert").filter(has_text="there is a token local already")).to_be_visible()
+    expect(page.get_by_role("alert").filter(has_text="the token local already exists")).to_be_visible()
     page.keyboard.press("Control+A")
     page.keyboard.type("watcher")
     page.keyboard.press("Enter")

@@ -97,7 +97,7 @@ async def watched(folder: Path) -> AsyncIterator[Watched]:
     [
         pytest.param(lambda present: present, "", id="the same"),
         pytest.param(lambda present: present - 1, "still has serial", id="older"),
-        pytest.param(lambda present: present + 1, "ignores the lower", id="newer"),
+        pytest.param(lambda present: present + 1, "ignores the nodes' lower serial", id="newer"),
         pytest.param(lambda present: None, "response code REFUSED", id="none"),
     ],
 )
@@ -132,7 +132,7 @@ async def test_the_zone_gets_a_higher_serial_than_a_server_that_is_ahead(
         assert await watch.problem(after=0) == ""
         watch.secondary.serial = 2026122299
         await watch.write(2)
-        assert "ignores the lower" in await watch.problem()
+        assert "ignores the nodes' lower serial" in await watch.problem()
 
 
 async def test_an_internal_error_with_one_server_does_not_stop_the_others(

@@ -97,7 +97,7 @@ def test_a_resolver_that_does_not_know_the_root_zone_is_reported() -> None:
             return await check_parent_ds(node, "example.com", Lookup(resolver="127.0.0.1", port=port))
 
     because = asyncio.run(look()).because
-    assert "the resolver answers wrongly" in because
+    assert "the resolver does not work" in because
     assert "--resolver" in because
     assert "--parent" in because
 

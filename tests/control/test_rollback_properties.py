@@ -181,7 +181,7 @@ def test_the_revision_at_a_time_is_the_last_write_before_it() -> None:
         began = "the history begins at 1970-01-01 00:00:{} UTC: {}"
         assert await refused(node, 9) == began.format(10, "before that nothing was written")
         await node.store.prune_history(25)
-        assert await refused(node, 19) == began.format(20, "what was before is forgotten")
+        assert await refused(node, 19) == began.format(20, "older entries have been deleted")
         assert await revision_at(node, 25) == 2
 
     asyncio.run(look())

@@ -44,7 +44,7 @@ def test_primary_is_an_address_with_an_optional_port(written: str, read: str) ->
         ({"primaries": ["ns1.example.net"]}, "primaries.0", "is not an IP address"),
         ({"primaries": ["192.0.2.1:0"]}, "primaries.0", "has no valid port"),
         ({"primaries": ["192.0.2.1:http"]}, "primaries.0", "has no valid port"),
-        ({"primaries": ["0.0.0.0"]}, "primaries.0", "is not the address of one host"),
+        ({"primaries": ["0.0.0.0"]}, "primaries.0", "is not the address of a single host"),
         ({"tsig": {"name": "transfer"}}, "tsig.secret", "is missing"),
         ({"tsig": {**KEY, "secret": "no base64!"}}, "tsig.secret", "should be a secret in Base64"),
         ({"tsig": {**KEY, "algorithm": "sha256"}}, "tsig.algorithm", "did you mean hmac-sha256?"),

@@ -47,8 +47,8 @@ def test_clients_with_another_answer_are_counted() -> None:
     (domain,) = impact.access_domains
     assert (domain.v4, domain.v6, domain.v4_share, domain.v6_share) == (1 << 23, 1 << 31, 0.25, 0.5)
     assert domain.because == (
-        "25.0 % of www.example.com/A's clients by IPv4 addresses, 50.0 % by IPv6 networks, get other answers, "
-        "most of them 192.0.2.2 instead of 192.0.2.1"
+        "www.example.com/A changes its answer for 25.0 % of IPv4 addresses and 50.0 % of IPv6 networks: "
+        "mostly 192.0.2.2 instead of 192.0.2.1"
     )
     assert [(line.line, line.v4_gained, line.v4_lost, line.v6_lost) for line in impact.lines] == [
         ("telecom", 0, 1 << 23, 1 << 31), ("unicom", 1 << 23, 0, 0),
@@ -81,6 +81,6 @@ def test_domains_are_sorted_by_impact_and_name() -> None:
         "y.example.com/A", "z.example.com/A", "a.example.com/A",
     ]  # fmt: skip
     assert impact.access_domains[2].because == (
-        "0 % of a.example.com/A's clients by IPv4 addresses, less than 0.1 % by IPv6 networks, get other answers, "
+        "a.example.com/A changes its answer for 0 % of IPv4 addresses and less than 0.1 % of IPv6 networks: "
         "192.0.2.1 instead of 192.0.2.3"
     )

@@ -71,9 +71,9 @@ def test_a_dingtalk_robot_can_have_a_signing_secret() -> None:
 @pytest.mark.parametrize(
     ("typed", "message"),
     [
-        ("", "this is no URL"),
-        ("our robot", "this is no URL"),
-        ("https://[::1", "this is no URL"),
+        ("", "not a URL"),
+        ("our robot", "not a URL"),
+        ("https://[::1", "not a URL"),
         (
             "https://oapi.dingtalk.com/robot/send",
             "the URL of a DingTalk robot is https://oapi.dingtalk.com/robot/send?access_token=",

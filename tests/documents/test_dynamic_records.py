@@ -109,7 +109,7 @@ def test_a_document_without_them_keeps_the_stored_dynamic_records() -> None:
     assert with_stored_records([zone(dynamic_records=[other])], config) == [stored]
     assert unused_records([zone(), stored], config) == ()
     (warning,) = unused_records([zone(dynamic_records=[other])], config)
-    assert "dynamic_records: records from dynamic updates stay as they are stored" in str(warning)
+    assert "dynamic_records: records from dynamic updates are kept as stored" in str(warning)
     assert with_stored_records([stored], given.config()) == [stored]
 
 

@@ -23,7 +23,7 @@ def near(*pools: Any, **fields: Any) -> Document:
 
 
 WITHOUT: dict[str, tuple[Document, str]] = {
-    "a pool without lines": (near(HOME, "Q"), "pools.1: without lines it is only used when those for the client"),
+    "a pool without lines": (near(HOME, "Q"), "pools.1: without lines it is only used when the members for the client"),
     "one that is not the first": (near(MOBILE, "Q"), "pools.1: without lines"),
     "an address without lines": (pool("P", [{"address": "a", "lines": ["default"]}, "b"], policy="source_nearest"),
      "addresses.1: without lines"),
@@ -35,7 +35,7 @@ WITHOUT: dict[str, tuple[Document, str]] = {
     "events": (domain(pools=["P"], alert_events=["addr_alert"]), "alert_events: alert_mode global ignores"),
     "a standby that never serves": (pool("P", ["b", "a"], policy="sequence"),
      "addresses: b has no monitors, so it always counts as up, and a will never be used (add monitors to b)"),
-    "a status without manual mode": (address("a", manual_status="unavailable"), "manual_status: it has an"),
+    "a status without manual mode": (address("a", manual_status="unavailable"), "manual_status: it only applies"),
     "a brake without a limit": (Settings.model_validate({"brake": {"window": 9}}), "brake.window: it has no"),
 }  # fmt: skip
 

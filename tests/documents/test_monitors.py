@@ -102,10 +102,10 @@ def test_a_failure_rate_of_zero_is_valid() -> None:
 
 REFUSED = {
     "another's field": (
-        {"protocol": "tcp", "path": "/"}, "path", "unknown field: tcp has no path; http and https have",
+        {"protocol": "tcp", "path": "/"}, "path", "unknown field: tcp has no path; only http and https have it",
         "leave it out, or use that protocol",
     ),
-    "only one has it": ({"protocol": "http", "sni": True}, "sni", "http has no sni; https has", ""),
+    "only one has it": ({"protocol": "http", "sni": True}, "sni", "http has no sni; only https has it", ""),
     "nobody's field": ({"protocol": "tcp", "intervall": 1}, "intervall", "unknown field", "did you mean interval?"),
     "no host": ({"protocol": "http", "host": "a/b"}, "host", "'a/b' is not a host", ""),
     "user and host": ({"protocol": "http", "host": "me@a"}, "host", "'me@a' is not a host", ""),
@@ -126,7 +126,7 @@ REFUSED = {
     "dns without a name": ({"protocol": "dns"}, "query_name", "is missing", ""),
     "dns name": ({"protocol": "dns", "query_name": "a..b"}, "query_name", "'a..b' is not a domain name", ""),
     "dns type": ({"protocol": "dns", "query_name": "a", "query_type": "MXX"}, "query_type", "not a record type", ""),
-    "dns meta type": ({"protocol": "dns", "query_name": "a", "query_type": "AXFR"}, "query_type", "of a record", ""),
+    "dns meta type": ({"protocol": "dns", "query_name": "a", "query_type": "AXFR"}, "query_type", "not a type", ""),
     "dns rcode": ({"protocol": "dns", "query_name": "a", "rcode": "NO"}, "rcode", "not a response code", ""),
     "dns answer": ({"protocol": "dns", "query_name": "a", "answer": "b"}, "", "not valid data of a A record", ""),
     "udp digits": ({"protocol": "udp", "send": "hex: 0"}, "send", "is not hexadecimal", ""),
@@ -145,7 +145,7 @@ def test_invalid_monitors_are_refused(fields: dict[str, Any], field: str, messag
 
 MISFITS = [
     ("192.0.2.1", of("ping"), 7, "monitors.0.port: m is a ping monitor and has no port (leave the port out)"),
-    ("192.0.2.1", of("udp"), None, "monitors.0.port: m names no port, and udp has no default port"),
+    ("192.0.2.1", of("udp"), None, "monitors.0.port: m has no port, and udp has no default port"),
     ("192.0.2.1", of("tcp", ip_version="IPv6"), None, "monitors.0.monitor: m checks over IPv6, the endpoint is IPv4"),
     ("2001:db8::1", of("tcp", ip_version="IPv4"), None, "monitors.0.monitor: m checks over IPv4, the endpoint is IPv6"),
     ("192.0.2.1", of("udp", port=7), None, ""),

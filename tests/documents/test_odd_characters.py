@@ -99,5 +99,5 @@ def test_a_byte_order_mark_inside_a_line_is_removed_with_a_warning() -> None:
     found = decode("\ufeffa: 1\n\ufeffb: 2\nc: x\ufeffy\n".encode())
     assert found.text == "a: 1\nb: 2\nc: xy\n"
     (warning,) = guess_warning(found, "gtm.yaml")
-    assert str(warning).startswith("gtm.yaml:3: a byte-order mark (U+FEFF) is ignored")
+    assert str(warning).startswith("gtm.yaml:3: an invisible byte-order mark (U+FEFF) is ignored")
     assert guess_warning(decode("\ufeffa: 1\n\ufeffb: 2\n".encode()), "gtm.yaml") == []

@@ -168,4 +168,4 @@ def test_cname_loops_are_refused(documents: list[Document], messages: list[str])
 def test_spellings_of_a_name_are_one_endpoint() -> None:
     twins = [address("a", "www.example.net"), address("b", "WWW.example.net.")]
     (message,) = problems(twins, pool("P", ["a", "b"], type="domain"))
-    assert "b has the endpoint www.example.net, and so has a (a pool can hold an endpoint only once)" in message
+    assert "b and a have the same endpoint www.example.net (a pool can hold an endpoint only once)" in message

@@ -50,9 +50,9 @@ ALL = domain("*.example.com", ["P"])
 
 CASES: list[tuple[str, list[Document], str]] = [
     ("no default line", [HOME, domain(pools=[MOBILE], policy="source_nearest")],
-     "gtm.example.com/A: pools: none has the line default, so clients on none of these lines get the first available"),
+     "gtm.example.com/A: pools: no member has the line default, so clients on other lines get the first available"),
     ("no default line in a pool", [pool("P", [{"address": "a", "lines": ["mobile"]}], policy="source_nearest")],
-     "pool P: addresses: none has the line default"),
+     "pool P: addresses: no member has the line default"),
     ("lines without effect", [HOME, domain(pools=[MOBILE])],
      "gtm.example.com/A: pools.0.lines: round_robin ignores lines (use the policy source_nearest, or"),
     ("lines without effect in a pool", [pool("P", [{"address": "a", "lines": ["mobile"]}], policy="weight")],
@@ -126,7 +126,7 @@ CASES: list[tuple[str, list[Document], str]] = [
      "zone sub.example.com: dnssec: example.com has a DS record for it, but it is not signed"),
     ("a DS record of another key", [zone(SUB, dnssec=True), keys(SUB),
      zone("example.com", *DELEGATED, records("sub", "DS", DS), dnssec=True)],
-     "zone sub.example.com: dnssec: the DS record in example.com fits none of its keys"),
+     "zone sub.example.com: dnssec: the DS record in example.com matches none of its keys"),
     ("a signed zone without a DS record", [zone(SUB, dnssec=True), keys(SUB),
      zone("example.com", *DELEGATED, dnssec=True)],
      "zone sub.example.com: dnssec: it is signed, but example.com has no DS record for it, so resolvers do not"),
@@ -136,17 +136,17 @@ CASES: list[tuple[str, list[Document], str]] = [
     ("names beside other records", [zone("example.com", records("gtm", "MX", "5 ns1")), domain(pools=["N"])],
      "pools.0.pool: resolvers that cache its CNAME do not query MX of gtm.example.com"),
     ("a record below a name of a wildcard", [zone("example.com", records("_acme.shop", "TXT", "x")), ALL],
-     "*.example.com/A: name: *.example.com/A does not answer shop.example.com, which exists because of "
+     "*.example.com/A: name: *.example.com/A does not match shop.example.com, which exists because of "
      "_acme.shop.example.com but has no address"),
     ("another record of such a name", [zone("example.com", records("shop", "TXT", "x")), ALL],
-     "*.example.com/A does not answer shop.example.com, which exists but has no address"),
+     "*.example.com/A does not match shop.example.com, which exists but has no address"),
     ("a dynamic record below such a name", [zone("example.com", dynamic_records=[records("a.shop", "A", "192.0.2.1")],
      updates=[{"key": {"name": "k", "secret": "c2VjcmV0"}}]), ALL],
-     "*.example.com/A does not answer shop.example.com, which exists because of a.shop.example.com"),
+     "*.example.com/A does not match shop.example.com, which exists because of a.shop.example.com"),
     ("an access domain below such a name", [HOME, ALL, domain("a.b.shop.example.com", ["P"])],
-     "a.b.shop.example.com/A: name: *.example.com/A does not answer shop.example.com, which exists because of a.b."),
+     "a.b.shop.example.com/A: name: *.example.com/A does not match shop.example.com, which exists because of a.b."),
     ("a wildcard below a wildcard", [HOME, ALL, domain("*.shop.example.com", ["P"])],
-     "*.example.com/A does not answer shop.example.com, which exists because of *.shop.example.com"),
+     "*.example.com/A does not match shop.example.com, which exists because of *.shop.example.com"),
 ]  # fmt: skip
 
 

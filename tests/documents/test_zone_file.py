@@ -131,8 +131,12 @@ def test_many_warnings_are_summarized() -> None:
 @pytest.mark.parametrize(
     ("line", "number", "reason"),
     [
-        ("www A 192.0.2", 11, "'192.0.2' is not A data: Text input is malformed. (write it as in a zone file, for exa"),
-        ("\n\nwww  A  192.0.2", 13, "'192.0.2' is not A data"),
+        (
+            "www A 192.0.2",
+            11,
+            "'192.0.2' is not valid A data: Text input is malformed. (write it as in a zone file, for exa",
+        ),
+        ("\n\nwww  A  192.0.2", 13, "'192.0.2' is not valid A data"),
         ("www MX 10", 11, "for example '10 mail.example.com.'"),
         ("www MX ( 10\n mail\n ) junk", 11, "there is text after the data of the first record"),
         ("www A 192.0.2.1 # web", 11, "a comment begins with ;, not with #"),

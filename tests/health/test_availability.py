@@ -74,8 +74,8 @@ LADDER: list[tuple[dict[str, Any], str | None, bool, bool, str]] = [
     # fields of the address, override, failing?, available, because
     ({}, None, False, True, "connected"),
     ({}, None, True, False, "connection refused"),
-    ({"mode": "manual"}, None, True, True, "set available by hand; checks fail (connection refused)"),
-    ({"mode": "manual", "manual_status": "unavailable"}, None, False, False, "set unavailable by hand"),
+    ({"mode": "manual"}, None, True, True, "set available manually; checks fail (connection refused)"),
+    ({"mode": "manual", "manual_status": "unavailable"}, None, False, False, "set unavailable manually"),
     ({"manual_status": "unavailable"}, None, False, True, "connected"),
     ({}, "up", True, True, "forced up by ann: maintenance; checks fail (connection refused)"),
     ({}, "down", False, False, "forced down by ann: maintenance"),

@@ -176,17 +176,17 @@ def test_a_message_has_the_event_its_reason_and_the_affected_documents() -> None
     assert str(message.body).splitlines() == [
         "It is not available: web: refused",
         "Endpoint: 192.0.2.1",
-        "Pools that hold it: P, Q",
+        "Pools that contain it: P, Q",
         "Access domains that use it: gtm.example.com/A",
     ]
 
 
 def test_a_message_mentions_that_an_address_is_set_available_by_hand() -> None:
     message = message_for(
-        StatusChange(Event.ADDR_ALERT, ("address", "a"), status(BAD, because="set available by hand")),
+        StatusChange(Event.ADDR_ALERT, ("address", "a"), status(BAD, because="set available manually")),
         config(),
     )
-    assert str(message.body).startswith("It is available all the same: set available by hand\n")
+    assert str(message.body).startswith("It is still available: set available manually\n")
 
 
 def test_a_message_about_a_pool_names_its_addresses_but_no_disabled_access_domain() -> None:
@@ -219,6 +219,6 @@ def test_problems_of_a_node_and_their_end_are_described() -> None:
     assert (str(problem.title), str(problem.body)) == ("node ns1 has a problem", "the store cannot be read")
     over = node_message(Event.NODE_RECOVERED, "ns1", text("the store cannot be read"))
     assert (str(over.title), str(over.body)) == (
-        "a problem of node ns1 is over",
-        "No longer true: the store cannot be read",
+        "a problem of node ns1 is resolved",
+        "Resolved problem: the store cannot be read",
     )

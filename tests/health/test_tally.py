@@ -73,10 +73,10 @@ def test_the_detail_has_the_missing_checks_or_seconds() -> None:
     found = [str(tally.reason) for tally in tallies("x+++++", Rules(1, recovery_count=3, fail_back_delay=3.5))]
     assert found == [
         "check 1",
-        "answers again: 1 of 3 good checks",
-        "answers again: 2 of 3 good checks",
-        "answers again, counts in 2 s",
-        "answers again, counts in 1 s",
+        "responding again: 1 of 3 successful checks",
+        "responding again: 2 of 3 successful checks",
+        "responding again, counts as up in 2 s",
+        "responding again, counts as up in 1 s",
         "check 6",
     ]
 
@@ -97,7 +97,7 @@ def test_recovery_starts_again_when_the_clock_is_set_back() -> None:
     good = Observation(True, text("connected"))
     waiting = Tally(TaskState.ALERT, failures=1, since=1000.0).add(good, rules, 1000.0)
     set_back = waiting.add(good, rules, 500.0)
-    assert str(set_back.reason) == "answers again, counts in 60 s"
+    assert str(set_back.reason) == "responding again, counts as up in 60 s"
     assert set_back.add(good, rules, 560.0).state is TaskState.OK
 
 

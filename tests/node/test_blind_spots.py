@@ -99,7 +99,7 @@ async def test_the_problem_has_effect_cause_and_remedy_and_each_further_address_
     watched = Watched()
     assert await watched.run(5, **LEFT_LOST) == {
         "cannot_check": "a failure of left would not be noticed; at the location m: cannot check: this process may not "
-        "ping: give it CAP_NET_RAW, or let its group in with net.ipv4.ping_group_range"
+        "ping: give it CAP_NET_RAW, or add its group to net.ipv4.ping_group_range"
     }
     assert "a failure of left, right would" in (await watched.run(5, m="??", t="??"))["cannot_check"]
     assert await watched.run(9, m="++", t="++") != {}

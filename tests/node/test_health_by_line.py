@@ -257,7 +257,7 @@ async def test_explain_says_for_how_long_another_server_has_been_faster(tmp_path
         explanation = explain(harness.node, ONE, MOBILE)
     gain = r"50 ms from mobile, faster for \d+ of 300 s"
     assert re.match(
-        rf"Left \(900 ms from mobile\) stays until the gain of Right has lasted: {gain}", explanation.because
+        rf"Left \(900 ms from mobile\) stays until Right has been faster for long enough: {gain}", explanation.because
     )
     assert re.fullmatch(gain, explanation.pools[1].because)
 

@@ -220,7 +220,7 @@ async def test_queries_counted_with_other_lines_are_divided_by_the_present_answe
         await clients.harness.put(BY_CARRIER[-1])
         printed = clients.loads()
         assert (printed.estimated, sum(rates(printed.addresses).values())) == (1, pytest.approx(5, abs=0.01))
-        assert "1 queries/s are divided by the size of networks" in str(printed.notes[1])
+        assert "1 queries/s are estimated from the size of networks" in str(printed.notes[1])
 
 
 async def test_the_figures_follow_a_server_that_is_down_for_one_line(tmp_path: Path) -> None:

@@ -110,7 +110,7 @@ async def test_the_old_key_is_retired_when_the_parent_has_the_ds_record_of_the_n
 
         with pytest.raises(DocumentError, match=f"the parent still has the DS record of key {old.tag}"):
             await retire(old.ds(ORIGIN) or b"")
-        with pytest.raises(DocumentError, match="no DS record at the parent fits"):
+        with pytest.raises(DocumentError, match="no DS record at the parent matches"):
             await retire(b"\0\1\15\2" + bytes(32))
         done = await retire(new.ds(ORIGIN) or b"")
         first, second = node.config.zone_keys[NAME].keys

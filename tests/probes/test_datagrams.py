@@ -67,7 +67,10 @@ async def test_reply_must_start_with_the_expected_data(
 
 @pytest.mark.parametrize(
     ("expect", "ok", "detail"),
-    [("", True, "no answer within 0.3 s, and the port is not refused"), ("x", False, "no answer within 0.3 s")],
+    [
+        ("", True, "no answer within 0.3 s, and the port is not reported as closed"),
+        ("x", False, "no answer within 0.3 s"),
+    ],
 )
 async def test_no_reply_passes_only_if_none_is_expected(
     silent_socket: socket.socket, expect: str, ok: bool, detail: str
@@ -91,5 +94,5 @@ async def test_unresolvable_name_is_down_even_if_no_reply_is_expected() -> None:
 
 
 async def test_without_a_port_there_is_no_result() -> None:
-    with pytest.raises(CannotProbe, match="no port is named"):
+    with pytest.raises(CannotProbe, match="no port is set"):
         await NetworkProber().check(udp(), "127.0.0.1", None)

@@ -31,7 +31,7 @@ DESCRIPTIONS = {
     "no route": (OSError(errno.ENETUNREACH, ""), "the network is unreachable"),
     "the name": (socket.gaierror(socket.EAI_NONAME, "unknown"), "its name cannot be resolved: unknown"),
     "the handshake": (ssl.SSLError(1, "bad version"), "TLS handshake failed: bad version"),
-    "cut off": (ConnectionResetError(), "the connection broke off"),
+    "cut off": (ConnectionResetError(), "the connection was lost"),
     "no answer": (BadReply(Reason("hung_up")), "the server closed the connection"),
     "unheard of": (RuntimeError("boom"), "RuntimeError: boom"),
 }

@@ -128,10 +128,10 @@ async def send_goaway(reader: asyncio.StreamReader, writer: asyncio.StreamWriter
 
 
 NO_ANSWERS = [
-    (send_garbage, "the answer is not HTTP/2"),
-    (send_invalid_settings, "the answer is not HTTP/2, or broke off"),
+    (send_garbage, "invalid or incomplete HTTP/2 response"),
+    (send_invalid_settings, "invalid or incomplete HTTP/2 response"),
     (close_connection, "the server closed the connection without a response"),
-    (send_goaway, "it broke off the answer: enhance your calm"),
+    (send_goaway, "the server aborted the response: enhance your calm"),
 ]
 
 

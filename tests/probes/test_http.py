@@ -44,7 +44,7 @@ async def test_status_at_or_above_the_threshold_fails(status: str, threshold: in
     seen = await check(responding(status), status_threshold=threshold)
     assert seen.ok is ok
     good = f"HTTP {status[:3]} in "
-    bad = f"HTTP {status[:3]}, {threshold} or higher fails"
+    bad = f"HTTP {status[:3]} (expected below {threshold})"
     assert seen.detail.startswith(good if ok else bad)
 
 
@@ -115,7 +115,7 @@ def redirecting(hops: int, location: str = "/{n}") -> Answer:
 
 
 REDIRECTS = [
-    (1, False, "HTTP 302 in"), (1, True, "HTTP 503, 500 or higher fails"), (5, True, "HTTP 503, 500 or higher fails"),
+    (1, False, "HTTP 302 in"), (1, True, "HTTP 503 (expected below 500)"), (5, True, "HTTP 503 (expected below 500)"),
     (6, True, "more than 5 redirects"),
 ]  # fmt: skip
 
@@ -142,7 +142,7 @@ async def test_redirect_to_another_host_is_followed_there() -> None:
     async with serve(responding("404 Gone")) as elsewhere:
         answer = responding("301 Moved", b"", f"Location: http://localhost:{elsewhere}/")
         seen = await check(answer, follow_redirects=True, host="www.example.com", status_threshold=400)
-    assert seen.detail == "HTTP 404, 400 or higher fails"
+    assert seen.detail == "HTTP 404 (expected below 400)"
 
 
 BODIES = {
@@ -227,9 +227,9 @@ async def resets(head: bytes, writer: asyncio.StreamWriter) -> None:
 
 NO_HTTP = {
     "the server closed the connection without a response": close_connection,
-    "the answer is not HTTP, or broke off: invalid status line": send_garbage,
-    "the answer is not HTTP, or broke off: peer closed connection": send_half_a_response,
-    "the answer is not HTTP, or broke off: its head is longer than 300 KiB": send_endless_header,
+    "invalid or incomplete HTTP response: invalid status line": send_garbage,
+    "invalid or incomplete HTTP response: peer closed connection": send_half_a_response,
+    "invalid or incomplete HTTP response: the headers are longer than 300 KiB": send_endless_header,
     "the connection was reset": resets,
 }
 

@@ -91,12 +91,15 @@ async def test_request_not_processed_by_a_restarting_server_is_sent_again(refusa
 
 
 BROKEN = {
-    "GOAWAY with an error": (HELLO + goaway(1, INTERNAL_ERROR) + RESPONSE, "it broke off the answer: internal error"),
-    "a reset within the response": (HELLO + HEAD + reset(), "it broke off the answer: no error"),
-    "an unknown error": (HELLO + HEAD + reset(999), "it broke off the answer: 999"),
+    "GOAWAY with an error": (
+        HELLO + goaway(1, INTERNAL_ERROR) + RESPONSE,
+        "the server aborted the response: internal error",
+    ),
+    "a reset within the response": (HELLO + HEAD + reset(), "the server aborted the response: no error"),
+    "an unknown error": (HELLO + HEAD + reset(999), "the server aborted the response: 999"),
     "GOAWAY and no response": (HELLO + goaway(1), "the server closed the connection without a response"),
     "half a response": (HELLO + HEAD + BODY, "the server closed the connection without a response"),
-    "an endless frame": (HELLO + b"\xff\xff\xff\0\0\0\0\0\1", "the answer is not HTTP/2: a frame is too long"),
+    "an endless frame": (HELLO + b"\xff\xff\xff\0\0\0\0\0\1", "invalid HTTP/2 response: a frame is too long"),
 }
 
 

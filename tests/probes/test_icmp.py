@@ -49,7 +49,7 @@ def test_loss_at_or_above_the_rate_fails(packets: int, back: int, loss_rate: int
 
 RESULTS = [
     ((0.001, 0.003), "2 of 4 packets came back, in 2 ms on average", 0.002),
-    ((0.2,), "3 of 4 packets lost, 75 % or more fails", 0.2),
+    ((0.2,), "3 of 4 packets lost (expected below 75 %)", 0.2),
     ((), "no packet came back within 0.3 s: the host is unreachable", None),
 ]
 
@@ -122,7 +122,7 @@ async def test_unsupported_address_family_does_not_count_against_the_host(
         raise OSError(97, "Address family not supported by protocol")
 
     monkeypatch.setattr(socket, "socket", refuse)
-    with pytest.raises(CannotProbe, match="does not know that family"):
+    with pytest.raises(CannotProbe, match="does not support that address family"):
         await PROBER.check(pinging(), "::1", None)
 
 

@@ -36,7 +36,7 @@ async def test_closed_connection_counts_unless_this_process_was_paused(
     async with serve(close_connection) as port:
         assert not (await NetworkProber().check(monitor("http", 5), "127.0.0.1", port)).ok
         monkeypatch.setattr(TimeLimit, "paused", True)
-        with pytest.raises(CannotProbe, match="this process did not run meanwhile"):
+        with pytest.raises(CannotProbe, match="this process was paused during the check"):
             await NetworkProber().check(monitor("http", 5), "127.0.0.1", port)
 
 
@@ -123,7 +123,9 @@ async def test_timeout_counts_if_a_reference_responds_or_refuses(unresponsive_po
 
 
 async def test_timeout_does_not_count_if_all_references_time_out_too(unresponsive_port: int) -> None:
-    with pytest.raises(CannotProbe, match=f"the reference address 127.0.0.1:{unresponsive_port} is silent too"):
+    with pytest.raises(
+        CannotProbe, match=f"the reference address 127.0.0.1:{unresponsive_port} does not respond either"
+    ):
         await check(unresponsive_port, unresponsive_port)
 
 

@@ -127,4 +127,4 @@ async def test_error_status_and_redirect_do_not_wait_for_their_body() -> None:
 
     async with asyncio.timeout(20):
         seen = await check(answer, "all is well", path="/moved", follow_redirects=True)
-    assert seen.detail == "HTTP 503, 500 or higher fails"
+    assert seen.detail == "HTTP 503 (expected below 500)"

@@ -39,7 +39,7 @@ async def test_simultaneous_failures_share_one_reference_check_made_after_them(
     await asyncio.gather(*(references.require_answer() for _ in range(100)))
     assert len(queries) == 1
     answers = False
-    with pytest.raises(CannotProbe, match=r"the reference address 192\.0\.2\.1 is silent too"):
+    with pytest.raises(CannotProbe, match=r"the reference address 192\.0\.2\.1 does not respond either"):
         await references.require_answer()
     assert queries[1] - queries[0] > 0.19
 

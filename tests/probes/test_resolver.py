@@ -23,7 +23,7 @@ from trunkline.probes.resolver import Resolver
 
 pytestmark = pytest.mark.anyio
 
-LATE = "its name is not resolved in time, while other names are"
+LATE = "its name did not resolve in time, although other names do"
 V4 = socket.AF_INET
 
 
@@ -158,7 +158,7 @@ async def test_only_a_nonexistent_name_counts_against_its_server(
 ) -> None:
     seen = summary(await check(f"{error}.example.net", port))
     failed = "its name cannot be resolved: an error"
-    unable = "this machine's resolver gave no answer on its name: an error"
+    unable = "this machine's resolver could not resolve its name: an error"
     assert seen == (failed if counts else unable)
 
 

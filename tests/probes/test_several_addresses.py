@@ -151,7 +151,7 @@ async def test_failure_names_what_failed_at_each_address(names: Names) -> None:
         seen = await check(port)
     assert (seen.ok, seen.detail) == (
         False,
-        f"{DEAD}, {OTHER}: refused; {WORKS}: HTTP 503, 500 or higher fails",
+        f"{DEAD}, {OTHER}: refused; {WORKS}: HTTP 503 (expected below 500)",
     )
 
 

@@ -73,7 +73,7 @@ async def test_port_with_tls_is_recognized(protocol: str) -> None:
 async def test_server_that_closes_the_connection_is_not_called_reset() -> None:
     with greeting(b"") as port:
         seen = await check(port)
-    assert (seen.ok, seen.detail) == (False, "it closed the connection during the TLS handshake")
+    assert (seen.ok, seen.detail) == (False, "the server closed the connection during the TLS handshake")
 
 
 def refusing(context: ssl.SSLContext, alert: ssl.AlertDescription) -> ssl.SSLContext:
@@ -90,17 +90,17 @@ async def test_alerts_of_the_server_are_explained(certified: Serve) -> None:
     old.minimum_version = ssl.TLSVersion.TLSv1
     old.maximum_version = ssl.TLSVersion.TLSv1_1
     contexts = {
-        "it refuses the host name in the TLS handshake (SNI)": refusing(
+        "the server refuses the host name in the TLS handshake (SNI)": refusing(
             certified(HOST), ssl.AlertDescription.ALERT_DESCRIPTION_UNRECOGNIZED_NAME
         ),
-        "it refuses the TLS handshake": refusing(
+        "the server refuses the TLS handshake": refusing(
             certified(HOST), ssl.AlertDescription.ALERT_DESCRIPTION_HANDSHAKE_FAILURE
         ),
         "TLS handshake failed: tlsv1 alert internal error": refusing(
             certified(HOST), ssl.AlertDescription.ALERT_DESCRIPTION_INTERNAL_ERROR
         ),
-        "it requires a client certificate": needs_certificate,
-        "it supports no TLS version that this check permits": old,
+        "the server requires a client certificate": needs_certificate,
+        "the server supports no TLS version that this check permits": old,
     }
     for message, context in contexts.items():
         with greeting(b"", context) as port:
@@ -120,7 +120,7 @@ async def test_reasons_not_to_trust_a_certificate_are_distinguished(certified: S
         f"the certificate is not valid for '{HOST}'": certified("www.example.org"),
         "the certificate has expired": certified(HOST, not_after=now - DAY),
         "the certificate is not valid yet": certified(HOST, not_before=now + DAY),
-        "no authority that this machine trusts has signed it, or the server does not send the intermediate "
+        "it is not signed by an authority that this machine trusts, or the server does not send the intermediate "
         "certificates": unknown,
     }
     for cause, context in contexts.items():

@@ -110,7 +110,7 @@ async def test_headers_may_end_with_the_connection() -> None:
     assert (await check(OK, b"Server: x\r\n")).ok
 
 
-NOT_HTTP = "the answer is not HTTP, or broke off: "
+NOT_HTTP = "invalid or incomplete HTTP response: "
 
 REFUSED = {
     "another protocol": ([b"RTSP/1.0 200 OK\r\n\r\n"], "invalid status line"),
@@ -132,7 +132,7 @@ REFUSED = {
     "a chunk that is none": ([CHUNKED, b"well\r\n"], "invalid size of a chunk, 'well'"),
     "a chunk too few": ([CHUNKED, b"2\r\nwe\r\n"], "peer closed connection before the end"),
     "half a head": ([OK, b"Server: x\r\n"], "peer closed connection before the end"),
-    "endless interim answers": ([b"HTTP/1.1 100 Go on\r\n\r\n" * 20_000], "its head is longer than 300 KiB"),
+    "endless interim answers": ([b"HTTP/1.1 100 Go on\r\n\r\n" * 20_000], "the headers are longer than 300 KiB"),
 }
 
 

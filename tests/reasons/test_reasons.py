@@ -58,7 +58,7 @@ def line(code: str, name: str, zh: str) -> CatalogueLine:
             "forced up by ann: x; checks fail (late)",
         ),
         (Reason("other_lines", lines=("a", "b"), line="c"), "available, but serves a, b, not c"),
-        (Reason("recovering_until", seconds=1234567), "answers again, counts in 1234567 s"),
+        (Reason("recovering_until", seconds=1234567), "responding again, counts as up in 1234567 s"),
         (Reason("too_long", max_length=1, count=2), "should have at most 1 item, not 2"),
         (Reason("value_too_long", count=1234567, limit=3), "has 1,234,567 characters, and the limit is 3 (shorten it)"),
         (Reason("missing", remedy=Reason("did_you_mean", name="{x}")), "is missing (did you mean {x}?)"),

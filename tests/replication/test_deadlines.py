@@ -83,7 +83,7 @@ async def test_write_to_a_disk_that_hangs_ends_and_names_the_disk(replica: Repli
     stalled = asyncio.create_task(replica.local._run(disk_works.wait))
     try:
         await wait_until(lambda: replica.local.is_stalled)
-        with pytest.raises(WriteTimeout, match="the disk, or another program"):
+        with pytest.raises(WriteTimeout, match="the disk or by another program"):
             await write(replica, 2)
     finally:
         disk_works.set()
@@ -97,7 +97,7 @@ async def test_promotion_gives_up_on_a_node_that_does_not_send_its_newer_writes(
 
     ahead = MemoryStore()
     await write(ahead, 1, 2)
-    with pytest.raises(Conflict, match="sends neither them nor"):
+    with pytest.raises(Conflict, match="sends neither these writes nor"):
         await replica.local_copy.take_writes(Withholding(ahead))
 
 
@@ -160,5 +160,5 @@ async def test_writes_that_were_deleted_in_etcd_are_a_problem(tmp_path: Path) ->
         await operator.delete(Range(f"/trunkline/writes/{2:016d}"))
         await operator.close()
         behind = await join(tmp_path / "behind", url)
-        assert "sends neither them nor a newer configuration" in await problem(behind)
+        assert "sends neither these writes nor a newer configuration" in await problem(behind)
         await behind.close()

@@ -113,7 +113,7 @@ async def test_user_is_not_needed_while_etcd_has_no_authentication(etcd: str) ->
 
 
 async def is_reported(store: Store, text: str) -> None:
-    """Returns when the store reports that it takes no writes, for this reason."""
+    """Returns when the store reports that it does not accept writes, for this reason."""
     await wait_until(lambda: present_problem(store), lambda problem: text in problem)
 
 

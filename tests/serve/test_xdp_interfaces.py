@@ -77,7 +77,7 @@ def test_each_cause_is_reported_with_a_remedy(pair: Pair) -> None:
     assert "no address that other machines can reach (give --dns" in str(opened(host="127.0.0.1").update())
     first = opened()
     assert first.update() is None
-    assert "has an XDP program already" in str(opened().update())
+    assert "already has an XDP program" in str(opened().update())
     pair.server.ip(f"link delete {SERVER.interface}")
     assert "the interface or its filter was removed" in str(first.update())
 

@@ -91,7 +91,7 @@ async def test_changing_a_returned_body_does_not_change_the_store(store: Store) 
 
 CONFLICTS = {
     "the document moved": (put("a", {}, expected=1), ["pool a", "revision 2", "not 1", "read it again"]),
-    "it exists": (put("a", {}, expected=0), ["pool a", "exists already", "revision 2"]),
+    "it exists": (put("a", {}, expected=0), ["pool a", "already exists", "revision 2"]),
     "it was deleted": (put("gone", {}, expected=1), ["pool gone", "deleted", "revision 1"]),
 }
 

@@ -274,5 +274,5 @@ def test_a_damaged_row_fails_only_its_readers(second: Path, damage: str, read: C
 @pytest.mark.parametrize("version", [0, 4])
 def test_an_unknown_format_is_refused(first: Path, version: int) -> None:
     sql(first, f"PRAGMA user_version = {version}")
-    with pytest.raises(StoreUnreadable, match=f"tables of version {version}, this trunkline knows version 3"):
+    with pytest.raises(StoreUnreadable, match=f"tables of version {version}, but this trunkline supports version 3"):
         SqliteStore.open(first)

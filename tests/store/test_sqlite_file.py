@@ -52,10 +52,10 @@ SPOILED: dict[str, tuple[Callable[[Path], object], str]] = {
     "another program's": (lambda path: sql(path, "PRAGMA application_id = 7"), "another program's database (name"),
     "a newer one": (
         lambda path: sql(path, "PRAGMA user_version = 4"),
-        "version 4, this trunkline knows version 3 (run",
+        "version 4, but this trunkline supports version 3 (run",
     ),
     "cut short": (lambda path: os.truncate(path, path.stat().st_size // 2), "damaged"),
-    "cut to nothing": (lambda path: os.truncate(path, 0), "is empty: it was cut short (restore it from a backup"),
+    "cut to nothing": (lambda path: os.truncate(path, 0), "is empty: it was truncated (restore it from a backup"),
     "damaged": (damage, "damaged"),
     "a directory": (lambda path: (path.unlink(), path.mkdir()), "is a directory (name a file inside it)"),
 }
@@ -74,7 +74,7 @@ def test_a_damaged_file_is_refused_with_cause_and_remedy(
 
 
 def test_a_missing_directory_is_refused(tmp_path: Path) -> None:
-    with pytest.raises(StoreUnreadable, match=r"no directory .*/none \(make it first\)"):
+    with pytest.raises(StoreUnreadable, match=r"no directory .*/none \(create it first\)"):
         SqliteStore.open(tmp_path / "none" / "gtm.db")
 
 
@@ -99,7 +99,7 @@ def test_a_file_without_permission_is_refused(closed: str) -> None:
         for file in (path.parent, path, path.with_name("gtm.db.lock")):
             file.chmod(0o777)
         (path.parent / closed).chmod(0o444)
-        with as_plain_user(), pytest.raises(StoreUnreadable, match=r"gtm.db: .* \(let this user read and write"):
+        with as_plain_user(), pytest.raises(StoreUnreadable, match=r"gtm.db: .* \(give this user read and write"):
             SqliteStore.open(path)
         path.parent.chmod(0o700)
 

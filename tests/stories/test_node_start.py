@@ -94,7 +94,7 @@ def test_saved_snapshot_answers_immediately_and_is_reported_as_stale(tmp_path: P
         with running_node(state) as node:
             eventually(node.is_ready)
             assert node.answers() == OWN
-            stale = "with the last known health, until 3 health tasks had a first round"
+            stale = "with the last known health, until 3 health tasks have a first result"
             eventually(node.readiness, lambda readiness: stale in readiness[1])
             assert "stale" in node.run("show").stdout
             for server in servers:

@@ -9,7 +9,7 @@ from tests.support.processes import CLIENTS, GTM, MOBILE, PLAIN, TELECOM
 from tests.support.tutorial import OWN, Tutorial
 
 REFUSED = {
-    "broken YAML": "pools: [",
+    "invalid YAML": "pools: [",
     "an unknown field": "pools: [{name: New, colour: red}]",
     "a reference to nothing": "pools: [{name: New, addresses: [nobody]}]",
     "an address twice in a pool": "pools: [{name: New, addresses: [server-mobile, server-mobile]}]",

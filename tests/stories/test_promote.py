@@ -44,7 +44,7 @@ def test_planned_switch_then_a_dead_primary_that_comes_back(tmp_path: Path) -> N
 
         with running_node(tmp_path / "ns1", "--place", "ns1", http=http) as first:
             eventually(first.is_ready)
-            assert "takes no writes" in first.run("disable", "address", "server-unicom").stderr
+            assert "does not accept writes" in first.run("disable", "address", "server-unicom").stderr
             done = first.run("promote")
             assert done.returncode == 0, done.stderr
             assert "could not be reached" in done.stdout

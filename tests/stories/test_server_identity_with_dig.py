@@ -63,7 +63,7 @@ def test_cookies_are_accepted_once_after_the_secret_was_rotated(node: Node) -> N
     (cookie,) = re.findall(r"COOKIE: ([0-9a-f]{48})", dig(node, "ns1.example.com"))
     done = node.run("cookies", "roll", "--reason", "a backup was lost")
     assert (done.returncode, "in effect" in done.stdout) == (0, True)
-    assert "made with a secret of" in node.run("cookies").stdout
+    assert "made with a secret created at" in node.run("cookies").stdout
     printed = dig(node, "ns1.example.com", f"+cookie={cookie}")
     assert "status: NOERROR" in printed
     (fresh,) = re.findall(r"COOKIE: ([0-9a-f]{48}) \(good\)", printed)

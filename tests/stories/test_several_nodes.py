@@ -72,7 +72,7 @@ def test_replica_answers_like_its_primary_forwards_writes_and_fails_over_alone(t
             eventually(lambda: replica.ask(CLIENTS["telecom"]), lambda answer: answer and answer != {TELECOM})
             refused = replica.run("disable", "address", "server-mobile")
             assert refused.returncode != 0
-            assert "takes no writes" in refused.stderr
+            assert "does not accept writes" in refused.stderr
             assert "`trunkline promote`" in refused.stderr
 
             with running_node(tmp_path / "ns1", http=http):

@@ -79,7 +79,7 @@ def test_change_that_the_first_node_does_not_answer_by_reaches_no_other(tmp_path
             networks = tmp_path / "google.txt"
             networks.write_text("8.8.8.0/24 telecom\n")
             done = ns1.run("lines", "import", str(networks), "--force")
-            assert "in use when other nodes use it" in done.stdout, done.stderr
+            assert "in use once the other nodes use it" in done.stdout, done.stderr
             for node in (ns1, ns2, ns3):
                 eventually(lambda answer=node: answer.ask(CLIENTS["default"]), lambda answer: answer == {TELECOM})
 

@@ -79,7 +79,7 @@ class StorePrimary:
 
 
 async def present_problem(store: Store) -> str:
-    """Why the store takes no writes now; empty if it takes them."""
+    """Why the store does not accept writes now; empty if it takes them."""
     try:
         await store.check()
     except StoreNotWritable as error:

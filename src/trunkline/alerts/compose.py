@@ -85,7 +85,7 @@ def alerts_for(changes: Iterable[StatusChange], situation: Situation, gate: Gate
             users = users_of_pools(pools_of(change.subject, situation.config))
             alerts.append(_alert(change, users, events, situation, gate))
         except Exception:
-            log.exception(f"internal error: no alert can be made of {change.event} of {' '.join(change.subject)}")
+            log.exception(f"internal error: cannot create the alert {change.event} for {' '.join(change.subject)}")
     return alerts
 
 

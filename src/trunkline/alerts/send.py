@@ -70,7 +70,7 @@ def error_of(url: str, write: Write, is_good_news: bool | None) -> str | None:
     responses = [item for item in captured if isinstance(item, requests.Response)]
     if is_sent:
         return refusal_of(service, responses, url)
-    return _cause(captured) or reason_of(service, responses, url) or "it was not accepted"
+    return _cause(captured) or reason_of(service, responses, url) or "the service did not accept the message"
 
 
 def _plain_message(service: str, write: Write, limit: TextLimit) -> Message:
@@ -135,12 +135,12 @@ def _cause(captured: list[Any]) -> str | None:
     """Why sending failed: the first HTTP or SMTP error, or the first exception that `_ERROR_TEXTS` describes."""
     for item in captured:
         if isinstance(item, requests.Response) and not item.ok:
-            return f"it answered {item.status_code}"
+            return f"the service returned HTTP {item.status_code}"
         if not isinstance(item, BaseException):
             continue
         for error in _causes(item):
             if isinstance(error, smtplib.SMTPResponseException):
-                return f"the mail server answered {error.smtp_code}"
+                return f"the mail server returned {error.smtp_code}"
             for error_class, text in _ERROR_TEXTS:
                 if isinstance(error, error_class):
                     return text

@@ -190,7 +190,7 @@ def _fit_alerts(alerts: Sequence[Alert], fits: Fits) -> str:
     """All alerts in full, or a line for each that fits; only the first title if there is little room."""
 
     def first_lines(number: int) -> str:
-        return "\n".join([*lines[:number], f"and {len(lines) - number} more, which the alert log has"])
+        return "\n".join([*lines[:number], f"and {len(lines) - number} more in the alert log"])
 
     lines = [_without_middle(f"{_severity_and_time(alert)} {alert.title}", _fits_title) for alert in alerts]
     full = "\n\n".join(f"{alert.title}\n{alert.body}\n{_severity_and_time(alert)}" for alert in alerts)

@@ -24,7 +24,7 @@ COMMANDS: Groups = {
         "references": Entry("Show which objects depend on an object", "trunkline.cli.explain:references"),
         "history": Entry("Show who changed what, when and why", "trunkline.cli.log:history"),
         "log": Entry("Show changes of answers and health, and alerts", "trunkline.cli.log:commands"),
-        "lines": Entry("Show and change the line table: who is on which line", "trunkline.cli.line_table:commands"),
+        "lines": Entry("Show and change which networks are on which line", "trunkline.cli.line_table:commands"),
         "summary": Entry("Show the numbers of objects and health checks", "trunkline.cli.status:summary"),
     },
     "Change": {
@@ -37,7 +37,7 @@ COMMANDS: Groups = {
         "rename": Entry("Rename an object, and all references to it", "trunkline.cli.change:rename"),
         "delete": Entry("Delete an object", "trunkline.cli.change:delete"),
         "rollback": Entry("Restore the configuration of an earlier revision", "trunkline.cli.change:rollback"),
-        "undo": Entry("Take back one revision, and keep the later ones", "trunkline.cli.change:undo"),
+        "undo": Entry("Undo one revision, and keep the later ones", "trunkline.cli.change:undo"),
     },
     "Operate": {
         "drain": Entry("Take an address out of the answers, for maintenance", "trunkline.cli.drain:drain"),

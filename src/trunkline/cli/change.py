@@ -201,7 +201,7 @@ def undo(
     reason: Reason = "",
     wait: AllNodes = False,
 ) -> None:
-    """Take back the changes of one revision. Later changes stay; if they conflict with this, nothing is changed.
+    """Undo the changes of one revision. Later changes stay; if they conflict with this, nothing is changed.
 
     For example: trunkline undo 41 --dry-run
     """

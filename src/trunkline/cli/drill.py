@@ -95,9 +95,7 @@ def drill(
     duration: Annotated[str, typer.Option("--for", help=f"How long: {DURATION_EXAMPLES}.")] = "2m",
     min_remaining: Annotated[
         int,
-        typer.Option(
-            "--min-remaining", min=0, help="Other available addresses that each access domain must have; else refused."
-        ),
+        typer.Option("--min-remaining", min=0, help="How many other available addresses each access domain must have."),
     ] = 1,
     reason: Annotated[str, typer.Option("--reason", help="Shown wherever the address is shown.")] = "failover drill",
 ) -> None:

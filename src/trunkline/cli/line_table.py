@@ -155,7 +155,7 @@ def _render_test(results: Sequence[TestedResolver]) -> Output:
     if wrong:
         rows = table("address", "name", "expected line", "reason")
         for resolver in wrong:
-            rows.add_row(resolver.address, resolver.name, resolver.line or "none of a carrier", resolver.because)
+            rows.add_row(resolver.address, resolver.name, resolver.line or "no carrier's line", resolver.because)
         yield rows
     style = "red" if wrong else "green"
     yield Text(f"{count(len(results), 'resolver')}: {len(results) - len(wrong):,} right, {len(wrong):,} wrong", style)

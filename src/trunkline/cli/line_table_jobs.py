@@ -239,7 +239,7 @@ def _render_job(result: JobStatus) -> Output:
     elif result.plan:
         yield Text("dry run: nothing was changed")
     elif result.kind != "diff":
-        when = "in use when other nodes use it" if result.waits else "in use"
+        when = "in use once the other nodes use it" if result.waits else "in use"
         yield Text(f"{when}: line table {result.version}")
 
 

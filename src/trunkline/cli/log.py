@@ -221,7 +221,7 @@ def _tables(entries: Iterable[LoggedTable]) -> output.Output:
 _LOGS = {
     "answers": answers,
     "health": log_command("health", LoggedStatus, "Show changes of the health of addresses and pools", _health),
-    "alerts": log_command("alerts", LoggedAlert, "Show alerts, and the contact groups that were to get them", _alerts),
+    "alerts": log_command("alerts", LoggedAlert, "Show alerts, and their contact groups", _alerts),
     "notifications": log_command(
         "notifications", LoggedDelivery, "Show which channels the alerts reached", _notifications
     ),

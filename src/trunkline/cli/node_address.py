@@ -175,7 +175,7 @@ def read_token_file(path: str | Path) -> str:
     try:
         token = Path(path).read_text("ascii").strip()
     except UnicodeDecodeError:
-        raise typer.BadParameter(f"{path} contains characters that no token has") from None
+        raise typer.BadParameter(f"{path} contains characters that are not valid in a token") from None
     except OSError as error:
         if "/" not in str(path) and "." not in str(path):  # perhaps the token itself
             raise typer.BadParameter("there is no such file: give its path, not the token") from None

@@ -42,7 +42,7 @@ def promote(
     session: Session,
     name: Annotated[str, typer.Argument(help="Name of the node; default: the one that gets the command.")] = "",
     force: Annotated[
-        bool, typer.Option("--force", help="Also without the writes of other nodes, or of a primary that refuses.")
+        bool, typer.Option("--force", help="Promote even without the writes of other nodes or the primary's consent.")
     ] = False,
 ) -> None:
     """Make a replica the primary: it decides about writes, and the other nodes follow it.

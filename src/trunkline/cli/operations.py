@@ -74,7 +74,7 @@ def _render_cookies(status: CookieStatus) -> Output:
     elif status.since is None:
         yield Text("clients get no cookies yet: a node creates the secret when it starts")
     else:
-        yield Text(f"clients get cookies, made with a secret of {format_time(status.since)}")
+        yield Text(f"clients get cookies, made with a secret created at {format_time(status.since)}")
 
 
 def healthcheck(session: Session) -> None:

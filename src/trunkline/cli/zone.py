@@ -147,7 +147,7 @@ def _render_transfer(transfer: Retransferred) -> Output:
     if not transfer.changed:
         yield f"no changes; revision {transfer.revision}"
     elif transfer.serial_before is None:
-        yield f"revision {transfer.revision}: its first records"
+        yield f"revision {transfer.revision}: the zone has records for the first time"
     else:
         yield f"revision {transfer.revision}: replaces the records of serial {transfer.serial_before}"
 

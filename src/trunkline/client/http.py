@@ -267,7 +267,7 @@ def _authorization(token: str | None) -> dict[str, str]:
     if not token:
         return {}
     if not (token.isascii() and token.isprintable()):
-        raise Unauthorized("the token contains characters that no token has: copy it again")
+        raise Unauthorized("the token contains characters that are not valid in a token: copy it again")
     return {"Authorization": f"Bearer {token}"}
 
 

@@ -37,7 +37,7 @@ TEMPLATES: Mapping[str, str] = {
     "not_measured": "no time measured[ from {line}], first available: {name}",
     "not_ranked": "not ordered by time yet, first available: {name} ({time})",
     "with_time": "{cause} ({time})",
-    "kept_until_gain_lasts": "{name} ({time}) stays until the gain of {other} has lasted: {cause}",
+    "kept_until_gain_lasts": "{name} ({time}) stays until {other} has been faster for long enough: {cause}",
     "faster_for": "{time}, faster for {seconds} of {needed} s",
     "time_from_line": "{milliseconds} ms from {line}",
     "time_from_all": "{milliseconds} ms from all locations",
@@ -51,16 +51,16 @@ TEMPLATES: Mapping[str, str] = {
     "first_pool": "first pool: {name}",
     "all_addresses": "all addresses",
     "all_addresses_but_forced": "all addresses except those forced down",
-    "last_available": "as when last available",
+    "last_available": "last available answer",
     "given_records": "configured records",
     "servfail": "SERVFAIL",
     # Why others were not chosen, or nothing was
     "other_lines": "available, but serves {lines:, }, not {line}",
-    "no_lines": "available, but serves no line, not {line}",
+    "no_lines": "available, but has no lines, so it does not serve {line}",
     "others_active": "available, but {names:, } stays active",
     "comes_after": "available, but comes after {names:, } (serial {serial})",
     "not_faster": "available, but not clearly faster than {names:, }",
-    "no_zone": "{name} is in no hosted zone",
+    "no_zone": "{name} is not in a hosted zone",
     "no_access_domain": "no access domain {name}/{type}",
     "wildcard_hidden": "{access_domain} does not apply, because {name} exists",
     "access_domain_disabled": "access domain {access_domain} disabled",
@@ -86,7 +86,7 @@ TEMPLATES: Mapping[str, str] = {
     "judgement_met": "{cause}; {judgement} is still met",
     "forced": "forced {state}[ by {by}]: {why}[; checks fail ({cause})]",
     "draining": "draining[ since {at}][ by {by}]: {why}[; checks fail ({cause})]",
-    "manual": "set {status} by hand[; checks fail ({cause})]",
+    "manual": "set {status} manually[; checks fail ({cause})]",
     "no_enabled_address": "no enabled address",
     "all_addresses_available": "all addresses available",
     "some_addresses_available": "{up} of {count} addresses available: {cause}",
@@ -95,8 +95,8 @@ TEMPLATES: Mapping[str, str] = {
     "all_pools_available": "all pools available",
     "some_pools_down": "pools down: {pools:, }",
     "fallback_active": "nothing available, the fallback answers",
-    "available_last": "available when last known",
-    "down_last": "down when last known",
+    "available_last": "last known state: available",
+    "down_last": "last known state: down",
     "assumed": "assumed to fail",
     # How long a failover takes
     "detected_within": "failures are detected within {seconds} s",
@@ -110,7 +110,7 @@ TEMPLATES: Mapping[str, str] = {
     "and the brake allows {per_cent} % of {count:line|lines} of access domains",
     "held_failing": "held by the brake, checks fail now ({cause})",
     "held_passing": "held by the brake, checks pass now ({cause})",
-    "was_held": "held by the brake; by its checks: {cause}",
+    "was_held": "held by the brake; its checks report: {cause}",
     # What is wrong now, and what clients get because of it
     "set_by_hand": "{why}[ ({by})][; checks fail ({cause})]",
     "effect_unused": "no access domain uses it",
@@ -131,20 +131,20 @@ TEMPLATES: Mapping[str, str] = {
     "failing_at": "{cause} (fails at {failing} of {count} locations)",
     "at_locations": "{failing} of {count:location|locations}, {cause}",
     "stale_verdict": "{cause}; stale, last checked {at}",
-    "recovering": "answers again: {good} of {count} good checks",
-    "recovering_until": "answers again, counts in {seconds} s",
+    "recovering": "responding again: {good} of {count} successful checks",
+    "recovering_until": "responding again, counts as up in {seconds} s",
     "no_answer": "no answer within {seconds} s",
     "no_answer_yet": "no answer yet",
     "at_addresses": "{addresses:, }: {cause}",
-    "not_refused": "no answer within {seconds} s, and the port is not refused",
+    "not_refused": "no answer within {seconds} s, and the port is not reported as closed",
     "connected": "connected in {milliseconds} ms",
     "answered": "answered in {milliseconds} ms",
     "other_answer": "the reply of {size} bytes does not begin as expected",
     "packets_back": "{received} of {sent} packets came back, in {milliseconds} ms on average",
-    "packets_lost": "{lost} of {sent} packets lost, {per_cent} % or more fails",
+    "packets_lost": "{lost} of {sent} packets lost (expected below {per_cent} %)",
     "no_packet": "no packet came back within {seconds} s[: {cause}]",
     "http_ok": "HTTP {status} in {milliseconds} ms",
-    "http_status": "HTTP {status}, {threshold} or higher fails",
+    "http_status": "HTTP {status} (expected below {threshold})",
     "http_without_text": "HTTP {status}, but the text {wanted} is not in the first 64 KiB",
     "http_text_late": "HTTP {status}, but the text {wanted} is not in the part of the page that arrived within "
     "{seconds} s",
@@ -170,43 +170,43 @@ TEMPLATES: Mapping[str, str] = {
     "refused": "refused",
     "connection_reset": "the connection was reset",
     "connection_closed": "the connection was closed",
-    "connection_lost": "the connection broke off",
+    "connection_lost": "the connection was lost",
     "network_unreachable": "the network is unreachable",
     "host_unreachable": "the host is unreachable",
-    "router_forbids": "a router on the way forbids it",
+    "router_forbids": "administratively prohibited by a router",
     "certificate_untrusted": "its certificate is not trusted: {error}",
     "certificate_not_yet_valid": "the certificate is not valid yet",
     "certificate_self_signed": "it is a self-signed certificate",
-    "certificate_of_unknown_authority": "no authority that this machine trusts has signed it, or the server does not "
-    "send the intermediate certificates",
+    "certificate_of_unknown_authority": "it is not signed by an authority that this machine trusts, or the server "
+    "does not send the intermediate certificates",
     "certificate_of_other_name": "the certificate is not valid for '{name}'",
     "port_without_tls": "this port does not speak TLS",
     "port_speaks_tls": "this port speaks TLS, which the monitor does not use",
-    "tls_closed": "it closed the connection during the TLS handshake",
-    "tls_name_refused": "it refuses the host name in the TLS handshake (SNI): is the monitor's host right?",
-    "tls_version_refused": "it supports no TLS version that this check permits",
-    "tls_handshake_refused": "it refuses the TLS handshake: it may need a host name (SNI), a client certificate or "
-    "other ciphers",
-    "tls_client_certificate": "it requires a client certificate",
+    "tls_closed": "the server closed the connection during the TLS handshake",
+    "tls_name_refused": "the server refuses the host name in the TLS handshake (SNI): is the monitor's host right?",
+    "tls_version_refused": "the server supports no TLS version that this check permits",
+    "tls_handshake_refused": "the server refuses the TLS handshake: it may need a host name (SNI), a client "
+    "certificate or other ciphers",
+    "tls_client_certificate": "the server requires a client certificate",
     "tls_failed": "TLS handshake failed: {error}",
     "name_unknown": "its name cannot be resolved: {error}",
-    "name_late": "its name is not resolved in time, while other names are",
-    "not_http": "the answer is not HTTP, or broke off: {error}",
+    "name_late": "its name did not resolve in time, although other names do",
+    "not_http": "invalid or incomplete HTTP response: {error}",
     "header_without_colon": "a header line without a colon, {given}",
     "invalid_length": "invalid Content-Length {given}",
     "different_lengths": "different Content-Lengths, {given}",
     "invalid_chunk_size": "invalid size of a chunk, {given}",
-    "not_http_start": "the answer is not HTTP, or broke off: invalid status line",
-    "http_switches": "the answer is not HTTP, or broke off: it switches to another protocol",
-    "http_long_head": "the answer is not HTTP, or broke off: its head is longer than {kib} KiB",
-    "http_cut_short": "the answer is not HTTP, or broke off: peer closed connection before the end",
+    "not_http_start": "invalid or incomplete HTTP response: invalid status line",
+    "http_switches": "invalid or incomplete HTTP response: it switches to another protocol",
+    "http_long_head": "invalid or incomplete HTTP response: the headers are longer than {kib} KiB",
+    "http_cut_short": "invalid or incomplete HTTP response: peer closed connection before the end",
     "hung_up": "the server closed the connection without a response",
-    "not_http2": "the answer is not HTTP/2, or broke off",
-    "http2_long_frame": "the answer is not HTTP/2: a frame is too long",
+    "not_http2": "invalid or incomplete HTTP/2 response",
+    "http2_long_frame": "invalid HTTP/2 response: a frame is too long",
     "http1_only": "this port speaks HTTP/1, not HTTP/2",
-    "http2_aborted": "it broke off the answer: {error}",
-    "http2_shutdown": "it is shutting down, and does not answer any more",
-    "http2_refused": "it refused the request without processing it",
+    "http2_aborted": "the server aborted the response: {error}",
+    "http2_shutdown": "the server is shutting down, and accepts no more requests",
+    "http2_refused": "the server refused the request without processing it",
     "http_impossible": "the request cannot be sent: {error}",
     "redirects": "more than {count} redirects",
     "redirect_invalid": "it redirects to an invalid URL, or one that is not HTTP",
@@ -214,33 +214,32 @@ TEMPLATES: Mapping[str, str] = {
     # Why this machine cannot check
     "cannot_check": "cannot check: {cause}",
     "cannot_check_error": "cannot check because of an internal error: {error}",
-    "no_port": "no port is named, neither by the address nor by the monitor {monitor}",
+    "no_port": "no port is set in the address or in the monitor {monitor}",
     "header_variable_missing": "the environment variable {name} for the header {header} is not set on this machine",
     "header_variable_invalid": "the environment variable {name} for the header {header} has characters that no header "
     "can contain",
     "no_transport": "this process has no transport for {protocol} checks: {kind}",
-    "may_not_ping": "this process may not ping: give it CAP_NET_RAW, or let its group in with "
-    "net.ipv4.ping_group_range",
+    "may_not_ping": "this process may not ping: give it CAP_NET_RAW, or add its group to net.ipv4.ping_group_range",
     "no_descriptors": "this process has no free file descriptor: raise its limit (ulimit -n)",
     "no_descriptors_here": "this machine has no free file descriptor: raise fs.file-max",
-    "no_buffers": "this machine has no buffer space",
-    "no_memory": "this machine has no memory",
-    "no_threads": "this machine can start no more threads",
+    "no_buffers": "this machine is out of buffer space",
+    "no_memory": "this machine is out of memory",
+    "no_threads": "this machine cannot start more threads",
     "no_free_port": "this machine has no free port: widen net.ipv4.ip_local_port_range",
     "no_free_udp_port": "this machine has no free UDP port: widen net.ipv4.ip_local_port_range",
-    "no_address_family": "this machine does not know that family of addresses",
-    "not_permitted": "this machine does not permit it: does its firewall forbid it?",
+    "no_address_family": "this machine does not support that address family",
+    "not_permitted": "this machine does not permit the connection: check its firewall",
     "no_route": "this machine has no route to {address}",
     "destination_denied": "this process may not connect to {address}: {network} is denied by its start options",
-    "process_paused": "this process did not run meanwhile, and {cause}",
+    "process_paused": "this process was paused during the check, and {cause}",
     "resolver_busy": "this machine is resolving too many slow names already",
     "resolver_silent": "this machine's DNS resolver does not answer",
-    "resolver_failed": "this machine's resolver gave no answer on its name: {error}",
-    "reference_silent": "the reference address {address} is silent too",
-    "references_silent": "the reference addresses {addresses:, } are silent too",
+    "resolver_failed": "this machine's resolver could not resolve its name: {error}",
+    "reference_silent": "the reference address {address} does not respond either",
+    "references_silent": "the reference addresses {addresses:, } do not respond either",
     # How the node itself is
-    "answering": "answering from revision {revision}[ with the last known health, until {count} health tasks had a "
-    "first round][; revision {rejected} cannot be used because of an internal error]",
+    "answering": "answering from revision {revision}[ with the last known health, until {count} health tasks have a "
+    "first result][; revision {rejected} cannot be used because of an internal error]",
     "answering_snapshot": "answering from the snapshot of {at}",
     "first_round": "waiting for the first round of {count} health tasks, such as {task}",
     "revision_unusable": "revision {revision} cannot be used because of an internal error: {error}",
@@ -251,16 +250,16 @@ TEMPLATES: Mapping[str, str] = {
     "without_store": "{cause}; writes are refused and nothing is logged until it works; DNS answers, health "
     "checks and failover continue",
     "store_unusable": "the store cannot be used: {error}",
-    "store_not_writable": "the store takes no writes: {error}",
-    "store_silent": "the store does not answer: the disk, or another program, keeps it waiting",
-    "log_not_writable": "what happens cannot be written to the logs now; it is kept in memory and written later, "
-    "alerts are sent and queries answered as always: {error}",
+    "store_not_writable": "the store does not accept writes: {error}",
+    "store_silent": "the store does not answer: it is blocked by the disk or by another program",
+    "log_not_writable": "events cannot be written to the logs now; they are kept in memory and written later; alerts "
+    "and DNS answers continue: {error}",
     "documents_not_saved": "the configuration cannot be saved in {path}: {error}; this copy is only needed to start "
     "without the store",
     "state_not_saved": "the state cannot be saved in {path}: {error}; answers and health checks continue, but a "
     "restart would begin with an old state",
-    "documents_not_compiled": "{causes:; }[; and {more:,} more]. They keep their former answers, and all others follow "
-    "each change | change them, or roll the last change back",
+    "documents_not_compiled": "{causes:; }[; and {more:,} more]. They keep their previous answers, and all other "
+    "names are still updated | change them, or roll the last change back",
     "not_published": "changes cannot be published because of an internal error: {error}",
     "loop_failing": "the background task {name} keeps failing, and is retried: {cause} | see the node's log",
     "loop_timeout": "it did not finish within {seconds} s",
@@ -270,8 +269,8 @@ TEMPLATES: Mapping[str, str] = {
     "certificate_ends": "the certificate {path} is valid until {at}: renew it, or agents, other nodes and browsers "
     "cannot connect any more",
     "network_down": "this machine's network is down: see its interface and gateway",
-    "resolver_down": "the DNS resolver of this machine does not answer: see /etc/resolv.conf; addresses "
-    "affected: {count}; they are checked at the IP addresses known last, and answers continue",
+    "resolver_down": "the DNS resolver of this machine does not answer: see /etc/resolv.conf; addresses affected: "
+    "{count}; they are checked at their last known IP addresses, and answers continue",
     "locations_silent": "no reports from the location {places:, }[, so {effect}]: start its agent or node, or "
     "delete the location",
     "locations_cut_off": "the location {places:, } reaches no server, although others do: it may be cut off itself. "
@@ -280,12 +279,12 @@ TEMPLATES: Mapping[str, str] = {
     "failures_unnoticed": "a failure of {addresses:, }[ and {more} more addresses][ for {lines:, }] would not be "
     "noticed",
     "checks_late": "the checks are more than a minute late: give the node more CPU time, or raise --max-checks",
-    "node_name_taken": "another node named {name} runs at {url}: start each node with a --place of its own",
+    "node_name_taken": "another node named {name} runs at {url}: start each node with its own --place",
     "nodes_run_twice": "two nodes run with the name {nodes:, }, perhaps a virtual machine and its clone: stop the "
-    "wrong one, remove everything from its state folder, and start it with a --place of its own",
-    "two_primaries": "{nodes: and } each make writes that the other does not get, perhaps because one is a copy of the "
-    "other: stop the wrong one, remove everything in its state folder but `token`, and start it with --follow",
-    "clocks_differ": "the clock of {nodes: and } differs from that of this node by up to {seconds} seconds: "
+    "wrong one, remove everything from its state folder, and start it with its own --place",
+    "two_primaries": "{nodes: and } each accept writes that the other does not receive, perhaps because one is a copy "
+    "of the other: stop the wrong one, remove everything in its state folder but `token`, and start it with --follow",
+    "clocks_differ": "the clock of {nodes: and } differs from this node's clock by up to {seconds} seconds: "
     "synchronize the clocks of all nodes with NTP, for example with chrony",
     "primary_unreachable": "node {nodes:, } cannot be reached; this node answers and fails over without it; writes are "
     "refused until the primary is back, or until `trunkline promote` makes another node the primary",
@@ -306,33 +305,33 @@ TEMPLATES: Mapping[str, str] = {
     "first_node_unreachable": "{node} cannot be reached",
     "revision_held": "{cause}; the others keep answering from the previous revision: repair that node, correct the "
     "configuration or roll back; the next revision is tried from the start",
-    "unreplicated_writes": "{count} writes that only this node had when another one was made the primary are not in "
+    "unreplicated_writes": "{count} writes that only this node had when another node became the primary are not in "
     "effect; see {paths:, }, apply what is still needed, and remove the file",
     "table_waits": "the new line table waits for the nodes that use it first: {causes:, }",
     "table_held": "{cause}; the others keep the previous line table: import a corrected file, or discard the new table "
     "with `trunkline lines rollback`",
     # The delegation of a zone
-    "delegation_complete": "the parent delegates to {names:, }, and each answers with authority",
+    "delegation_complete": "the parent delegates to {names:, }, and each answers authoritatively",
     "parent_not_found": "the parent zone cannot be found: {error}",
-    "resolver_without_root": "the resolver answers wrongly: it does not know the root zone | name another one with "
-    "--resolver, or a server of the parent zone with --parent",
+    "resolver_without_root": "the resolver does not work: it cannot resolve the root zone | specify another resolver "
+    "with --resolver, or a server of the parent zone with --parent",
     "parent_silent": "no server of the parent zone answers",
     "parent_without_ns": "the parent does not delegate {name}: add NS records to the parent zone",
-    "parent_with_ds": "the parent has a DS record, so resolvers that validate answer SERVFAIL: this node does not sign "
+    "parent_with_ds": "the parent has a DS record, so validating resolvers answer SERVFAIL: this node does not sign "
     "the zone; have the DS record removed from the parent",
-    "parent_omits": "the parent does not name {names:, }",
-    "parent_adds": "the parent names {names:, }, the zone does not",
+    "parent_omits": "the parent does not list {names:, }",
+    "parent_adds": "the parent lists {names:, }, but the zone does not",
     "nameserver": "{name}: {cause}",
-    "nameserver_answers": "answers with authority",
+    "nameserver_answers": "answers authoritatively",
     "nameserver_unresolved": "it has no address",
     "nameserver_silent": "{address} does not answer: {error}",
-    "nameserver_not_authoritative": "{address} does not answer with authority ({rcode})",
+    "nameserver_not_authoritative": "{address} does not answer authoritatively ({rcode})",
     # Line tables
     "on_line": "matches {line}",
     "on_no_carrier": "matches no carrier's line[, not {line}]",
     "on_other_line": "matches {carrier}, not {line}",
-    "other_answers": "{v4} of {access_domain}'s clients by IPv4 addresses, {v6} by IPv6 networks, get other "
-    "answers, {after:, } instead of {before:, }",
-    "other_answers_mostly": "{v4} of {access_domain}'s clients by IPv4 addresses, {v6} by IPv6 networks, get "
-    "other answers, most of them {after:, } instead of {before:, }",
+    "other_answers": "{access_domain} changes its answer for {v4} of IPv4 addresses and {v6} of IPv6 networks: "
+    "{after:, } instead of {before:, }",
+    "other_answers_mostly": "{access_domain} changes its answer for {v4} of IPv4 addresses and {v6} of IPv6 networks: "
+    "mostly {after:, } instead of {before:, }",
 }

@@ -11,15 +11,15 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "record_set_twice": "{name} has a second {type} record set | put all of its data into {field}",
     "records_too_large": "the {type} records of {name} take {size:,} bytes, and the limit is {limit:,} | use fewer or "
     "shorter records",
-    "outside_zone": "{name} is outside the zone {zone} | a name without final dot is relative to {zone}; or give it a "
-    "zone of its own",
+    "outside_zone": "{name} is outside the zone {zone} | a name without a final dot is relative to {zone}; or give it "
+    "its own zone",
     "unknown_record_type": "unknown record type {given}",
     "as_in_zone_file": "as in a zone file: A, MX, TYPE65280 …",
-    "no_type_of_records": "{given} is not a type of records",
-    "record_invalid": "{given} is not {type} data: {error}[ | write it as in a zone file, for example {example}]",
+    "no_type_of_records": "{given} is not a type that records can have",
+    "record_invalid": "{given} is not valid {type} data: {error}[ | write it as in a zone file, for example {example}]",
     "semicolon_unquoted": "what follows ; in {given} would be read as a comment | put a text that contains ; in double "
     "quotes, inside the quotes of YAML",
-    "record_of_several_lines": "{given} has more than one line | write one record per text",
+    "record_of_several_lines": "{given} has more than one line | write each record as a separate string",
     "text_after_data": "there is text after the data of the first record",
     "comment_with_hash": "a comment begins with ;, not with #",
     "record_malformed": "Text input is malformed.",
@@ -31,15 +31,15 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "leave {zone} out",
     "no_ns_records": "{zone} has no NS records at its apex | add {{name: '@', type: NS, data: [ns1.example.com.]}} "
     "with your own name servers",
-    "odd_character": "character {position} is {character} ({title})[, after {before}], which programs take for another "
-    "one than it looks like | type the usual character, or delete it",
-    "records_elsewhere": "these files have no records of the zone, so it keeps those that it has | check its zone file "
-    "too",
+    "odd_character": "character {position} is {character} ({title})[, after {before}], which looks like another "
+    "character | type the usual character, or delete it",
+    "records_elsewhere": "these files have no records of the zone, so it keeps its stored records | check its zone "
+    "file too",
     "cname_with_others": "{name} has a CNAME together with {types:, } | keep either the CNAME or the other records",
     "apex_is_cname": "{name} is the apex of the zone: it has SOA and NS records, so it cannot have a CNAME | write the "
     "addresses of {target} as A and AAAA records",
     "several_cnames": "{name} has {count} CNAMEs | keep one",
-    "dname_with_ns": "{name} has a DNAME together with NS | keep one: the DNAME of a delegated zone belongs into that "
+    "dname_with_ns": "{name} has a DNAME together with NS | keep one: the DNAME of a delegated zone belongs in that "
     "zone (RFC 6672 section 2.3)",
     "several_dnames": "{name} has {count} DNAMEs | keep one",
     "soa_below_apex": "an SOA at {name} | it belongs at @, {zone}",
@@ -61,12 +61,12 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "add_record": "add an A record for {name} with its address",
     "write_final_dot_or_add_record": "write {name}. with a final dot, or add an A record for {name} with its address",
     "dnssec_records": "the zone contains DNSSEC records ({types:, }), but it is served without signatures | remove "
-    "the DS record at the parent, wait until its TTL has passed, and delete these records",
+    "the DS record at the parent, wait until its TTL has expired, and delete these records",
     # Zone files
     "record_not_closed": "a parenthesis is not closed: write ) after the last word of the record",
     "parenthesis_not_closed": "a parenthesis is not closed",
     "parenthesis_not_opened": "there is a ) without a ( before it: put it in double quotes",
-    "zone_is_table": "a table (CSV), not a zone file | export the zone as a zone file, which some call the BIND format",
+    "zone_is_table": "a table (CSV), not a zone file | export the zone as a zone file, also called the BIND format",
     "generate_incomplete": "$GENERATE needs a range, a name, a type and data: $GENERATE 1-9 host$ A 192.0.2.$",
     "not_a_range": "{given} is not a range: write first-last or first-last/step, such as 1-9/2",
     "not_a_modifier": "{given} is not a valid modifier: write ${{offset,width,base}}, such as ${{0,3,d}}",
@@ -80,8 +80,8 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "apex_label": "{given} is read as {name}, because GoDaddy also writes @ for the zone within names | write {name}",
     "origin_without_dot": "the origin {name} has no final dot, and is read as if it had one; BIND would read {literal} "
     "| write {name}. with a final dot",
-    "apex_without_dot": "{zone} has no final dot, so these NS records are those of {zone}.{zone}, and the zone has "
-    "none | write {zone}. with a final dot, or @, and check the other names too",
+    "apex_without_dot": "{zone} has no final dot, so these NS records belong to {zone}.{zone}, and the zone has none "
+    "| write {zone}. with a final dot, or @, and check the other names too",
     "routing_in_comment": "the {type} records of {name} have Route 53's routing policy {routing}, which is only a "
     "comment: all are answered together, including standbys, without health checks",
     "routed_cnames": "{name} has several CNAMEs, and Route 53's routing policy between them is only a comment",
@@ -93,7 +93,7 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "the text, put the whole text in double quotes",
     "record_skipped": "{type} is skipped: {cause}",
     "unknown_entry": "it is not a DNS record type; probably only the server that exported this file knows it",
-    "correct_type": "if it is a typing error, correct it",
+    "correct_type": "if it is a typo, correct it",
     "write_mx": "write an MX record and the address of its host",
     "windows_only": "WINS is specific to Windows DNS servers",
     "extension": "it is not a DNS record type but an extension of the server that exported this file",
@@ -112,21 +112,21 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "unknown_directive": "{given} is an unknown directive: use $TTL, $ORIGIN, $INCLUDE and $GENERATE",
     "too_many_includes": "more than {limit} files are included: does one include itself?",
     "include_refused": "$INCLUDE works in the command line only: use `trunkline apply`, or insert the included lines",
-    "too_many_records": "more than {limit} records | divide the zone into delegated zones",
+    "too_many_records": "more than {limit} records | split the zone into delegated zones",
     "more_warnings": "{count:,} more warnings",
     # Text files
-    "file_too_large": "has more than {limit} MiB | divide it into several files, and apply one after the other",
+    "file_too_large": "has more than {limit} MiB | split it into several files, and apply one after the other",
     "documents_too_large": "the files have more than {limit} MiB together | apply fewer files at a time",
     "read_as": "read as {encoding}, the encoding of Chinese Windows | save it as UTF-8 to be sure",
-    "mark_ignored": "a byte-order mark (U+FEFF) is ignored, which is not visible | delete it",
+    "mark_ignored": "an invisible byte-order mark (U+FEFF) is ignored | delete it",
     "not_utf8": "the byte {byte} in {given} is not UTF-8 text | save it as UTF-8",
     "not_readable": "not readable as text: {error} | save it as UTF-8",
     "control_character": "the control character {character} is not allowed | delete it",
     "json_comment": "JSON has no comments | delete it, or use YAML, where comments begin with #",
     "json_comma": "a comma is missing before this {character}",
-    "json_several": "a second JSON value begins | join them to one, or give each a file of its own",
+    "json_several": "a second JSON value begins | merge them, or put each in its own file",
     "json_last_comma": "JSON allows no comma after the last element | delete it",
-    "yaml_invalid": f"broken YAML: {{error}} | {_NEAR}",
+    "yaml_invalid": f"invalid YAML: {{error}} | {_NEAR}",
     "yaml_tab": "there is a tab character where YAML requires spaces | indent with spaces; editors can convert tabs",
     "yaml_markdown": "``` belongs to the page that this was copied from | delete the lines with ```",
     "yaml_special_character": "{character} at the start of an unquoted value has a special meaning in YAML | quote "
@@ -141,7 +141,7 @@ FILE_PROBLEMS: Mapping[str, str] = {
     "yaml_after_quotes": "text follows the closing {character}: {found} | put the whole value in double quotes, and "
     'write \\" inside them',
     "yaml_too_deep": "nested deeper than {limit} levels | use fewer levels",
-    "yaml_second_document": "a second YAML document begins | join the two, or give each a file of its own",
+    "yaml_second_document": "a second YAML document begins | merge the two, or put each in its own file",
     "yaml_tag": "unknown tag {tag} | leave the tag out",
     "yaml_no_anchor": "no anchor &{name} is defined before this line",
     "yaml_aliases": "aliases repeat more than {limit} values | write out the values, or split the file",

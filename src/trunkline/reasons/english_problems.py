@@ -22,7 +22,7 @@ PROBLEMS: Mapping[str, str] = {
     "string_too_long": "should have at most {max_length:character|characters}[, not {count}]",
     "int_type": "should be a whole number, not {given} | write digits only: no quotes, units, fractions or leading "
     "zeros",
-    "int_parsing_size": "should be a whole number that is not so large, not {given}",
+    "int_parsing_size": "should be a smaller whole number, not {given}",
     "float_type": "should be a number, not {given} | write a plain number: no quotes, units or leading zeros",
     "finite_number": "should be a finite number, not {given}",
     "bool_type": "should be true or false, not {given}",
@@ -50,10 +50,10 @@ PROBLEMS: Mapping[str, str] = {
     "leave_out_for_none": "leave it out if you mean none",
     # Documents
     "unknown_field": "unknown field",
-    "field_of_other_protocol": "unknown field: {protocol} has no {field}; {other} has | leave it out, or use that "
-    "protocol",
-    "field_of_other_protocols": "unknown field: {protocol} has no {field}; {others:, } and {other} have | leave it "
-    "out, or use that protocol",
+    "field_of_other_protocol": "unknown field: {protocol} has no {field}; only {other} has it | leave it out, or use "
+    "that protocol",
+    "field_of_other_protocols": "unknown field: {protocol} has no {field}; only {others:, } and {other} have it | "
+    "leave it out, or use that protocol",
     "not_a_document": "should be a mapping of fields, not {given}",
     "not_sections": "should be a mapping of sections, not {given} | sections are {names:, }",
     "unknown_section": "unknown section",
@@ -66,12 +66,12 @@ PROBLEMS: Mapping[str, str] = {
     "not_an_address": "{given} is not an IP address: write an address such as 192.0.2.1 or 2001:db8::1",
     "address_misspelt": "{given} is not an IP address: write {address}",
     "network_not_address": "{given} is not an IP address but a network: write a single address, such as {address}",
-    "not_one_host": "{given} is not the address of one host",
+    "not_one_host": "{given} is not the address of a single host",
     "not_an_endpoint": "{given} is not an IPv4 or IPv6 address, nor a domain name such as www.example.com",
     "endpoint_misspelt": "{given} is not an IPv4 or IPv6 address, nor a domain name: write {name}",
     "wildcard_endpoint": "{given} is a wildcard: write a single name",
     "not_a_domain_name": "{given} is not a domain name[: {cause}]",
-    "not_a_name_to_answer": "{given} is not a domain name to answer for: write one such as www.example.com",
+    "not_a_name_to_answer": "{given} is not a domain name that can be served: write one such as www.example.com",
     "contains_space": "there is a space in it",
     "typographic_quotes": "it has typographic quotes, write straight ones or none",
     "name_in_quotes": "the quotes of {given} are typographic, so they are part of the name",
@@ -80,7 +80,7 @@ PROBLEMS: Mapping[str, str] = {
     "label_too_long": "a label has {count} characters, the limit is {limit}",
     "name_too_long": "it has {count} characters, the limit is {limit}",
     "address_as_name": "{name} is an IP address, not a domain name | write a name such as www.example.com",
-    "misplaced_wildcard": "{name} has a * that is no wildcard: a wildcard is the whole first label | write a name "
+    "misplaced_wildcard": "{name} has a * that is not a wildcard: a wildcard is the whole first label | write a name "
     "such as *.example.com",
     "not_a_prefix": "{given} is not a prefix: {cause}",
     "not_a_network": "{given} does not appear to be an IPv4 or IPv6 network",
@@ -113,12 +113,12 @@ PROBLEMS: Mapping[str, str] = {
     "certificate_fails_needs_days": "certificate_fails needs certificate_days, the number of days before it expires",
     "not_hexadecimal": "{given} is not hexadecimal: write pairs of digits, as in 'hex: 00 ff'",
     "not_a_record_type": "{given} is not a record type: write A, AAAA, SOA, TXT …",
-    "not_a_queried_type": "{given} is not the type of a record",
+    "not_a_queried_type": "{given} is not a type that records can have",
     "not_a_response_code": "{given} is not a response code: write NOERROR, NXDOMAIN, REFUSED …",
     "answer_invalid": "answer {given} is not valid data of a {type} record: {error}",
     # Other documents
     "line_empty": "a line needs at least one entry in networks or asns",
-    "secret_not_stored": "{given} stands for the stored secret, but this node has none stored | write the secret "
+    "secret_not_stored": "{given} stands for the stored secret, but this node has no stored secret | write the secret "
     "itself",
     "one_url": "give either url or url_env",
     "expires_before_since": "expires is before since",
@@ -126,29 +126,29 @@ PROBLEMS: Mapping[str, str] = {
     "all_down_records_twice": "all_down_records lists an entry twice",
     "all_down_records_with_name": "all_down_records can hold one domain name and nothing else, because a CNAME allows "
     "no other records",
-    "all_down_records_of_other_type": "all_down_records: {given} cannot be answered for type {type}, but "
-    "{wanted: or } can",
+    "all_down_records_of_other_type": "all_down_records: {given} is not valid for type {type}, which needs "
+    "{wanted: or }",
     "not_a_policy": "{given} is not a policy: the policies are {names:, }[; did you mean {close}?]",
     # How documents fit together
     "document_missing": "there is no {noun} {name} | declare the {noun} first, or in the same apply[; {alternative}]",
     "or_clear_override": "or clear the override: `trunkline override {name} clear`",
     "listed_twice": "{noun} {name}[ at port {port}] is listed twice | keep one",
     "monitor_without_port": "{monitor} is a {protocol} monitor and has no port | leave the port out",
-    "port_missing": "{monitor} names no port, and {protocol} has no default port | name one in this field or in the "
+    "port_missing": "{monitor} has no port, and {protocol} has no default port | set the port in this field or in the "
     "monitor",
     "other_ip_version": "{monitor} checks over {version}, the endpoint is {type} | use a monitor whose ip_version is "
     "{type}, or none",
     "address_of_other_type": "{name} is {type}, the pool is {wanted} | a pool holds one type[: {default} unless you "
     "set `type: {type}`]",
-    "same_endpoint": "{name} has the endpoint {endpoint}, and so has {other} | a pool can hold an endpoint only once",
+    "same_endpoint": "{name} and {other} have the same endpoint {endpoint} | a pool can hold an endpoint only once",
     "pool_of_other_type": "{name} holds {held}, type {type} answers with {wanted: or } | attach pools of type "
     "{wanted: or }",
     "pools_of_two_types": "{policy} would answer with addresses of {name} and a CNAME of {other} at once | attach "
     "pools of one type, or use another policy: {policies:, }",
-    "system_line": "{name} is a system line | give your line another code",
+    "system_line": "{name} is a built-in line | give your line another code",
     "line_missing": "there is no line {name} | `trunkline lines tree` lists all lines; or declare your own under lines",
     "add_zone": "add a zone, for example {name}",
-    "ttl_too_low": "a TTL of {ttl} s is below the {limit} s that zone {zone} asks for | give it {limit} or more, or "
+    "ttl_too_low": "a TTL of {ttl} s is below the {limit} s that zone {zone} requires | give it {limit} or more, or "
     "lower the zone's min_ttl",
     "cname_with_access_domain": "{name} is an access domain of type {type} too, and a CNAME allows no other records "
     "| keep one of them; type A and AAAA may answer with domain names as well",

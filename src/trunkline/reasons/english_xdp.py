@@ -8,7 +8,7 @@ XDP: Mapping[str, str] = {
     "xdp_not_used": "AF_XDP is not used on {interface}, so queries are answered through sockets: {cause}",
     "xdp_no_interface": "this machine has no such interface[ | give --dns-xdp one of {usable}]",
     "xdp_not_ethernet": "it is a VLAN or not an Ethernet interface[ | give --dns-xdp one of {usable}]",
-    "xdp_taken": "the interface has an XDP program already | stop the program that attached it, and restart the node",
+    "xdp_taken": "the interface already has an XDP program | stop the program that attached it, and restart the node",
     "xdp_not_permitted": (
         "{error} | restart the node as root, or with CAP_BPF, CAP_PERFMON, CAP_NET_ADMIN and CAP_NET_RAW"
     ),

@@ -14,14 +14,15 @@ ZONES: Mapping[str, str] = {
     # Signed zones: warnings about documents
     "dnssec_records_replaced": "trunkline signs the zone, so these DNSSEC records ({types:, }) are not served | delete "
     "them",
-    "signing_ended": "the zone is no longer signed: as long as its parent has a DS record, validating resolvers answer "
-    "SERVFAIL | sign it until that record is deleted and its TTL has passed: `trunkline dnssec {name}` shows it",
+    "signing_ended": "the zone is no longer signed: as long as its parent has a DS record, validating resolvers "
+    "answer SERVFAIL | keep it signed until that record is deleted and its TTL has expired: `trunkline dnssec {name}` "
+    "shows it",
     "ds_without_ns": "{name} has a DS record but no NS records, so it is not delegated | add NS records, or delete the "
     "DS record",
     "ds_in_unsigned_zone": "{zone} is not signed, so resolvers ignore its DS records | sign it: dnssec true",
     "parent_zone_with_ds": "{parent} has a DS record for it, but it is not signed, so validating resolvers answer "
     "SERVFAIL | delete the DS record of {name} in {parent}",
-    "parent_zone_with_other_ds": "the DS record in {parent} fits none of its keys, so validating resolvers answer "
+    "parent_zone_with_other_ds": "the DS record in {parent} matches none of its keys, so validating resolvers answer "
     "SERVFAIL | replace it with {{name: {name}., type: DS, data: ['{ds}']}}",
     "parent_zone_without_ds": "it is signed, but {parent} has no DS record for it, so resolvers do not validate it | "
     "add {{name: {name}., type: DS, data: ['{ds}']}} to {parent}",
@@ -48,7 +49,7 @@ ZONES: Mapping[str, str] = {
     "{new}, and try again when it has done so",
     "keys_changed": "the keys have been changed meanwhile | try again",
     # The DS records at the parent
-    "parent_with_other_ds": "no DS record at the parent fits a key of the zone, so resolvers that validate answer "
+    "parent_with_other_ds": "no DS record at the parent matches a key of the zone, so validating resolvers answer "
     "SERVFAIL | have the registrar replace them: `trunkline dnssec {name}` shows the right one",
     "parent_has_ds": "the parent has the DS record of key {tags:, }",
     "parent_lacks_ds": "the parent has no DS record, so resolvers do not validate the zone",
@@ -58,12 +59,12 @@ ZONES: Mapping[str, str] = {
     "not_base64": "should be a secret in Base64 | copy it from the configuration of the other server or tool",
     "tsig_without_primaries": "a TSIG key signs transfers, and this zone has neither primaries nor secondaries | "
     "add them, or leave tsig out",
-    "copy_unsigned": "the zone is signed, and copies of it would lack the signatures, so that resolvers refuse their "
+    "copy_unsigned": "the zone is signed, and copies of it would lack the signatures, so resolvers would reject their "
     "answers | set dnssec to false, or use more nodes in place of secondary servers",
     "records_of_primaries": "the records come from the primary servers ({primaries:, }), so those in the configuration "
     "are not used | change them on the primary, and leave records out",
     "serial_not_higher": "other name servers may have copies with a serial up to {highest}, and ignore {serial}, so "
-    "the zone gets the next one after these | to choose the serial, write a higher one",
+    "the zone gets the next higher serial | to choose the serial, write a higher one",
     # Transfers
     "no_primaries": "the zone has no primary servers: its records are in its configuration | to transfer it, add "
     "primaries",
@@ -82,7 +83,7 @@ ZONES: Mapping[str, str] = {
     "serial_went_back": "it has serial {serial}, and this node has {present}, which is newer | increase the serial at "
     "the primary, or run `trunkline zone retransfer`",
     "transfer_refused": "response code {rcode} | allow transfers to this node on the primary, and compare the TSIG key",
-    "transfer_not_authoritative": "it is not authoritative for the zone | see whether it has loaded the zone",
+    "transfer_not_authoritative": "it is not authoritative for the zone | check that it has loaded the zone",
     "transfer_key_refused": "it refuses the TSIG key: {error} | compare name, algorithm and secret, and the clocks",
     "transfer_not_signed": "the response has no TSIG signature | configure the key on the other server too",
     "transfer_invalid": "invalid response: {error}",
@@ -91,18 +92,19 @@ ZONES: Mapping[str, str] = {
     "TSIG key",
     "copy_behind": "zone {zone}: secondary server {server} still has serial {serial}, and the nodes have {present} | "
     "see its log: it must accept NOTIFY from the nodes, and reach their port 53 over TCP",
-    "copy_ahead": "zone {zone}: secondary server {server} has serial {serial}, and ignores the lower {present} of the "
-    "nodes | retransfer the whole zone on the secondary, or configure a SOA record with a higher serial in trunkline",
+    "copy_ahead": "zone {zone}: secondary server {server} has serial {serial}, and ignores the nodes' lower serial "
+    "{present} | retransfer the whole zone on the secondary, or configure an SOA record with a higher serial in "
+    "trunkline",
     "copy_missing": "zone {zone}: secondary server {server} does not answer for it: response code {rcode} | configure "
     "the zone on the secondary, with the nodes as primary servers",
-    "transfer_too_large": "the zone has more than {limit} MB | divide it",
+    "transfer_too_large": "the zone has more than {limit} MB | split it into delegated zones",
     # Dynamic updates
     "updates_with_primaries": "the records of this zone come from its primary servers | send updates to a primary "
     "server, and leave updates out",
     "key_differs": "another TSIG key of this zone is named {name} too | write the same algorithm and secret, or choose "
     "another name",
     "type_not_updated": "{type} records cannot come from updates | leave the type out: the node creates them itself",
-    "dynamic_records_stay": "records from dynamic updates stay as they are stored, so those in the configuration are "
+    "dynamic_records_stay": "records from dynamic updates are kept as stored, so the ones in the configuration are "
     "not used | leave dynamic_records out",
     "delete_dynamic_records": "change the record, or delete the records that dynamic updates wrote: `trunkline zone "
     "delete-dynamic {name}`",

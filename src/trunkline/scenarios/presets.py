@@ -121,11 +121,11 @@ class ActiveStandbyMultiIsp(ServerScenario):
     policy: ClassVar[str] = "source_nearest"
 
     primary_mobile: Endpoints = Field(("127.1.1.1",), description="the primary's addresses on China Mobile's network")
-    primary_telecom: Endpoints = Field(("127.2.2.2",), description="the same for China Telecom")
-    primary_unicom: Endpoints = Field(("127.3.3.3",), description="the same for China Unicom")
+    primary_telecom: Endpoints = Field(("127.2.2.2",), description="the primary's addresses on China Telecom's network")
+    primary_unicom: Endpoints = Field(("127.3.3.3",), description="the primary's addresses on China Unicom's network")
     standby_mobile: Endpoints = Field(("127.4.4.4",), description="the standby's addresses on China Mobile's network")
-    standby_telecom: Endpoints = Field(("127.5.5.5",), description="the same for China Telecom")
-    standby_unicom: Endpoints = Field(("127.6.6.6",), description="the same for China Unicom")
+    standby_telecom: Endpoints = Field(("127.5.5.5",), description="the standby's addresses on China Telecom's network")
+    standby_unicom: Endpoints = Field(("127.6.6.6",), description="the standby's addresses on China Unicom's network")
 
     def pools(self) -> Iterable[PoolPlan]:
         """Mobile Primary, Telecom Primary, Unicom Primary and Global Primary, then these four for the standby."""
@@ -152,11 +152,11 @@ class ActiveActiveMultiIsp(ServerScenario):
     )
     telecom: tuple[Endpoints, ...] = Field(
         (("127.2.2.2",), ("127.5.5.5",)),
-        description="the same for China Telecom, with the data centres in the same order",
+        description="addresses of each data centre on China Telecom's network, in the same order",
     )
     unicom: tuple[Endpoints, ...] = Field(
         (("127.3.3.3",), ("127.6.6.6",)),
-        description="the same for China Unicom, with the data centres in the same order",
+        description="addresses of each data centre on China Unicom's network, in the same order",
     )
     weights: tuple[Weight, ...] = Field((), description="weight of each data centre; default: equal weights")
 

@@ -183,7 +183,7 @@ class ServerScenario(Scenario):
     """Additional fields of each address."""
 
     protocol: Literal["ping", "tcp", "http", "https"] = Field("http", description="protocol of the health checks")
-    port: Integer | None = Field(None, description="port of the health checks; default: that of the protocol")
+    port: Integer | None = Field(None, description="port of the health checks; default: the protocol's port")
     path: str | None = Field(None, description="path for http and https; default: /")
     host: str | None = Field(None, description="host name for http and https, also in TLS handshakes")
     interval: float | None = Field(

@@ -20,7 +20,7 @@ CLIENTS = 2379
 PEERS = 2380
 
 QUOTA = 40_000_000
-"""Bytes of the database, after which etcd takes no writes."""
+"""Bytes of the database, after which etcd does not accept writes."""
 
 FILLING = "filling"
 """A key with large values."""

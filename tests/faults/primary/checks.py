@@ -173,7 +173,7 @@ def alerts_since(trio: Trio, before: int) -> list[str]:
     Two kinds can arrive at any time: that a problem of an earlier cut is over, and that the clock of ns3 is wrong. A
     replica sees that clock only once it talks to ns3 itself, and reports it when it takes over the alerts.
     """
-    return [alert for alert in trio.alerts[before:] if "is over" not in alert and "the clock of" not in alert]
+    return [alert for alert in trio.alerts[before:] if "is resolved" not in alert and "the clock of" not in alert]
 
 
 def restored_backup(trio: Trio) -> None:
