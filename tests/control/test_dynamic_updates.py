@@ -224,7 +224,7 @@ async def test_the_log_says_which_name_loses_the_addresses_of_a_wildcard(tool: T
         assert await tool.send(lambda update: update.add("_acme-challenge.shop", 60, "TXT", "x")) == "NOERROR"
     assert tool.answers("shop", "A") == set()
     (line,) = (line["event"] for line in lines if line["log_level"] == "warning")
-    assert "*.example.com/A does not answer shop.example.com" in line
+    assert "*.example.com/A does not match shop.example.com" in line
     assert "add an access domain or an address record for shop.example.com" in line
     (warning,) = (
         str(problem.reason) for problem in warn(tool.node.config) if problem.place == "access_domain *.example.com/A"

@@ -136,7 +136,7 @@ async def test_a_write_on_a_full_disk_changes_nothing(path: Path) -> None:
     store = SqliteStore.open(path)
     store._connection.execute("PRAGMA max_page_count = 1")  # SQLite raises it to the current size of the file
     large = [Edit("pool", f"q{n}", {"text": "x" * 5000}) for n in range(50)]
-    with pytest.raises(StoreUnreadable, match=r"full .*make room on the disk"):
+    with pytest.raises(StoreUnreadable, match=r"full .*free some disk space"):
         await store.write(large, by="ann", why="too much", at=2.0)
     contents = await store.read()
     assert (contents.revision, len(contents.documents)) == (1, 200)

@@ -1,4 +1,4 @@
-"""Every reason in English, by its code; see `form_of` for how templates are written."""
+"""The English template of every reason, by its code. `reason.form_of` describes the syntax of templates."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ TEMPLATES: Mapping[str, str] = {
     "with_remedy": "{message} ({remedy})",
     "steps": "{steps: → }",
     "several": "{reasons:; }",
-    # Who is answered: each a step on the way to an answer (policies, fallback rules)
+    # The steps that lead to an answer: policies and fallback rules
     "line": "{line} line",
     "no_line_matches": "no line matches",
     "default_line": "default line",
@@ -54,7 +54,7 @@ TEMPLATES: Mapping[str, str] = {
     "last_available": "last available answer",
     "given_records": "configured records",
     "servfail": "SERVFAIL",
-    # Why others were not chosen, or nothing was
+    # Why a member was not chosen, or why a name is not steered
     "other_lines": "available, but serves {lines:, }, not {line}",
     "no_lines": "available, but has no lines, so it does not serve {line}",
     "others_active": "available, but {names:, } stays active",
@@ -127,7 +127,7 @@ TEMPLATES: Mapping[str, str] = {
     "[ ({count} of them)]",
     "all_now_get": "all clients now get {after:, }[ and {more} more][ ({count} of them)]",
     "all_still_get": "all clients still get {after:, }[ and {more} more][ ({count} of them)]",
-    # What checks found
+    # Results of health checks
     "failing_at": "{cause} (fails at {failing} of {count} locations)",
     "at_locations": "{failing} of {count:location|locations}, {cause}",
     "stale_verdict": "{cause}; stale, last checked {at}",
@@ -237,7 +237,7 @@ TEMPLATES: Mapping[str, str] = {
     "resolver_failed": "this machine's resolver could not resolve its name: {error}",
     "reference_silent": "the reference address {address} does not respond either",
     "references_silent": "the reference addresses {addresses:, } do not respond either",
-    # How the node itself is
+    # The state of the node
     "answering": "answering from revision {revision}[ with the last known health, until {count} health tasks have a "
     "first result][; revision {rejected} cannot be used because of an internal error]",
     "answering_snapshot": "answering from the snapshot of {at}",
@@ -246,7 +246,7 @@ TEMPLATES: Mapping[str, str] = {
     "handing_over": "answering while another process takes over the store",
     "store_not_open": "the store is not open yet",
     "store_being_read": "the store is being read",
-    # What does not work, and what still does
+    # Node problems: what does not work, and what still does
     "without_store": "{cause}; writes are refused and nothing is logged until it works; DNS answers, health "
     "checks and failover continue",
     "store_unusable": "the store cannot be used: {error}",

@@ -1,4 +1,4 @@
-"""The reasons in English that alerts consist of, and those of undoing a change."""
+"""English templates for alerts, planned maintenance and undo."""
 
 ALERTS = {
     "address_fails": "{address}[ ({endpoint})] is down",

@@ -1,4 +1,4 @@
-"""Warnings about documents, and why the node refuses a request, in English, as in `english_problems`."""
+"""English templates for warnings about documents, and for refused requests."""
 
 from __future__ import annotations
 
@@ -221,7 +221,7 @@ ERRORS: Mapping[str, str] = {
     "etcd_not_compacted": "etcd does not let this node compact its history, so its database grows until it refuses "
     "writes: {error} | give this node's etcd user the role root, or start etcd with --auto-compaction-retention=1h",
     "etcd_alarm": "etcd has an alarm: {alarms: and } | see `etcdctl alarm list`, and replace that member",
-    # The way to the node
+    # Connection errors of clients
     "node_silent": "no answer from {url} in time",
     "node_unreachable": "no node answers at {url}: {error} | is `trunkline serve` running?",
 }

@@ -1,4 +1,4 @@
-"""What can be wrong with records and text files, in English, as in `english_problems`."""
+"""English templates for problems in records, zone files and other text files."""
 
 from __future__ import annotations
 

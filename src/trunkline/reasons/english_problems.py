@@ -1,4 +1,4 @@
-"""What can be wrong with documents, in English, by its code; how to correct it follows after the bar."""
+"""English templates for problems in documents. The remedy follows after the bar."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ PROBLEMS: Mapping[str, str] = {
     "text_too_long": "has {count:,} characters, and the limit is {limit:,} | shorten it, or store the text elsewhere "
     "and refer to it",
     "read_as_boolean": "{given} is read as {value} | write {value}",
-    # How to correct it, where that differs
+    # Remedies that replace the default remedy of a problem
     "did_you_mean": "did you mean {name}?[ {alternative}]",
     "valid": "valid: {names:, }",
     "write": "write {name}",
@@ -129,7 +129,7 @@ PROBLEMS: Mapping[str, str] = {
     "all_down_records_of_other_type": "all_down_records: {given} is not valid for type {type}, which needs "
     "{wanted: or }",
     "not_a_policy": "{given} is not a policy: the policies are {names:, }[; did you mean {close}?]",
-    # How documents fit together
+    # References between documents
     "document_missing": "there is no {noun} {name} | declare the {noun} first, or in the same apply[; {alternative}]",
     "or_clear_override": "or clear the override: `trunkline override {name} clear`",
     "listed_twice": "{noun} {name}[ at port {port}] is listed twice | keep one",

@@ -1,4 +1,4 @@
-"""Signed zones, secondary zones and dynamic updates, in English, as in `english_problems`."""
+"""English templates for signed zones, secondary zones and dynamic updates."""
 
 from __future__ import annotations
 
