@@ -44,7 +44,7 @@ def test_what_is_no_url_of_a_node(text: str) -> None:
     ],
 )
 def test_the_url_of_etcd(url: str) -> None:
-    with pytest.raises(ValueError, match=f"no URL of etcd .*set the password in {PASSWORD_VARIABLE}") as refused:
+    with pytest.raises(ValueError, match=f"not an etcd URL .*set the password in {PASSWORD_VARIABLE}") as refused:
         EtcdUrl.parse(url)
     assert SECRET not in str(refused.value)
 

@@ -33,7 +33,7 @@ class Scripted(Loop):
     def __init__(self, *results: Outcome | Exception) -> None:
         super().__init__()
         self.results: asyncio.Queue[Outcome | Exception] = asyncio.Queue()
-        self.stood_by = False
+        self.was_on_standby = False
         self._steps_begun = asyncio.Semaphore(0)
         for result in results:
             self.results.put_nowait(result)
@@ -46,7 +46,7 @@ class Scripted(Loop):
         return result
 
     def stand_by(self) -> None:
-        self.stood_by = True
+        self.was_on_standby = True
 
     async def wait_for_steps(self, count: int) -> None:
         """Returns when so many more steps have begun."""
@@ -112,7 +112,7 @@ async def test_the_delay_until_the_next_step(
 
 
 @pytest.mark.parametrize("has_conflict", [False, True])
-async def test_a_loop_is_told_only_of_a_change_that_was_written(has_conflict: bool) -> None:
+async def test_a_loop_is_notified_only_of_a_change_that_was_written(has_conflict: bool) -> None:
     written = asyncio.Event()
     await Setup(has_conflict=has_conflict).runner.step(Scripted(Outcome(CHANGE, on_written=written.set)), NOW)
     assert written.is_set() != has_conflict
@@ -137,7 +137,7 @@ async def test_a_loop_for_one_node_stands_by_without_problems_at_the_others() ->
     assert setup.messages == {"first": "one"}
     setup.runner.cluster.is_responsible = lambda: False
     await setup.runner.step(loop, NOW)
-    assert loop.stood_by
+    assert loop.was_on_standby
     assert setup.messages == {}
 
 

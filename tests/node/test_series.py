@@ -181,6 +181,6 @@ def test_a_damaged_file_is_reported_and_the_series_start_anew(damage, tmp_path: 
     recorder = NodeHarness(tmp_path).node.recorder
     recorder.load()
     assert newest(recorder.tables["24h"]) == {}
-    assert "the charts start anew" in capsys.readouterr().out
+    assert "the charts start from scratch" in capsys.readouterr().out
     recorder.tables["24h"].load(table.encode())
     assert newest(recorder.tables["24h"], count=1) == {"mobile": (1.0,)}

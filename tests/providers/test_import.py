@@ -41,10 +41,10 @@ def test_an_export_becomes_the_expected_configuration(case):
     ("source", "arguments", "message"),
     [
         ("alidns", ["alidns-records-1.json"], "2 of 22 records are missing"),
-        ("alidns", ["dnspod-records.json"], "it is no response of DescribeDomainRecords"),
+        ("alidns", ["dnspod-records.json"], "not a response of DescribeDomainRecords"),
         ("dnspod", ["dnspod-records.json"], "name it: --zone example.com"),
         ("f5", ["bigip_gtm.conf"], "name the zone, such as --zone example.com"),
-        ("octodns", ["alidns-records-1.json"], "it is no zone of octoDNS"),
+        ("octodns", ["alidns-records-1.json"], "not an octoDNS zone"),
         ("route53", ["bigip_gtm.conf"], "not JSON"),
     ],
 )

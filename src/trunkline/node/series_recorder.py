@@ -94,7 +94,7 @@ class SeriesRecorder:
             except FileNotFoundError:
                 pass
             except (OSError, ValueError) as error:
-                log.warning(f"the charts start anew, because {self._paths[name]} cannot be used: {error}")
+                log.warning(f"the charts start from scratch, because {self._paths[name]} cannot be used: {error}")
             step, _ = RANGES[name]
             if step > STEP:
                 table.fill_from(self.tables[DEFAULT_RANGE])

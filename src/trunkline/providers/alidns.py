@@ -36,7 +36,7 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         elif "IpSegmentList" in one:
             custom[str(one["Code"])] = _add_custom_line(one, conversion)
         elif not gtm.take(one):
-            raise refused(last, "it is no response of DescribeDomainRecords", "see trunkline import --help")
+            raise refused(last, "not a response of DescribeDomainRecords", "see trunkline import --help")
     require_all(last, "records", len(records), sum(totals.values()), ALL_PAGES)
     conversion.zones |= {normalize_name(str(one["DomainName"])) for one in records.values()}
     add_line_records(_line_records(records.values(), custom, conversion), conversion, weighted)

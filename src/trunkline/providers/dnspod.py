@@ -40,7 +40,7 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
     total = 0
     for last, one in responses(files):
         if "RecordList" not in one:
-            raise refused(last, "it is no response of DescribeRecordList", "see trunkline import --help")
+            raise refused(last, "not a response of DescribeRecordList", "see trunkline import --help")
         records |= {str(record.get("RecordId") or record): record for record in one["RecordList"]}
         total = max(total, (one.get("RecordCountInfo") or {}).get("TotalCount", 0))
     require_all(last, "records", len(records), total, "export the others with --Offset, and give all files")

@@ -50,9 +50,7 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         except yaml.YAMLError as error:
             raise refused(file, f"not YAML: {' '.join(str(error).split())}") from None
         if not isinstance(found, dict) or "." not in zone:
-            raise refused(
-                file, "it is no zone of octoDNS", "files are named after their zone, such as example.com.yaml"
-            )
+            raise refused(file, "not an octoDNS zone", "files are named after their zone, such as example.com.yaml")
         conversion.zones.add(zone)
         for relative, records in found.items():
             for record in records if isinstance(records, list) else [records]:

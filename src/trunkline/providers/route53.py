@@ -193,7 +193,7 @@ def _read(files: Sequence[ExportFile], conversion: Conversion) -> None:
         elif "CidrBlocks" in one:
             zone.locations |= _add_locations(one, conversion)
         else:
-            raise refused(file, "it is no response of list-resource-record-sets", "see trunkline import --help")
+            raise refused(file, "not a response of list-resource-record-sets", "see trunkline import --help")
     apexes = {name for name, type in zone.sets if type == "SOA"}
     conversion.zones |= apexes or {min((name for name, type in zone.sets if type == "NS"), key=len, default="")} - {""}
     for key in [*zone.sets]:

@@ -298,7 +298,7 @@ TEMPLATES: Mapping[str, str] = {
     "value_too_new": "the value[ {value}] is not accepted by node {nodes:, }, which would stop following all changes",
     "kind_too_new": "the section {section} is unknown to node {nodes:, }, which would ignore this object",
     "node_with_version": "{name} (older release {version})",
-    "node_not_heard": "{name} (no contact, so it may run an older release)",
+    "node_without_contact": "{name} (no contact, so it may run an older release)",
     "nodes_lag": "node {nodes:, } does not use the newest revision; see its log",
     "revision_waits": "revision {revision} waits for the nodes that apply it first: {causes:, }",
     "first_node_behind": "{node} does not answer correctly from it[ ({cause})]",

@@ -52,7 +52,7 @@ class EtcdUrl:
         """Raises ValueError if the text is not such a URL. The error does not quote it, as it may have a password."""
         match = _URL.fullmatch(text)
         if not match:
-            message = "this is no URL of etcd such as etcd://10.0.0.1:2379,10.0.0.2:2379/trunkline"
+            message = "not an etcd URL such as etcd://10.0.0.1:2379,10.0.0.2:2379/trunkline"
             if "@" in text or "?" in text:
                 message += f"; set the password in {PASSWORD_VARIABLE}, not in the URL"
             raise ValueError(message)

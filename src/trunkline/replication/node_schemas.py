@@ -116,7 +116,7 @@ class NodeSchemas:
     def _described(self, name: str) -> Reason:
         if name in self._versions:
             return Reason("node_with_version", name=name, version=self._versions[name])
-        return Reason("node_not_heard", name=name)
+        return Reason("node_without_contact", name=name)
 
 
 def _unreadable_parts(document: Document, gap: SchemaGap) -> list[Unreadable]:

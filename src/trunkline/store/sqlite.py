@@ -225,7 +225,7 @@ class SqliteStore:
             if writes is None:
                 writes = await self._run(lambda: self._read_writes_after(revision))
             if self._replacements != replacements:
-                raise StoreReplaced("the configuration was replaced with that of another node (read the store anew)")
+                raise StoreReplaced("the configuration was replaced with that of another node (read the store again)")
             return writes
 
         return follow(self._notifier, after, fetch)

@@ -49,7 +49,7 @@ async def follow(
             continue
         for write in batch:
             if write.revision != after + 1:
-                raise StoreUnreadable(f"the writes after revision {after} are no longer kept (read the store anew)")
+                raise StoreUnreadable(f"the writes after revision {after} are no longer kept (read the store again)")
             yield write
             after = write.revision
         del batch, write  # they may be large, and the next write may be made much later

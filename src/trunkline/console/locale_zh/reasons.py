@@ -307,7 +307,7 @@ REASONS = {
     "value_too_new": "节点 {nodes:、} 不接受该值[ {value}]，写入后该节点将停止同步所有变更",
     "kind_too_new": "节点 {nodes:、} 不认识 {section} 类对象，会忽略此对象",
     "node_with_version": "{name}（较旧的版本 {version}）",
-    "node_not_heard": "{name}（无法联系，可能运行较旧的版本）",
+    "node_without_contact": "{name}（无法联系，可能运行较旧的版本）",
     "nodes_lag": "节点 {nodes:、} 未按最新配置应答；请查看其日志",
     "revision_waits": "配置版本 {revision} 正在等待先行应用的节点：{causes:，}",
     "first_node_behind": "{node} 尚未按该配置版本正确应答[（{cause}）]",

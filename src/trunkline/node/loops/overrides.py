@@ -68,7 +68,7 @@ class OverrideEnds(Loop):
                 return by_duration
         if now.earliest is None:
             return by_duration
-        return min(by_duration, expires - now.earliest)  # only the clocks tell how long it existed before it arrived
+        return min(by_duration, expires - now.earliest)  # only the clocks show how long it existed before it arrived
 
 
 class MaintenanceStarts(Loop):
